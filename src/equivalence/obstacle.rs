@@ -1,11 +1,11 @@
 //! The reasons why a procedure is not compared.
 
 use camfort_diagnostics::{Finding, Location};
+use camfort_guard::pairing::last_name;
 use camfort_interpreter::program::Site;
 use camfort_project::workspace::Side;
 
 use super::cause::Cause;
-use super::wording::last_name;
 
 /// A reason why a procedure is not compared.
 #[derive(Clone, Debug)]

@@ -13,11 +13,6 @@ pub(crate) fn location(file: &File, id: StatementId) -> Location {
     Location::from_span(&file.tree.source.texts, file.tree.statements[id].span)
 }
 
-/// Returns the last name in a designator: `dx` for `g%dx`.
-pub(crate) fn last_name(variable: &str) -> &str {
-    variable.rsplit('%').next().unwrap_or(variable)
-}
-
 /// Returns the location of the name in a procedure's first statement.
 pub(crate) fn heading(unit: ProgramUnit<'_>) -> Location {
     let tree = &unit.file.tree;
@@ -31,7 +26,7 @@ pub(crate) fn heading(unit: ProgramUnit<'_>) -> Location {
 pub(crate) fn spelling(unit: ProgramUnit<'_>) -> String {
     let tree = &unit.file.tree;
     tree.subprogram(unit.id).map_or_else(
-        || unit.path(),
+        || unit.path().to_string(),
         |subprogram| tree.spelling(tree.units[unit.id].first, subprogram.name).into_owned(),
     )
 }

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::correspondence::{Correspondence, StaleMember};
-use crate::align::{AlignedVersions, disambiguate, matching};
+use crate::align::{AlignedVersions, disambiguate, matching, types};
 use crate::footprint::{self, FootprintChange};
 use crate::layout::agreement::ShapeComparer;
 use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
@@ -26,7 +27,7 @@ use crate::layout::statement::ComparedStatement;
 use crate::layout::{ChangedArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, names_in_sum};
-use crate::snapshot::{ArrayUse, Provenance, Snapshot, host_name, unqualified_name};
+use crate::snapshot::{ArrayUse, Provenance, Snapshot};
 
 /// The result of comparing two programs.
 #[derive(Clone, Debug, Default)]
@@ -63,10 +64,9 @@ impl ProgramComparison {
         self.footprints.len()
     }
 
-    /// Returns the qualified names of the arrays whose layout has changed, each with whether it has only taken over
-    /// that of another array.
-    pub fn changed_arrays(&self) -> impl Iterator<Item = (&str, bool)> {
-        self.arrays.iter().filter(|array| array.is_changed()).map(|array| (array.array.as_str(), array.is_inherited))
+    /// Returns the arrays whose layout has changed, each with whether it has only taken over that of another array.
+    pub fn changed_arrays(&self) -> impl Iterator<Item = (&EntityId, bool)> {
+        self.arrays.iter().filter(|array| array.is_changed()).map(|array| (&array.array, array.is_inherited))
     }
 
     /// Returns whether the uses of some array have to change.
@@ -78,7 +78,8 @@ impl ProgramComparison {
 /// Compares two versions of a program. If several files define the same name, the entities are first given unique names
 /// in both versions.
 pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
-    let correspondence = Correspondence::new([old, new]);
+    let moved_types = types::unify_types(old, new);
+    let correspondence = Correspondence::new([old, new], moved_types);
     substitute_widths(old, new);
     disambiguate::disambiguate_units(old, new);
     let units = matching::match_units(old, new, &correspondence);
@@ -97,7 +98,7 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparis
     }
 
     let calls = ProceduresByName::new(&versions, &changes);
-    let mut arrays: FxHashMap<String, ArrayReport> = changes.reports(new);
+    let mut arrays: FxHashMap<EntityId, ArrayReport> = changes.reports(new);
     let edits = EditedValues::new(&versions, &changes, &calls);
     let scalars = FormerScalars::new(&versions, &changes);
     let removed_uses = RemovedUses::new(&versions, &changes);
@@ -141,7 +142,7 @@ fn report_uses<'s>(
     edits: &EditedValues<'s>,
     scalars: &FormerScalars<'s>,
     removed_uses: &RemovedUses<'s>,
-    arrays: &mut FxHashMap<String, ArrayReport>,
+    arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) -> Vec<Provenance> {
     let mut other_edits = Vec::new();
     let shapes = &ShapeComparer::new([versions.old, versions.new], edits);
@@ -179,16 +180,16 @@ fn report_uses<'s>(
 }
 
 /// Reports the units that still use a variable in COMMON, although others have replaced it by a module variable.
-fn report_stale_members(members: &[StaleMember], arrays: &mut FxHashMap<String, ArrayReport>) {
-    for StaleMember { names: [old, new], unit, provenance } in members {
+fn report_stale_members(members: &[StaleMember], arrays: &mut FxHashMap<EntityId, ArrayReport>) {
+    for StaleMember { member, name, replacement, unit, provenance } in members {
         let message = message!(
             quoted(&unit),
             " still has ",
-            quoted(&unqualified_name(old)),
+            quoted(name),
             " in COMMON, but other procedures now use ",
-            quoted(&new)
+            quoted(replacement)
         );
-        ArrayReport::entry(arrays, old).uses.push(ComparedUse::new(UseClass::Stale, provenance, unit, message));
+        ArrayReport::entry(arrays, member).uses.push(ComparedUse::new(UseClass::Stale, provenance, unit, message));
     }
 }
 
@@ -197,12 +198,12 @@ fn report_stale_members(members: &[StaleMember], arrays: &mut FxHashMap<String, 
 fn has_lost_global_bounds(old: &Snapshot, new: &Snapshot) -> bool {
     let [old_bounds, new_bounds] = [old, new].map(|program| {
         let procedures = program.units.iter().filter(|unit| unit.kind != UnitKind::Module);
-        let procedures: FxHashSet<&str> = procedures.map(|unit| unit.name.as_str()).collect();
+        let procedures: FxHashSet<&UnitPath> = procedures.map(|unit| &unit.path).collect();
         let declarations =
-            program.units.iter().flat_map(|unit| &unit.arrays).map(|declaration| (declaration.array.as_str(), None));
+            program.units.iter().flat_map(|unit| &unit.arrays).map(|declaration| (&declaration.array, None));
         let allocations =
-            program.units.iter().flat_map(allocations).map(|(allocation, bounds)| (&*allocation.array, Some(bounds)));
-        let is_global = |array: &str| !procedures.contains(host_name(array));
+            program.units.iter().flat_map(allocations).map(|(allocation, bounds)| (&allocation.array, Some(bounds)));
+        let is_global = |array: &EntityId| array.unit().is_none_or(|owner| !procedures.contains(owner));
         FxHashSet::from_iter(declarations.chain(allocations).filter(|(array, _)| is_global(array)))
     });
     !old_bounds.is_subset(&new_bounds)
@@ -214,7 +215,7 @@ fn report_redefined_bounds(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
     edits: &EditedValues<'_>,
-    arrays: &mut FxHashMap<String, ArrayReport>,
+    arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) {
     let mut reported_names = FxHashSet::default();
     for unit in &versions.new.units {
@@ -234,10 +235,10 @@ fn report_redefined_bounds(
                 let message = message!(
                     quoted(&name),
                     " may have a new value, and the uses of arrays such as ",
-                    quoted(&unqualified_name(array)),
+                    quoted(array.name()),
                     " whose lower bounds depend on it are not compared"
                 );
-                let report = ComparedUse::not_compared(Doubt::Layout, location, &unit.name, message);
+                let report = ComparedUse::not_compared(Doubt::Layout, location, &unit.path, message);
                 ArrayReport::entry(arrays, array).uses.push(report);
             }
         }
@@ -279,7 +280,7 @@ fn withhold_shared_repairs(program: &Snapshot, arrays: &mut [ArrayReport]) {
     for ArrayUse { array, provenance, .. } in statements.flat_map(|statement| &statement.uses) {
         for (repaired_array, path, repair) in repairs.get_mut(&(provenance.start, provenance.end)).into_iter().flatten()
         {
-            if **path == provenance.path && **repaired_array != **array {
+            if **path == provenance.path && **repaired_array != *array {
                 **repair = Some(Err(SHARED_TEXT));
             }
         }

@@ -10,6 +10,7 @@ use camfort_project::workspace::Side::{New, Old};
 use camfort_project::workspace::program::SourceFile;
 use camfort_project::workspace::words::WordScanner;
 use camfort_project::workspace::{Driver, Project};
+use camfort_semantics::identity::EntityId;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -19,8 +20,9 @@ use crate::record::RecordedVersions;
 use crate::rules::{RANGE_CHANGED, READS_CHANGED};
 use crate::scope::Scope;
 use crate::snapshot::affine::{SymbolicSubscript, names_in, names_in_list, names_in_sum, renamed_text};
+use crate::snapshot::designators::{last_name, parts};
 use crate::snapshot::written::WrittenBounds;
-use crate::snapshot::{ArrayUse, Snapshot, Target, UnitSnapshot, UseKind, host_name, plain_name, unqualified_name};
+use crate::snapshot::{ArrayUse, Snapshot, Target, UnitSnapshot, UseKind};
 
 /// An edit that may explain many findings.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -66,23 +68,23 @@ impl IndexChanges {
             let change = if report.layout.is_resized() {
                 IndexChange::Bounds(report.layout.description())
             } else {
-                IndexChange::Storage(unqualified_name(&report.array).to_owned())
+                IndexChange::Storage(report.array.name().to_owned())
             };
             arrays.entry(&report.array).or_insert(change);
         }
         let allocations = allocation_counts(&new_units);
         for (array, count) in allocation_counts(&old_units) {
             if allocations.get(array) < Some(&count) {
-                arrays.entry(array).or_insert_with(|| IndexChange::Storage(unqualified_name(array).to_owned()));
+                arrays.entry(array).or_insert_with(|| IndexChange::Storage(array.name().to_owned()));
             }
         }
         changes.add_arrays(&arrays, new);
 
-        let old_units = FxHashMap::from_iter(old_units.iter().map(|&unit| ((&unit.name, unit.kind), unit)));
+        let old_units = FxHashMap::from_iter(old_units.iter().map(|&unit| ((&unit.path, unit.kind), unit)));
         for unit in new_units {
-            let old_unit = old_units.get(&(&unit.name, unit.kind));
+            let old_unit = old_units.get(&(&unit.path, unit.kind));
             if old_unit.is_some_and(|old_unit| has_other_indices(old_unit, unit)) || has_other_reads(unit, comparison) {
-                changes.add_unit(unit, &IndexChange::Unit(plain_name(&unit.name).to_owned()));
+                changes.add_unit(unit, &IndexChange::Unit(unit.path.name().to_owned()));
             }
         }
         changes
@@ -119,8 +121,8 @@ impl IndexChanges {
         subjects: impl Iterator<Item = &'t str>,
         statement: &'t str,
     ) -> Option<&IndexChange> {
-        let mut names = subjects.chain([statement]).flat_map(names_in).flat_map(|path| path.split('%'));
-        let by_name = names.find_map(|name| self.global_names.get(name));
+        let mut names = subjects.chain([statement]).flat_map(names_in).flat_map(parts);
+        let by_name = names.find_map(|name| self.global_names.get(name.text()));
         let units = self.units.get(file);
         by_name.or_else(|| match unit {
             Some(unit) => units.and_then(|units| units.get(unit)).or(self.global_names.get(unit)),
@@ -134,11 +136,11 @@ impl IndexChanges {
     }
 
     fn add_name(&mut self, name: &str, change: &IndexChange) {
-        self.global_names.entry(unqualified_name(name).to_owned()).or_insert_with(|| change.clone());
+        self.global_names.entry(name.to_owned()).or_insert_with(|| change.clone());
     }
 
     fn add_unit(&mut self, unit: &UnitSnapshot, change: &IndexChange) {
-        let name = plain_name(&unit.name);
+        let name = unit.path.name();
         self.units.entry(unit.file.clone()).or_default().entry(name.to_owned()).or_insert_with(|| change.clone());
         // An overrun of `a(:)`, or of `a(i)` for an argument `i`, is reported at the call.
         if !unit.dummies.is_empty() {
@@ -148,7 +150,7 @@ impl IndexChanges {
 
     /// Returns the redefinition on which one of some integers depends.
     fn redefinition<'t>(&self, mut names: impl Iterator<Item = &'t str>) -> Option<IndexChange> {
-        names.find_map(|name| self.global_names.get(unqualified_name(name))).cloned()
+        names.find_map(|name| self.global_names.get(last_name(name))).cloned()
     }
 
     /// Adds the global integers that are computed from the redefined ones, as in `first = 1 - nh`, and the units whose
@@ -172,7 +174,7 @@ impl IndexChanges {
     }
 
     /// Returns the arrays whose bounds depend on a redefined integer, and records the widths of their halos.
-    fn dependent_arrays<'s>(&mut self, program: &'s Snapshot) -> BTreeMap<&'s str, IndexChange> {
+    fn dependent_arrays<'s>(&mut self, program: &'s Snapshot) -> BTreeMap<&'s EntityId, IndexChange> {
         let mut arrays = BTreeMap::new();
         for (array, bounds, written) in program.units.iter().flat_map(array_bounds) {
             arrays.extend(self.redefinition(names_in_list(bounds)).map(|change| (array, change)));
@@ -195,25 +197,25 @@ impl IndexChanges {
     }
 
     /// Adds the affected arrays, the units that use the local ones, and the procedures to which any is passed.
-    fn add_arrays(&mut self, arrays: &BTreeMap<&str, IndexChange>, program: &Snapshot) {
+    fn add_arrays(&mut self, arrays: &BTreeMap<&EntityId, IndexChange>, program: &Snapshot) {
         let procedures = program.units.iter().filter(|unit| unit.kind != UnitKind::Module);
-        let procedures = FxHashMap::from_iter(procedures.map(|unit| (unit.name.as_str(), unit)));
-        let owner = |array: &str| procedures.get(host_name(array));
+        let procedures = FxHashMap::from_iter(procedures.map(|unit| (&unit.path, unit)));
+        let owner = |array: &EntityId| procedures.get(array.unit()?);
         for (array, change) in arrays {
             match owner(array) {
                 Some(unit) => self.add_unit(unit, change),
-                None => self.add_name(array, change),
+                None => self.add_name(array.name(), change),
             }
         }
 
         for unit in &program.units {
             for array_use in unit.uses() {
-                let Some(change) = arrays.get(&*array_use.array) else { continue };
+                let Some(change) = arrays.get(&array_use.array) else { continue };
                 if owner(&array_use.array).is_some() {
                     self.add_unit(unit, change);
                 }
                 if let UseKind::Argument(callee, Some(_)) = &array_use.role {
-                    self.add_name(callee, change);
+                    self.add_name(callee.text(), change);
                 }
             }
         }
@@ -223,7 +225,7 @@ impl IndexChanges {
 /// Returns the name of a variable that a unit defines, if other files can use it.
 fn global_name<'t>(unit: &UnitSnapshot, target: &'t Target) -> Option<&'t str> {
     match target {
-        Target::Global(name) => Some(unqualified_name(name)),
+        Target::Global(name) | Target::Component(name) => Some(name),
         Target::Local(name) if unit.kind == UnitKind::Module => Some(name),
         Target::Local(_) | Target::Host(_) | Target::Argument(..) | Target::Tested(_) => None,
     }
@@ -246,15 +248,14 @@ fn redefined_globals<'s>(old: &[&'s UnitSnapshot], new: &[&'s UnitSnapshot]) -> 
 }
 
 /// Returns the arrays that a unit declares or allocates, with their bounds.
-fn array_bounds(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript], Option<&WrittenBounds>)> {
+fn array_bounds(
+    unit: &UnitSnapshot,
+) -> impl Iterator<Item = (&EntityId, &[SymbolicSubscript], Option<&WrittenBounds>)> {
     let allocations = unit.uses().filter(|array_use| array_use.role == UseKind::Allocate);
     let allocations = allocations.flat_map(|array_use| {
-        subscript_lists(array_use).map(|list| (&*array_use.array, list, array_use.written_bounds.as_deref()))
+        subscript_lists(array_use).map(|list| (&array_use.array, list, array_use.written_bounds.as_deref()))
     });
-    unit.arrays
-        .iter()
-        .map(|array| (array.array.as_str(), &*array.bounds, Some(&array.written_bounds)))
-        .chain(allocations)
+    unit.arrays.iter().map(|array| (&array.array, &*array.bounds, Some(&array.written_bounds))).chain(allocations)
 }
 
 /// Returns the subscripts of a use as they are written, and their values.
@@ -263,11 +264,11 @@ fn subscript_lists(array_use: &ArrayUse) -> impl Iterator<Item = &[SymbolicSubsc
 }
 
 /// Counts the statements of some units that may give each array its storage.
-fn allocation_counts<'s>(units: &[&'s UnitSnapshot]) -> BTreeMap<&'s str, usize> {
+fn allocation_counts<'s>(units: &[&'s UnitSnapshot]) -> BTreeMap<&'s EntityId, usize> {
     let mut counts = BTreeMap::new();
     for array_use in units.iter().flat_map(|unit| unit.uses()) {
         if array_use.role == UseKind::Allocate || array_use.operands.shares_bounds {
-            *counts.entry(&*array_use.array).or_default() += 1;
+            *counts.entry(&array_use.array).or_default() += 1;
         }
     }
     counts

@@ -3,16 +3,13 @@
 //! Snapshots are in lower case. The names in the Fortran get the letter case of the source when a message is printed.
 
 use std::fmt::Display;
+use std::mem::take;
+
+use camfort_semantics::code::{Code, Fortran};
 
 /// A sentence or a phrase. It does not implement `Display`, so that `format!` cannot turn its Fortran into prose.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(crate) struct Message(Vec<Part>);
-
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-enum Part {
-    Prose(String),
-    Fortran(String),
-}
+pub(crate) struct Message(Code);
 
 /// Joins prose and other messages: `message!(quoted(array), " has rank ", rank)`.
 macro_rules! message {
@@ -29,23 +26,23 @@ pub(crate) trait Phrase {
 
 impl<T: Display> Phrase for T {
     fn append_to(&self, message: &mut Message) {
-        message.0.push(Part::Prose(self.to_string()));
+        message.0 = take(&mut message.0).then_verbatim(&self.to_string());
     }
 }
 
 impl Phrase for Message {
     fn append_to(&self, message: &mut Message) {
-        message.0.extend_from_slice(&self.0);
+        message.0 = take(&mut message.0).then(&self.0);
     }
 }
 
 /// Returns a name, an expression or a list of bounds as a message.
-pub(crate) fn fortran(code: &(impl Display + ?Sized)) -> Message {
-    Message(vec![Part::Fortran(code.to_string())])
+pub(crate) fn fortran(code: &(impl Fortran + ?Sized)) -> Message {
+    Message(Code::new(code))
 }
 
 /// Like [`fortran`], but in quotes.
-pub(crate) fn quoted(code: &(impl Display + ?Sized)) -> Message {
+pub(crate) fn quoted(code: &(impl Fortran + ?Sized)) -> Message {
     message!("'", fortran(code), "'")
 }
 
@@ -60,17 +57,13 @@ impl Message {
         messages.into_iter().reduce(|list, next| message!(list, separator, next)).unwrap_or_default()
     }
 
-    /// Returns the text, with each piece of Fortran as `spell` writes it.
-    pub(crate) fn text_with(&self, spell: impl Fn(&str) -> String) -> String {
-        String::from_iter(self.0.iter().map(|part| match part {
-            Part::Prose(text) => text.clone(),
-            Part::Fortran(code) => spell(code),
-        }))
+    pub(crate) fn code(&self) -> &Code {
+        &self.0
     }
 
     /// Returns the text with its names in lower case.
     pub(crate) fn plain_text(&self) -> String {
-        self.text_with(str::to_owned)
+        self.0.to_string()
     }
 }
 
@@ -79,9 +72,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn prose_is_never_respelt() {
+    fn prose_keeps_its_spelling() {
         let arrays = Message::join(["a", "b"].map(quoted), " and ");
-        let message = message!(arrays, " have a bound (or ", 2, ") in ", fortran("(n)"));
-        assert_eq!(message.text_with(str::to_uppercase), "'A' and 'B' have a bound (or 2) in (N)");
+        let message = message!(arrays, " have a bound (or ", 2, ") in ", fortran(&Code::list(["n"])));
+        let spelling = |name: &str| ["A", "B", "N"].into_iter().find(|known| known.eq_ignore_ascii_case(name));
+        assert_eq!(message.code().spelt(spelling), "'A' and 'B' have a bound (or 2) in (N)");
     }
 }

@@ -3,8 +3,7 @@
 //! This is all that other comparisons need from `guard`. They get it from [`ProgramComparison::correspondence`] and
 //! [`ProgramComparison::element_maps`].
 //!
-//! - *path*: the lower-case name of a unit with its hosts, as in `module::procedure`;
-//! - *qualified name*: `unit::name`, `/block/name` or `type%component`, in lower case;
+//! - *path* and *identity*: see [`camfort_semantics::identity`];
 //! - *file*: the [name](camfort_project::workspace::program::SourceFile::name) of a file.
 //!
 //! An array of two items has the old version first, and is indexed by a [`Side`](camfort_project::workspace::Side).
@@ -16,5 +15,5 @@ pub use crate::align::correspondence::{
     Caller, Correspondence, PairRecord, Place, SharedName, UnitPair, Unpaired, VariablePair,
 };
 pub use crate::layout::elements::{ElementMap, ElementMaps, KeptDimension, Mapping, Resizing};
+pub use crate::snapshot::designators::last_name;
 pub use crate::snapshot::outline::{Designator, Lifetime, Step, path_of, text_of};
-pub use crate::snapshot::unqualified_name;

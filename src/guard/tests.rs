@@ -16,7 +16,7 @@ fn snapshot(files: &[(&str, &str)]) -> Snapshot {
     let session: Session<'_, Guard> = Session::new(&project, GuardOptions::default());
     let mut units: Vec<_> =
         files.iter().flat_map(|(name, text)| session.analyse(&project.view(Path::new(name), *text)).units).collect();
-    units.sort_by_key(|unit| (unit.name.clone(), unit.kind, unit.file.clone()));
+    units.sort_by_key(|unit| (unit.path.clone(), unit.kind, unit.file.clone()));
     let outlines = files
         .iter()
         .flat_map(|(name, text)| super::record::outlines(&project.view(Path::new(name), *text), name, true));
@@ -550,7 +550,7 @@ fn uses_that_no_changed_file_names_are_dropped() {
     let mut units = snapshot(&[("a.f90", text)]).units;
     retain_affected_uses(&mut units, &changed_words);
     let heads = |unit: usize| units[unit].statements.iter().map(|statement| &*statement.head).collect::<Vec<_>>();
-    let unit = |name: &str| units.iter().position(|unit| unit.name == name).expect("recorded");
+    let unit = |name: &str| units.iter().position(|unit| unit.path.name() == name).expect("recorded");
     assert_eq!(heads(unit("s")), ["do", "t=", "call paint"]);
     assert!(heads(unit("quiet")).is_empty());
     assert_eq!(units[unit("s")].arrays.len(), 5, "declarations stay");
@@ -565,4 +565,26 @@ fn blank_common_loses_members_like_a_named_block() {
         let [lost, _] = compare_sources(&before, &after).correspondence.unshared_members;
         assert_eq!(Vec::from_iter(lost), [format!("{block}y")]);
     }
+}
+
+/// Returns a module of 10 lines, whose type has an array with some bounds. Line 8 uses that array.
+fn module_with_type(module: &str, attribute: &str, bounds: &str) -> String {
+    format!(
+        "module {module}\n type{attribute} :: grid\n real :: t({bounds})\n end type\n type(grid) :: g\ncontains\n \
+         subroutine clear(i, j)\n g%t(i,j) = 0\n end subroutine\nend module\n"
+    )
+}
+
+#[test]
+fn types_of_one_name_differ_unless_the_standard_joins_them() {
+    for (attribute, stale_lines) in [("", &[8][..]), (", bind(c)", &[8, 13, 18])] {
+        let program = |bounds| module_with_type("ice", attribute, bounds) + &module_with_type("sea", attribute, "3,5");
+        assert_eq!(lines_with_class(&compare_sources(&program("3,5"), &program("5,3")), UseClass::Stale), stale_lines);
+    }
+}
+
+#[test]
+fn a_type_keeps_its_components_in_another_module() {
+    let comparison = compare_sources(&module_with_type("ice", "", "3,5"), &module_with_type("sea", "", "5,3"));
+    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [8]);
 }

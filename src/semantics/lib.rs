@@ -9,7 +9,7 @@
 //! 2. [`flow`] builds the control flow graph of a unit, with its loops and reaching definitions.
 //! 3. [`procedures`] computes the side effects of statements and procedures.
 //! 4. [`sums`] converts an integer expression to a linear sum, and [`expression`] any expression to a tree that
-//!    depends on no file.
+//!    depends on no file. [`identity`] does that for units and variables, and [`code`] prints both.
 //! 5. [`values`] translates expressions to symbolic terms, and lists the accesses to each variable.
 //!
 //! The example `array_reads` goes from the bytes of a file to its array reads:
@@ -33,8 +33,10 @@
 
 #![warn(missing_docs)]
 
+pub mod code;
 pub mod expression;
 pub mod flow;
+pub mod identity;
 pub mod names;
 pub mod procedures;
 pub mod sums;

@@ -29,7 +29,7 @@ pub(super) fn new_findings(
     results: &[ProcedureResult],
 ) -> Vec<Finding> {
     let mut files: BTreeMap<[&Path; 2], Vec<&ProcedureResult>> = BTreeMap::new();
-    for result in results.iter().filter(|result| result.is_procedure) {
+    for result in results.iter().filter(|result| result.unit.is_some()) {
         files.entry([&result.old_path, &result.path]).or_default().push(result);
     }
 

@@ -37,7 +37,7 @@ struct GuardFinding<'d> {
     array: Option<ArrayRecord<'d>>,
     /// With the other findings of a comparison: the use.
     #[serde(rename = "use", skip_serializing_if = "Option::is_none")]
-    use_: Option<UseRecord<'d>>,
+    use_: Option<UseRecord>,
     /// With G012 to G014: the inputs and the values of the run that shows the difference.
     #[serde(skip_serializing_if = "Option::is_none")]
     difference: Option<DifferenceRecord>,

@@ -27,6 +27,7 @@ use camfort_guard::{
 use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
 use camfort_project::workspace::revision::{self, CloneGaps, Revision};
 use camfort_project::workspace::{Driver, Side, SourceOptions, SummaryCache};
+use camfort_semantics::identity::EntityId;
 use camfort_stencil::CheckOptions;
 use clap::{Args, ValueEnum};
 
@@ -246,9 +247,9 @@ fn refuse_partial_selection(option: &str, rules: &[&'static Rule], options: &Out
 }
 
 /// Returns the note that lists the arrays whose layout has followed that of the `edited` ones, or an empty string.
-fn followers_note(comparison: &ProgramComparison, edited: &BTreeSet<String>) -> String {
-    let followers =
-        Vec::from_iter(comparison.changed_arrays().map(|(array, _)| array).filter(|array| !edited.contains(*array)));
+fn followers_note(comparison: &ProgramComparison, edited: &BTreeSet<EntityId>) -> String {
+    let arrays = comparison.changed_arrays().map(|(array, _)| array);
+    let followers = Vec::from_iter(arrays.filter(|array| !edited.contains(array)).map(EntityId::to_string));
     if followers.is_empty() {
         return String::new();
     }
@@ -285,7 +286,7 @@ impl GuardRun<'_> {
         let mut edited_arrays = BTreeSet::new();
         if fix_code {
             let arrays = outcome.comparison.changed_arrays().filter(|&(_, is_inherited)| !is_inherited);
-            edited_arrays.extend(arrays.map(|(array, _)| array.to_owned()));
+            edited_arrays.extend(arrays.map(|(array, _)| array.clone()));
             for _ in 0..MAX_REPAIR_ROUNDS {
                 let is_changed =
                     edits.repair(&recordings.project, &outcome.groups, &output_settings.output, &is_editable)?;

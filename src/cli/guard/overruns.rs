@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Location, Severity, sort_findings};
-use camfort_guard::pairing::unqualified_name;
+use camfort_guard::pairing::last_name;
 use camfort_guard::{GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope, USE_NOT_COMPARED, add_places};
 use camfort_lint_rules::Family;
 use camfort_lint_rules::undefined::{ELEMENTS_NOT_DEFINED, NOT_ALLOCATED, Undefined};
@@ -20,6 +20,7 @@ use camfort_project::program::ProgramModel;
 use camfort_project::program::calls::{CallSite, FileCalls};
 use camfort_project::workspace::program::{Program, SourceFile};
 use camfort_project::workspace::{Driver, OtherFiles, Project, SourceOptions};
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_shapes::{Selection, ShapeOptions, Shapes};
 use camfort_syntax::UnitId;
@@ -251,13 +252,14 @@ fn is_for_other_build(finding: &Finding) -> bool {
 fn has_layout_error(PlacedFinding { finding, unit, statement }: &PlacedFinding, outcome: &GuardOutcome) -> bool {
     let mentions = |name: &str| camfort_source::words(statement.as_bytes()).any(|word| word == name.as_bytes());
     outcome.groups.iter().any(|group| {
-        let name = unqualified_name(&group.array);
+        let name = group.array.name();
         // `module::procedure::name` has namesakes in other procedures.
-        let procedure = group.array.rsplit_once("::").and_then(|(owner, _)| owner.rsplit_once("::"));
-        let is_visible = procedure.is_none_or(|(_, owner)| unit.as_deref() == Some(owner));
-        let is_named = finding.subjects.iter().any(|subject| unqualified_name(subject) == name) || mentions(name);
+        let procedure = group.array.unit().filter(|owner| owner.host().is_some());
+        let is_visible = procedure.is_none_or(|owner| unit.as_deref() == Some(owner.name()));
+        let is_named = finding.subjects.iter().any(|subject| last_name(subject) == name) || mentions(name);
         // Wrong bounds of a local array contradict the other statements of its procedure, and the calls of that.
-        let owner = group.array.rsplit("::").nth(1);
+        // A name does not tell which of several twins it means.
+        let owner = procedure.or(group.array.unit().filter(|owner| owner.file().is_none())).map(UnitPath::name);
         let is_local = owner.is_some_and(|owner| unit.as_deref() == Some(owner) || mentions(owner));
 
         let mut errors = group.uses.iter().filter(|known| known.severity == Severity::Error && !is_review(known));

@@ -63,7 +63,7 @@ impl GuardRun<'_> {
 
         let levels = &self.settings.stencils.levels;
         let mut findings = Vec::new();
-        if compared.results.iter().any(|result| result.is_procedure) {
+        if compared.results.iter().any(|result| result.unit.is_some()) {
             let correspondence = outcome.comparison.correspondence();
             let old_files = &self.scope.compared().old.files;
             findings =
@@ -110,9 +110,7 @@ fn withdraw_faulty_procedures(compared: &mut ComparedResults, faults: &[Finding]
 
 fn equivalent_procedures(compared: &ComparedResults) -> Vec<EquivalentProcedure<'_>> {
     let results = compared.results.iter().filter(|result| result.verdict <= Verdict::SameUpToRounding);
-    Vec::from_iter(results.map(|result| EquivalentProcedure {
-        path: &result.procedure,
-        dummies: &result.dummies,
-        location: &result.location,
+    Vec::from_iter(results.filter_map(|result| {
+        Some(EquivalentProcedure { path: result.unit.as_ref()?, dummies: &result.dummies, location: &result.location })
     }))
 }

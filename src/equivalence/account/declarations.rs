@@ -13,7 +13,6 @@ use crate::changes::facts::{Aspect, Change, ChangedFact, Subject};
 use crate::changes::text::ChangedText;
 use crate::rules;
 use crate::verdict::OtherChange;
-use crate::wording::last_name;
 
 impl Auditor<'_, '_> {
     /// Returns the reason for each line with a changed fact, and the verdicts on the facts that no run has tested.
@@ -31,7 +30,7 @@ impl Auditor<'_, '_> {
                 *known = reason.max(*known);
             }
 
-            let name = last_name(&fact.subject.name);
+            let name = fact.subject.name.as_str();
             if !matches!(reason, Reason::Declaration | Reason::OtherValue) || refuted_words.contains(name) {
                 continue;
             }
@@ -64,7 +63,7 @@ impl Auditor<'_, '_> {
     /// are unknown.
     fn judge_fact(&self, fact: &ChangedFact, is_in_library: &dyn Fn() -> bool) -> Reason {
         let subject = &fact.subject;
-        let unit = subject.owner.split("::").nth(1).unwrap_or(&subject.owner);
+        let unit = subject.owner.names().nth(1).unwrap_or(subject.owner.name());
         let is_selected = self.selection.has_name(fact.file, unit)
             // A COMMON block links units that do not name each other, so the name of a BLOCK DATA unit cannot decide.
             || subject.aspect == Aspect::CommonValue
@@ -109,9 +108,9 @@ impl Auditor<'_, '_> {
         let place = new.clone().or_else(|| old_text.map(|(text, line)| text.new_place(line))).or(old.clone())?;
         let (cause, clause) = description(&fact.subject);
         let mut change =
-            OtherChange { owner: fact.subject.owner.clone(), ..untested_text(place.clone(), cause, &clause) };
+            OtherChange { owner: fact.subject.owner.to_string(), ..untested_text(place.clone(), cause, &clause) };
         if reason == Reason::OtherValue {
-            let message = format!("'{}' has another initial value than before", fact.subject.name);
+            let message = format!("'{}' has another initial value than before", fact.subject.label());
             change.cause = None;
             change.finding = Finding::new(&rules::RESULTS_DIFFER, place, message);
             change.finding.set_help("restore the value, or accept the new one with --write-baseline");
@@ -134,7 +133,8 @@ impl Auditor<'_, '_> {
 }
 
 /// Returns the cause and a clause for a changed fact.
-fn description(Subject { aspect, name, .. }: &Subject) -> (Cause, String) {
+fn description(subject @ Subject { aspect, .. }: &Subject) -> (Cause, String) {
+    let name = subject.label();
     let clause = match aspect {
         Aspect::Visibility | Aspect::Declaration => {
             format!("'{name}' is declared differently now, and only code outside the project can use it")

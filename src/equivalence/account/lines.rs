@@ -7,6 +7,7 @@ use camfort_diagnostics::{Location, paths};
 use camfort_interpreter::program::ProgramUnit;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::words::FileWords;
+use camfort_semantics::identity::UnitPath;
 use camfort_source::{SourceText, Span, contains_word, disabled_lines, is_conditional_line};
 use camfort_syntax::{StatementId, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -20,7 +21,6 @@ use crate::changes::text::{ChangedText, Item, items};
 use crate::changes::variant::Variant;
 use crate::changes::versions::is_procedure;
 use crate::verdict::{OtherChange, Verdict};
-use crate::wording::last_name;
 
 /// The directives of the C preprocessor whose whole effect shows in the statements of each configuration.
 const EXPANDED_DIRECTIVES: [&str; 9] = ["define", "elif", "else", "endif", "if", "ifdef", "ifndef", "include", "undef"];
@@ -88,7 +88,7 @@ struct Entry<'a> {
     hunk: usize,
     reason: Reason,
     /// The old path of the unit around it, if the reason needs a finding.
-    unit: Option<String>,
+    unit: Option<UnitPath>,
 }
 
 impl<'a, 'p> Auditor<'a, 'p> {
@@ -279,8 +279,10 @@ impl<'a, 'p> Auditor<'a, 'p> {
             let path = procedure.path();
             let is_replaced_program = file.tree.units[procedure.id].kind == UnitKind::MainProgram
                 && other_version.is_some_and(|other| other.tree.has_main_program());
-            let callers =
-                self.results.iter().filter(|result| result.reached[side].contains(&path) || result.procedure == path);
+            let callers = self
+                .results
+                .iter()
+                .filter(|result| result.reached[side].contains(&path) || result.unit.as_ref() == Some(&path));
             let unreached = if is_replaced_program { Reason::Unread } else { Reason::Unused };
             return callers.map(|result| by_verdict(result.verdict, Reason::Dependents)).max().unwrap_or(unreached);
         };
@@ -288,8 +290,8 @@ impl<'a, 'p> Auditor<'a, 'p> {
         let new = variant.units[New];
         let path = new.path();
         let mut results = self.procedures.iter().zip(self.results);
-        let result =
-            results.find(|(changed, result)| changed.unit().file.id == new.file.id && result.procedure == path);
+        let result = results
+            .find(|(changed, result)| changed.unit().file.id == new.file.id && result.unit.as_ref() == Some(&path));
 
         let changed = variant.changed_statements(side, unit);
         // Only executable statements are aligned. Any other may be the reason why the procedure has a result.
@@ -309,7 +311,7 @@ impl<'a, 'p> Auditor<'a, 'p> {
     /// Returns a verdict for each text in which a line that was not read as Fortran has a changed name or macro.
     fn unseen_users<'i>(&self, texts: impl Iterator<Item = &'i [Inclusion<'i>]>) -> Vec<OtherChange> {
         let facts = self.dependents.facts.iter().filter(|fact| fact.is_redeclaration());
-        let mut names = FxHashSet::from_iter(facts.map(|fact| last_name(&fact.subject.name).to_owned()));
+        let mut names = FxHashSet::from_iter(facts.map(|fact| fact.subject.name.clone()));
         for text in &self.files.texts {
             let definitions = text.changed_items(Old).filter(|item| matches!(item.directive(), Some(("define", _))));
             // A `#define` with the same text among the new items still has its value.

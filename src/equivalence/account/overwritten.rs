@@ -22,6 +22,9 @@ const MAX_PROCEDURES: usize = 100;
 
 impl Auditor<'_, '_> {
     pub(super) fn is_overwritten(&self, subject: &Subject) -> bool {
+        if subject.type_name.is_some() {
+            return false;
+        }
         let name = subject.name.as_str();
         let all_units = Vec::from_iter(self.files_with(name).flat_map(units));
         let Some(owner) = all_units.iter().find(|unit| unit.path() == subject.owner) else { return false };
@@ -106,14 +109,14 @@ impl Search<'_> {
     fn statement(&mut self, unit: ProgramUnit<'_>, id: StatementId) -> FirstAccess {
         let file = unit.file;
         let kind = &file.tree.statements[id].kind;
-        let wanted = format!("{}::{}", self.subject.owner, self.subject.name);
+        let wanted = self.subject.owner.entity(&self.subject.name);
         let mut may_read =
             matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) || file.has_implicit_call(id);
         let mut assigns = false;
         file.walk_entities(id, |entity, reference, access| {
             let symbol = entity.symbol();
-            // A variable of a BLOCK or an associate name has the qualified name of the variable that it hides.
-            if entity.qualified_name() == wanted && access != Access::Initialized {
+            // A variable of a BLOCK or an associate name has the identity of the variable that it hides.
+            if entity.identity() == wanted && access != Access::Initialized {
                 let is_of_unit = matches!(file.names.scope_kind(symbol.scope), ScopeKind::Unit(_));
                 let is_assigned = is_of_unit && access == Access::Assigned && reference.as_name().is_some();
                 assigns |= is_assigned;

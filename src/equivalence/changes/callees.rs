@@ -8,6 +8,7 @@ use std::hash::Hash;
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_project::program::calls::{Overload, call_site, operator_overloads};
 use camfort_project::workspace::Side::New;
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{InterfaceDummy, OperatorName, SpecificName, SpecificProcedure, SymbolType};
 use camfort_syntax::{Expression, Reference};
 
@@ -112,20 +113,24 @@ impl Normaliser<'_, '_> {
         }
     }
 
-    fn old_path(&self, path: String) -> String {
-        self.meanings.pair.surroundings.old_path(self.meanings.side, path)
+    /// Prints the old path of a procedure. The text enters the fingerprints in baselines.
+    fn old_path(&self, path: UnitPath) -> String {
+        self.meanings.pair.surroundings.old_path(self.meanings.side, path).to_string()
     }
 }
 
 /// Returns the path of a specific procedure in the version of a file.
-fn path_of(file: &File, procedure: &SpecificProcedure<'_>) -> String {
+fn path_of(file: &File, procedure: &SpecificProcedure<'_>) -> UnitPath {
     match procedure.name {
         SpecificName::Symbol(id) if procedure.interface.is_some_and(|interface| interface.is_external) => {
-            Entity { file, id }.name().to_owned()
+            UnitPath::top_level(Entity { file, id }.name())
         }
-        SpecificName::Symbol(id) => Entity { file, id }.qualified_name(),
-        SpecificName::InModule(origin) => format!("{}::{}", origin.module, origin.name),
-        SpecificName::External(name) => name.to_owned(),
+        SpecificName::Symbol(id) => {
+            let entity = Entity { file, id }.identity();
+            entity.unit().map_or_else(|| UnitPath::top_level(entity.name()), |host| host.child(entity.name()))
+        }
+        SpecificName::InModule(origin) => UnitPath::top_level(origin.module).child(origin.name),
+        SpecificName::External(name) => UnitPath::top_level(name),
     }
 }
 

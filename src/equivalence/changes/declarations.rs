@@ -126,7 +126,7 @@ impl<'m> Normaliser<'_, 'm> {
             (variable.common_block(), offset).hash(&mut hasher);
         } else if symbol.use_associated && !symbol.is_doubtful {
             // A procedure that has moved to another module may see a namesake there.
-            variable.qualified_name().hash(&mut hasher);
+            variable.identity().to_string().hash(&mut hasher);
         } else {
             // `real :: x = 0` implies SAVE.
             (symbol.is_saved || declaration.is_initialised(), self.locality(variable)).hash(&mut hasher);
@@ -239,7 +239,7 @@ impl<'m> Normaliser<'_, 'm> {
             return FxBuildHasher.hash_one((name, may_be_one_sided && self.program().external(file, name).is_some()));
         }
         let is_internal = file.names.origin(&file.tree, id).is_none() && procedure.owner().is_some_and(is_procedure);
-        FxBuildHasher.hash_one((!is_internal).then(|| procedure.qualified_name()))
+        FxBuildHasher.hash_one((!is_internal).then(|| procedure.identity().to_string()))
     }
 
     /// Describes the declared or implicit type of an entity.

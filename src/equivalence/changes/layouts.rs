@@ -7,6 +7,7 @@ use camfort_guard::pairing::{ElementMap, ElementMaps, KeptDimension, Mapping, Re
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_interpreter::{Axis, Layout, Margins};
 use camfort_project::workspace::Side::{self, Old};
+use camfort_semantics::identity::EntityId;
 
 use super::files::FileNames;
 
@@ -39,30 +40,34 @@ pub(crate) struct Layouts {
 impl Layouts {
     /// Returns the worst mapping of the arrays and components that a plain name may denote in a run of a new unit.
     pub(crate) fn mapping(&self, unit: ProgramUnit<'_>, name: &str) -> Mapping {
-        let is_meant = |array: &str| {
-            array.contains('%') || unit.declared(name).is_none_or(|local| local.qualified_name() == array)
+        let is_meant = |array: &EntityId| {
+            array.is_component() || unit.declared(name).is_none_or(|local| local.identity() == *array)
         };
         let arrays = self.maps.incomplete_mappings(name).iter().filter(|(array, _)| is_meant(array));
         arrays.map(|&(_, mapping)| mapping).max().unwrap_or(Mapping::Complete)
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.names().next().is_none()
+        self.arrays().next().is_none()
     }
 
-    /// Returns the layout of an array of one version, given its qualified name. `file` returns the file that declares
-    /// it, if that is known.
-    pub(crate) fn get<'f>(&self, side: Side, array: &str, file: impl Fn() -> Option<&'f File>) -> Option<&ElementMap> {
+    /// Returns the layout of an array of one version. `file` returns the file that declares it, if that is known.
+    pub(crate) fn get<'f>(
+        &self,
+        side: Side,
+        array: &EntityId,
+        file: impl Fn() -> Option<&'f File>,
+    ) -> Option<&ElementMap> {
         self.maps.get(side, array, |name| file().is_none_or(|file| self.file_names.of(side, file) == Some(name)))
     }
 
     /// Returns the layout of a variable of one version.
     pub(crate) fn of(&self, side: Side, array: Entity<'_>) -> Option<&ElementMap> {
-        self.get(side, &array.qualified_name(), || Some(array.file))
+        self.get(side, &array.identity(), || Some(array.file))
     }
 
-    /// Returns the qualified names of the arrays in the new version.
-    pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
+    /// Returns the arrays in the new version.
+    pub(crate) fn arrays(&self) -> impl Iterator<Item = &EntityId> {
         self.maps.mapped_arrays()
     }
 

@@ -9,6 +9,7 @@ use std::hash::{Hash, Hasher};
 use camfort_interpreter::program::{FileId, ProgramUnit};
 use camfort_project::workspace::Side;
 use camfort_semantics::flow::{Jumps, may_jump};
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{SymbolId, TypeId};
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
@@ -23,7 +24,7 @@ pub(super) enum Declared {
     /// An entity, with or without its shape.
     Entity(FileId, SymbolId, bool),
     /// A component, by its module and as `type%name`.
-    Component(Option<String>, String),
+    Component(Option<String>, EntityId),
     /// All components of a type.
     Contents(FileId, TypeId),
 }
@@ -31,7 +32,7 @@ pub(super) enum Declared {
 /// The meanings of the statements of one version of a unit.
 pub(crate) struct Meanings<'m> {
     pub(crate) unit: ProgramUnit<'m>,
-    pub(crate) path: String,
+    pub(crate) path: UnitPath,
     pub(crate) side: Side,
     pub(crate) pair: &'m ProgramPair<'m>,
     /// The labels to which the unit may jump, in their order, each with its number in the old version.

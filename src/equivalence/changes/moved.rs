@@ -7,6 +7,7 @@ use camfort_diagnostics::Location;
 use camfort_guard::pairing::{Designator, ElementMap, KeptDimension, Lifetime, Step, path_of, text_of};
 use camfort_interpreter::program::Entity;
 use camfort_project::workspace::Side::{New, Old};
+use camfort_semantics::identity::EntityPath;
 use camfort_semantics::names::SymbolKind;
 use camfort_source::Span;
 use camfort_syntax::*;
@@ -40,7 +41,7 @@ impl<'m> Normaliser<'_, 'm> {
         self.meanings.has_moves.set(true);
         let result =
             entity.symbol().type_.map(|type_| (type_.bytes(), type_.length, self.mark(signature.has_other_result())));
-        let operator = Operator::Call(fingerprint((units[Old].path(), result)));
+        let operator = Operator::Call(fingerprint((units[Old].path().to_string(), result)));
         Some(Term::new(operator, vec![self.actual_arguments(&signature, call)], self.reference_type(reference)))
     }
 
@@ -106,11 +107,11 @@ impl<'m> Normaliser<'_, 'm> {
 
     fn designator(&self, reference: &Reference) -> Option<Designator> {
         let entity = self.file.entity_at(self.id, reference)?;
-        Designator::new(self.context(), entity.id, entity.qualified_name(), &reference.parts[1..])
+        Designator::new(self.context(), entity.id, entity.identity(), &reference.parts[1..])
     }
 
     /// Returns whether an actual argument is the whole variable that both versions know by this name.
-    fn is_variable(&self, argument: &Argument, identity: &str) -> bool {
+    fn is_variable(&self, argument: &Argument, identity: &EntityPath) -> bool {
         let reference =
             argument.reference().filter(|reference| reference.parts.iter().all(|part| part.lists.is_empty()));
         // The runs of the callee must guess bounds that are not declared.
@@ -128,7 +129,7 @@ impl<'m> Normaliser<'_, 'm> {
                 &self.meanings.path,
                 &designator,
             );
-            shared.map_or_else(|| path_of(&designator.steps), |name| name.text) == identity
+            shared.map_or_else(|| path_of(&designator.steps) == *identity, |name| name.text == identity.to_string())
         })
     }
 
@@ -137,9 +138,11 @@ impl<'m> Normaliser<'_, 'm> {
         let Meanings { pair, side, .. } = *self.meanings;
         let program = &pair.programs[side];
         let layout = |(position, step): (usize, &Step)| {
-            pair.surroundings.layouts.get(side, &step.name, || match position {
+            pair.surroundings.layouts.get(side, &step.id, || match position {
                 0 => Some(program.home(entity).file),
-                _ => Some(program.derived_type(self.file, self.file.names.scope_of(self.id), step.owner())?.file),
+                _ => {
+                    Some(program.derived_type(self.file, self.file.names.scope_of(self.id), step.id.owner_name())?.file)
+                }
             })
         };
         designator.steps.iter().enumerate().map(layout).collect()
@@ -175,7 +178,7 @@ impl<'m> Normaliser<'_, 'm> {
                 .filter(|(position, _)| *position < steps.len() && !paired.contains(position))
                 .map(|(_, hash)| hash),
         );
-        let mark = self.unmatched(unpaired_steps.map(|position| steps[position].unqualified_name()));
+        let mark = self.unmatched(unpaired_steps.map(|position| steps[position].name()));
         let key = Key(fingerprint((name, variable, moved, components, mark)));
         let origin = Origin { file: entity.file.id, symbol: entity.id, is_whole: steps.len() == 1 };
         let type_ = self.reference_type(&Reference { parts: parts.iter().cloned().collect() });

@@ -5,6 +5,7 @@ use camfort_interpreter::hash::hash_text;
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
 use camfort_interpreter::{Holder, Move, initial_values};
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::{EntityId, EntityPath};
 use rustc_hash::FxHashMap;
 
 use super::signature::Signature;
@@ -32,10 +33,10 @@ pub(crate) fn check_initial_values(
         let [old, new] = [Old, New].map(|side| {
             let place = &pair.places[side];
             let components =
-                Vec::from_iter(place.steps[usize::from(place.lifetime.is_some())..].iter().map(Step::unqualified_name));
-            let names = correspondence.paths_of(side, position).map(|path| path.split('%').next().unwrap_or(path));
+                Vec::from_iter(place.steps[usize::from(place.lifetime.is_some())..].iter().map(Step::name));
+            let roots = correspondence.paths_of(side, position).map(|path| &path.root);
             // Any one unit may initialise a member of a COMMON block.
-            let declarations = names.filter_map(|name| holders[side].get(name)).flatten();
+            let declarations = roots.filter_map(|root| holders[side].get(root)).flatten();
             let values = declarations.map(|&holder| initial_values(&programs[side], holder, &components));
             values.collect::<Option<Vec<_>>>().map(|values| values.concat())
         });
@@ -48,15 +49,19 @@ pub(crate) fn check_initial_values(
     }
 }
 
-/// Returns the variables that some files declare by their qualified names, and their types by their names.
-fn holders<'p>(program: &'p Program<'p>, files: &[&'p File]) -> FxHashMap<String, Vec<Holder<'p>>> {
-    let mut holders: FxHashMap<String, Vec<Holder<'p>>> = FxHashMap::default();
+/// Returns the variables that some files declare, and the type of each component.
+fn holders<'p>(program: &'p Program<'p>, files: &[&'p File]) -> FxHashMap<EntityId, Vec<Holder<'p>>> {
+    let mut holders: FxHashMap<EntityId, Vec<Holder<'p>>> = FxHashMap::default();
     for unit in files.iter().flat_map(|&file| units(file)) {
         for name in unit.file.entities().filter(|entity| entity.symbol().scope == unit.scope()).map(Entity::name) {
             let Some(entity) = unit.declared(name) else { continue };
             match program.derived_type(unit.file, unit.scope(), name) {
-                Some(type_) => holders.entry(name.to_owned()).or_default().push(Holder::Type(type_)),
-                None => holders.entry(entity.qualified_name()).or_default().push(Holder::Variable(entity)),
+                Some(type_) => {
+                    for component in type_.own_components() {
+                        holders.entry(component.identity()).or_default().push(Holder::Type(type_));
+                    }
+                }
+                None => holders.entry(entity.identity()).or_default().push(Holder::Variable(entity)),
             }
         }
     }
@@ -67,7 +72,7 @@ fn holders<'p>(program: &'p Program<'p>, files: &[&'p File]) -> FxHashMap<String
 #[derive(Default)]
 pub(crate) struct Moves {
     /// The moves by their paths.
-    pub(crate) moves: FxHashMap<String, Move>,
+    pub(crate) moves: FxHashMap<EntityPath, Move>,
     /// For the hash of each storage that exchanges variables with others, the hash that stands for them all.
     pub(crate) storages: FxHashMap<u64, u64>,
 }
@@ -96,8 +101,8 @@ impl Moves {
 
             let steps = &pair.places[side].steps;
             let other = &pair.places[side.other()].steps;
-            let identity = hash_text(&pair.identity);
-            let found = moves.moves.entry(path.to_owned()).or_default();
+            let identity = hash_text(pair.identity.to_string());
+            let found = moves.moves.entry(path.clone()).or_default();
             found.identity = Some(identity);
             found.is_input = has(Lifetime::Saved) != [true; 2];
             found.is_by_position =
@@ -105,11 +110,9 @@ impl Moves {
                     && pair.places.iter().all(|place| place.last().rank == place.rank());
 
             // If `x(:)` has become `p(:)%x`, the array `p` has `x` as a column.
-            let ends =
-                path.match_indices('%').map(|(end, _)| end).skip(usize::from(pair.places[side].lifetime.is_none()));
-            for (end, step) in ends.zip(steps) {
+            for (parent, step) in path.parents().zip(steps) {
                 let is_column = step.rank > 0 && other.last().is_some_and(|last| last.rank == step.rank);
-                let parent = moves.moves.entry(path[..end].to_owned()).or_default();
+                let parent = moves.moves.entry(parent).or_default();
                 if is_column {
                     parent.columns.push(identity);
                 }
@@ -120,13 +123,8 @@ impl Moves {
         let is_global = |pair: &&VariablePair| pair.places.iter().all(|place| place.lifetime == Some(Lifetime::Global));
         for pair in correspondence.variables().iter().filter(is_global) {
             moves.join(pair.places.each_ref().map(|place| {
-                let variable = &place.steps[0];
                 // All members of a COMMON block share the storage of that block.
-                hash_text(if variable.name.starts_with('/') {
-                    variable.owner().trim_matches('/')
-                } else {
-                    &variable.name
-                })
+                place.common_block().map_or_else(|| hash_text(place.steps[0].id.to_string()), hash_text)
             }));
         }
         moves

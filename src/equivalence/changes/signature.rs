@@ -10,6 +10,7 @@ use camfort_interpreter::{DummyRole, Extent};
 use camfort_math::symbolic::Affine;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::expression::ResolvedExpression;
+use camfort_semantics::identity::EntityPath;
 use camfort_semantics::names::SymbolKind;
 use camfort_semantics::sums::{integer_literal, linear_sum};
 use camfort_syntax::{DimensionSpec, Expression};
@@ -77,13 +78,13 @@ impl<'p> Signature<'p> {
     }
 
     /// Returns the new position of an old dummy argument, given the [identities](Signature::identity) of all.
-    fn new_position(&self, [old_names, new_names]: &[Vec<&str>; 2], old: usize) -> Option<usize> {
+    fn new_position(&self, [old_names, new_names]: &[Vec<String>; 2], old: usize) -> Option<usize> {
         // The same position comes first, because all alternate returns have the name `*`.
-        let name = old_names[old];
-        if new_names.get(old) == Some(&name) {
+        let name = &old_names[old];
+        if new_names.get(old) == Some(name) {
             return Some(old);
         }
-        if let Some(new) = new_names.iter().position(|&new_name| new_name == name) {
+        if let Some(new) = new_names.iter().position(|new_name| new_name == name) {
             return Some(new);
         }
 
@@ -95,12 +96,13 @@ impl<'p> Signature<'p> {
     }
 
     fn variable_pair(&self, side: Side, dummy: Entity<'_>) -> Option<&'p VariablePair> {
-        self.pair.surroundings.correspondence.pair(side, &self.units[side].path(), &dummy.qualified_name())
+        self.pair.surroundings.correspondence.pair(side, &self.units[side].path(), &dummy.identity().into())
     }
 
     /// Returns the name by which both versions know a dummy argument.
-    pub(crate) fn identity(&self, side: Side, dummy: Option<Entity<'p>>) -> &'p str {
-        dummy.map_or("*", |dummy| self.variable_pair(side, dummy).map_or(dummy.name(), |pair| &pair.identity))
+    pub(crate) fn identity(&self, side: Side, dummy: Option<Entity<'p>>) -> String {
+        let Some(dummy) = dummy else { return "*".to_owned() };
+        self.variable_pair(side, dummy).map_or_else(|| dummy.name().to_owned(), |pair| pair.identity.to_string())
     }
 
     /// Returns whether two dummy arguments have the same type, and the same rank or a known change of it.
@@ -114,7 +116,8 @@ impl<'p> Signature<'p> {
     fn fate(&self, side: Side, dummy: Entity<'p>) -> Fate<'p> {
         let correspondence = &self.pair.surroundings.correspondence;
         let unit = self.units[side];
-        let prefix = format!("{}%", dummy.qualified_name());
+        let identity = dummy.identity();
+        let is_component = |path: &EntityPath| path.root == identity && !path.components.is_empty();
         let is_other_variable =
             |pair: &&VariablePair| pair.scope.is_some() || pair.places[side.other()].steps.len() > 1;
         let is_size = || {
@@ -128,9 +131,7 @@ impl<'p> Signature<'p> {
 
         match self.variable_pair(side, dummy).filter(is_other_variable) {
             Some(pair) => Fate::Replaced(pair),
-            None if correspondence.pairs_in(side, &unit.path()).any(|(path, _)| path.starts_with(&prefix)) => {
-                Fate::Dissolved
-            }
+            None if correspondence.pairs_in(side, &unit.path()).any(|(path, _)| is_component(path)) => Fate::Dissolved,
             None if is_size() => Fate::Size,
             None if side == New && dummy.symbol().is_optional && is_new() => Fate::Absent,
             None if is_unused(&self.pair.programs[side], unit, dummy) => Fate::Unused,
@@ -163,7 +164,7 @@ impl<'p> Signature<'p> {
 
     /// Returns the only dummy argument of `side` that the other version replaces by `size(array, dimension)`.
     fn size_argument(&self, side: Side, array: Entity<'_>, dimension: usize) -> Option<SymbolicExtent> {
-        let dummy = self.pair.surroundings.correspondence.size_argument(side, &array.qualified_name(), dimension)?;
+        let dummy = self.pair.surroundings.correspondence.size_argument(side, &array.identity(), dimension)?;
         Some(Affine::atom(ResolvedExpression::variable(dummy)))
     }
 
@@ -246,7 +247,7 @@ impl<'p> Signature<'p> {
     pub(crate) fn variable(&self, side: Side, pair: &VariablePair) -> Option<Entity<'p>> {
         let place = Some(&pair.places[side.other()]).filter(|place| place.lifetime == Some(Lifetime::Global))?;
         let ([variable], [_]) = (&place.steps[..], &pair.places[side].steps[..]) else { return None };
-        self.pair.programs[side].module(self.units[side].file, variable.owner())?.declared(variable.unqualified_name())
+        self.pair.programs[side].module(self.units[side].file, variable.id.unit()?.name())?.declared(variable.name())
     }
 
     /// Returns the roles of one version's dummy arguments in a run.

@@ -29,12 +29,13 @@ impl<'m> Normaliser<'_, 'm> {
 
     /// Hashes the declaration of a component, without its default. A known change of its layout does not count.
     pub(super) fn component(&self, file: &'m File, owner: &DerivedTypeTable, component: &TypeComponent) -> u64 {
-        let name = format!("{}%{}", owner.name, component.name);
-        self.cached(Declared::Component(owner.module.clone(), name.clone()), || {
+        let identity = owner.identity().component(&component.name);
+        self.cached(Declared::Component(owner.module.clone(), identity.clone()), || {
             let Some(type_) = self.definition(file, owner) else { return 0 };
             let declared = type_.own_components().into_iter().find(|declared| declared.name == component.name);
             let declaration = declared.map(|declared| declared.declaration).unwrap_or_default();
-            let layout = self.meanings.pair.surroundings.layouts.get(self.meanings.side, &name, || Some(type_.file));
+            let layout =
+                self.meanings.pair.surroundings.layouts.get(self.meanings.side, &identity, || Some(type_.file));
 
             let mut hasher = FxHasher::default();
             // Without IMPLICIT NONE, `procedure(f), pointer :: p` has the type of its first letter.

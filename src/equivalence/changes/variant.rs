@@ -5,6 +5,7 @@ use std::sync::Arc;
 use camfort_guard::pairing::UnitPair;
 use camfort_interpreter::program::{Entity, ProgramUnit, Site};
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::UnitPath;
 use camfort_syntax::*;
 use rustc_hash::FxHashSet;
 
@@ -44,7 +45,7 @@ impl<'p> Variant<'p> {
     /// Returns whether a callee of `side` has no runs of its own, because only one version has it or its arguments have
     /// changed.
     pub(crate) fn is_tested_by_callers(&self, side: Side, callee: ProgramUnit<'_>) -> bool {
-        let has_unconfirmed_arguments = |paths: &FxHashSet<String>| {
+        let has_unconfirmed_arguments = |paths: &FxHashSet<UnitPath>| {
             let new = if side == New { Some(callee) } else { self.counterpart(Old, callee) };
             new.is_some_and(|unit| paths.contains(&unit.path()))
         };
@@ -145,7 +146,7 @@ impl<'p> Variant<'p> {
         let path = self.units[side].path();
         let procedures = correspondence.units().iter().map(UnitPair::names);
         let variables = correspondence.variables().iter().filter(|pair| pair.holds_in(side, &path));
-        let variables = variables.map(|pair| pair.places.each_ref().map(|place| place.last().unqualified_name()));
+        let variables = variables.map(|pair| pair.places.each_ref().map(|place| place.last().name()));
         let others = procedures
             .chain(variables)
             .filter(|names| words.contains(names[side]))

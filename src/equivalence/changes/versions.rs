@@ -5,11 +5,12 @@ use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
 use camfort_guard::ProgramComparison;
-use camfort_guard::pairing::{Correspondence, Lifetime, UnitPair, VariablePair, unqualified_name};
+use camfort_guard::pairing::{Correspondence, Lifetime, UnitPair, VariablePair};
 use camfort_interpreter::program::{File, Program, ProgramUnit, UnitKey};
 use camfort_project::workspace::Memo;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::Versions;
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{DerivedTypeTable, SymbolType, TypeId};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -40,13 +41,13 @@ pub(crate) struct Surroundings {
     /// The types that have an extension in both versions.
     pub(crate) extended_types: FxHashSet<String>,
     /// The old path of each unit that has another one now, by that new path.
-    old_paths: FxHashMap<String, String>,
+    old_paths: FxHashMap<UnitPath, UnitPath>,
     /// The old and new names of the procedures that have another name, place, result or list of arguments.
     pub(crate) moved_procedures: FxHashSet<String>,
     pub(crate) correspondence: Correspondence,
     /// The new paths of the procedures that differ if their arguments are paired as assumed, while their callers now
     /// pass other values. Only these callers can test them. The set is known after the first runs.
-    pub(crate) unconfirmed_arguments: OnceLock<FxHashSet<String>>,
+    pub(crate) unconfirmed_arguments: OnceLock<FxHashSet<UnitPath>>,
     /// The macros that only the conditionals of one version test, if the other version has such macros too.
     pub(crate) exchanged_macros: [BTreeSet<String>; 2],
     pub(crate) layouts: Layouts,
@@ -116,23 +117,17 @@ impl Surroundings {
     /// Finds the unmatched arrays and the affecting names, given the edited files of the new version.
     fn add_names(&mut self, files: &[&File]) {
         let modules = files.iter().flat_map(|file| units(file)).filter(|&unit| !is_procedure(unit));
-        let modules = FxHashSet::from_iter(modules.map(ProgramUnit::name));
-        // The names of other arrays are those of a procedure, followed by their own.
-        let is_in_module = |name: &str| name.rsplit_once("::").is_some_and(|(owner, _)| modules.contains(owner));
-        let is_global = |name: &&str| is_in_module(name) || name.contains(['%', '/']);
+        let modules = FxHashSet::from_iter(modules.map(ProgramUnit::path));
+        let is_global = |array: &&EntityId| array.unit().is_none_or(|owner| modules.contains(&owner.with_file(None)));
         let names = self.layouts.maps.unmapped_arrays().filter(is_global);
-        self.unmatched_arrays = names.map(|name| unqualified_name(name).to_owned()).collect();
+        self.unmatched_arrays = names.map(|array| array.name().to_owned()).collect();
 
-        let arrays = self.layouts.names().filter(is_global).map(unqualified_name);
+        let arrays = self.layouts.arrays().filter(is_global).map(EntityId::name);
         // An unchanged file may get such a variable through a module that exports it again.
         let is_reexported =
             |pair: &&VariablePair| pair.places.iter().all(|place| place.lifetime == Some(Lifetime::Global));
-        let variables = self
-            .correspondence
-            .variables()
-            .iter()
-            .filter(is_reexported)
-            .map(|pair| pair.places[New].last().unqualified_name());
+        let variables =
+            self.correspondence.variables().iter().filter(is_reexported).map(|pair| pair.places[New].last().name());
         let procedures =
             self.correspondence.units().iter().filter(|pair| pair.has_other_arguments).map(|pair| pair.names()[New]);
         self.affecting_names.extend(arrays.chain(variables).chain(procedures).map(str::to_owned));
@@ -141,7 +136,7 @@ impl Surroundings {
     }
 
     /// Returns the path that a unit of one version has in the old version, or else its own.
-    pub(crate) fn old_path(&self, side: Side, path: String) -> String {
+    pub(crate) fn old_path(&self, side: Side, path: UnitPath) -> UnitPath {
         if side == Old { path } else { self.old_paths.get(&path).cloned().unwrap_or(path) }
     }
 
@@ -235,7 +230,7 @@ impl<'p> ProgramPair<'p> {
         let mut known = files.into_iter().flatten().flat_map(units);
         known
             .find(|candidate| candidate.path() == *path)
-            .or_else(|| other.unit_at(near.or_else(|| self.edited_files(side.other()).next())?, path))
+            .or_else(|| other.unit_at(near.or_else(|| self.edited_files(side.other()).next())?, path.names()))
     }
 
     pub(crate) fn changes(&self, units: [ProgramUnit<'_>; 2]) -> Arc<UnitChanges> {

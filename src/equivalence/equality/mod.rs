@@ -18,6 +18,7 @@ mod simulation;
 
 use camfort_interpreter::program::ProgramUnit;
 use camfort_project::workspace::Side::{New, Old};
+use camfort_semantics::identity::UnitPath;
 
 use self::graph::{Graph, Variables};
 use super::changes::statements::running_units;
@@ -27,7 +28,7 @@ use super::changes::variant::Variant;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Equality {
     /// For each version, the paths of the callees that were inlined.
-    pub(crate) inlined: [Vec<String>; 2],
+    pub(crate) inlined: [Vec<UnitPath>; 2],
 }
 
 /// Tries to prove a procedure equal to its old version, together with its internal procedures.

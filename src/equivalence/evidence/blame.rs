@@ -289,7 +289,7 @@ fn describe<'p>(program: &'p Program<'p>, entity: Entity<'p>, user: StatementId)
         _ => Some(format!("`{}`", excerpt(home.file, id))),
     };
     let texts = Vec::from_iter(home.declaring_statements().iter().filter_map(text));
-    let place = match home.qualified_name() {
+    let place = match home.identity() {
         name if symbol.use_associated || symbol.in_common => format!("'{name}'"),
         _ if symbol.is_dummy => "an argument".to_owned(),
         _ => "a local name".to_owned(),

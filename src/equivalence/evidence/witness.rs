@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use camfort_diagnostics::{Finding, Rule};
+use camfort_guard::pairing::last_name;
 use camfort_interpreter::Execution;
 use camfort_interpreter::execution::{Agreement, Call, CallKind, Input, Output, OutputPair};
 use camfort_interpreter::program::{File, Site};
@@ -19,7 +20,7 @@ use super::blame::{Edit, MarkedEdit, Suspects};
 use crate::rules;
 use crate::runs::Runner;
 use crate::runs::differences::{Difference, changed_argument, subject};
-use crate::wording::{heading, last_name, listed, location, spelling};
+use crate::wording::{heading, listed, location, spelling};
 
 /// The maximum numbers of inputs that a message lists, and of reals among them.
 const MAX_INPUTS: usize = 6;
@@ -337,7 +338,7 @@ impl Witness<'_> {
         let shown =
             |output: &Output| (!matches!(output.value.data, Data::Token(_))).then(|| output.value.data.to_string());
         let record = DifferenceRecord {
-            procedure: self.runner.variant.units[New].path(),
+            procedure: self.runner.variant.units[New].path().to_string(),
             inputs: listed
                 .iter()
                 .take(MAX_RECORDED_INPUTS)

@@ -3,10 +3,10 @@
 use std::cell::RefCell;
 use std::ops::RangeInclusive;
 
-use camfort_guard::pairing::unqualified_name;
 use camfort_interpreter::program::{Component, Entity, File, Program, ProgramUnit, Site, UnitKey};
 use camfort_interpreter::{DummyRole, Environment, Layout, Move};
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::{EntityId, EntityPath, UnitPath};
 use camfort_semantics::names::SymbolKind;
 use camfort_source::contains_word;
 use camfort_syntax::print::{Style, expression_text, statement_text};
@@ -56,10 +56,10 @@ pub(crate) struct OtherVersion<'p> {
     roles: Vec<DummyRole<'p>>,
     moves: Moves,
     /// The unchanged callees that the interpreter could not execute, by their paths, each with a clause that says why.
-    pub(crate) opaque: FxHashMap<String, String>,
+    pub(crate) opaque: FxHashMap<UnitPath, String>,
     /// The decision for each callee that a run has reached.
     pub(crate) decisions: RefCell<FxHashMap<UnitKey, Inlining>>,
-    shared_variables: RefCell<FxHashMap<String, bool>>,
+    shared_variables: RefCell<FxHashMap<EntityId, bool>>,
     /// The answers of [`Environment::may_skip`], by the first and the last statement.
     skippable: RefCell<FxHashMap<(Site, StatementId), bool>>,
 }
@@ -85,7 +85,7 @@ impl<'p> OtherVersion<'p> {
 
         let signature = variant.signature();
         let file = variant.units[New].file;
-        let arrays = Vec::from_iter(variant.pair.surroundings.layouts.names().map(unqualified_name));
+        let arrays = Vec::from_iter(variant.pair.surroundings.layouts.arrays().map(EntityId::name));
         let has_layout =
             |&id: &StatementId| arrays.iter().any(|name| contains_word(file.source_text(id), name.as_bytes()));
         let layout_callees = variant.changed_ids(New).filter(has_layout).flat_map(|id| callees_at(file, id)).collect();
@@ -172,8 +172,8 @@ impl<'p> OtherVersion<'p> {
 
     /// Returns whether the other version has a variable that can get the same input, and be compared as an output.
     fn has_counterpart(&self, variable: Entity<'_>) -> Option<bool> {
-        let name = variable.qualified_name();
-        if self.find_move(&name).is_some_and(|found| found.identity.is_some()) {
+        let name = variable.identity();
+        if self.find_move(&name.clone().into()).is_some_and(|found| found.identity.is_some()) {
             return Some(true);
         } else if variable.symbol().in_common {
             return Some(!self.variant.pair.surroundings.correspondence.is_unshared_member(self.side, &name));
@@ -244,13 +244,13 @@ impl Environment for OtherVersion<'_> {
         *self
             .shared_variables
             .borrow_mut()
-            .entry(variable.qualified_name())
+            .entry(variable.identity())
             .or_insert_with(|| self.has_counterpart(variable) == Some(true))
     }
 
     fn shares_component(&self, component: &Component<'_>) -> bool {
         let rank = |component: &Component<'_>| component.declaration.shape.map(|shape| shape.dimensions.len());
-        let name = format!("{}%{}", component.owner.name(), component.name);
+        let name = component.identity();
         let has_layout = self.layout(component.owner.file, &name).is_some();
         let look_up = || {
             let program = &self.variant.pair.programs[self.side.other()];
@@ -289,7 +289,7 @@ impl Environment for OtherVersion<'_> {
         self.roles.get(position)
     }
 
-    fn find_move(&self, path: &str) -> Option<&Move> {
+    fn find_move(&self, path: &EntityPath) -> Option<&Move> {
         self.moves.moves.get(path)
     }
 
@@ -308,7 +308,7 @@ impl Environment for OtherVersion<'_> {
         old.map_or(statement, |(unit, id)| unit.file.site(id))
     }
 
-    fn layout(&self, file: &File, array: &str) -> Option<Layout> {
+    fn layout(&self, file: &File, array: &EntityId) -> Option<Layout> {
         Some(run_layout(self.variant.pair.surroundings.layouts.get(self.side, array, || Some(file))?, self.side))
     }
 

@@ -3,6 +3,7 @@
 use std::cell::LazyCell;
 use std::rc::Rc;
 
+use camfort_guard::pairing::last_name;
 use camfort_interpreter::execution::Hazard;
 use camfort_interpreter::inputs::{Reals, Scenario};
 use camfort_interpreter::program::Site;
@@ -17,7 +18,6 @@ use crate::evidence::{Evidence, Report, explain, is_alike};
 use crate::obstacle::Obstacle;
 use crate::rules;
 use crate::runs::differences::{RunComparison, compare_runs, fault};
-use crate::wording::last_name;
 
 /// The number of unconfirmed scenarios beyond which only those for a further edit are kept.
 const MAX_UNCONFIRMED: usize = 4;

@@ -18,7 +18,6 @@ use crate::changes::facts::{Aspect, ChangedFact, changed_facts};
 use crate::changes::files::{FilePair, Files};
 use crate::changes::statements::statement_words;
 use crate::changes::versions::{ProgramPair, Surroundings};
-use crate::wording::last_name;
 
 /// The number of files whose facts are compared in one task.
 const BATCH: usize = 4;
@@ -118,8 +117,8 @@ impl<'p> DependentSearch<'_, 'p> {
                     && subject.is_shared
                     && matches!(subject.aspect, Aspect::Visibility | Aspect::Declaration | Aspect::Binding)
                 {
-                    build.names.insert(last_name(&subject.name).to_owned());
-                    build.providers.add_defined(&subject.owner);
+                    build.names.insert(subject.name.clone());
+                    build.providers.add_defined(subject.owner.name());
                 }
             }
             self.add_aliases(programs, build);

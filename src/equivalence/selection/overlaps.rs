@@ -10,6 +10,7 @@ use camfort_diagnostics::Location;
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
 use camfort_project::program::calls::call_site;
 use camfort_project::workspace::Side::{New, Old};
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::{Argument, ArgumentValue, Reference, Section, StatementId, StatementKind};
 use rustc_hash::FxHashMap;
@@ -37,7 +38,7 @@ struct Callee<'p> {
     unit: ProgramUnit<'p>,
     words: FxHashSet<String>,
     /// The module and COMMON variables that it mentions, by their [storage].
-    globals: FxHashMap<String, Entity<'p>>,
+    globals: FxHashMap<EntityId, Entity<'p>>,
 }
 
 /// Returns the obstacle for a call of a changed procedure that passes overlapping variables, if the change may affect
@@ -99,11 +100,11 @@ fn obstacle(call: &Location, [first, second]: [&str; 2]) -> Obstacle {
     Obstacle::new(Cause::Hazard, reason).with_help(help)
 }
 
-/// Returns a name for the storage of a variable. Each unit may have other names for the members of a COMMON block.
-fn storage(variable: Entity<'_>) -> String {
+/// Identifies the storage of a variable. Each unit may have other names for the members of a COMMON block.
+fn storage(variable: Entity<'_>) -> EntityId {
     match variable.file.names.common_block(variable.id) {
-        Some((block, position)) => format!("/{}/{position}", block.text(&variable.file.tree.names)),
-        None => variable.qualified_name(),
+        Some((block, position)) => EntityId::in_common(block.text(&variable.file.tree.names), &position.to_string()),
+        None => variable.identity(),
     }
 }
 

@@ -119,10 +119,10 @@ fn used_by_callees<'p>(
             callees.filter(|callee| (has_global || callee.host_procedure().is_some()) && seen.insert(callee.key()))
         {
             for &id in callee.statements().iter().filter(|&&id| callee.file.is_executable(id)) {
-                callee.file.walk_entities(id, |entity, _, _| _ = mentioned.insert(entity.qualified_name()));
+                callee.file.walk_entities(id, |entity, _, _| _ = mentioned.insert(entity.identity()));
                 pending.push((callee.file, id));
             }
         }
     }
-    variables.iter().copied().filter(|variable| mentioned.contains(&variable.qualified_name())).collect()
+    variables.iter().copied().filter(|variable| mentioned.contains(&variable.identity())).collect()
 }

@@ -15,7 +15,7 @@ use crate::changes::statements::{called_names, running_units};
 use crate::changes::variant::Variant;
 use crate::changes::versions::{is_procedure, units};
 use crate::selection::ChangedProcedure;
-use crate::wording::{last_name, location};
+use crate::wording::location;
 
 /// Adds the hash of its procedure's change to each finding. `results` has an entry for each of the `procedures`.
 pub(crate) fn add_changed_code(
@@ -29,7 +29,7 @@ pub(crate) fn add_changed_code(
 
         // The finding takes the place of one about a new initial value of a name in its changed statements.
         let words = procedure.variants[0].changed_words();
-        let is_named = |fact: &&ChangedFact| words.iter().any(|words| words.contains(last_name(&fact.subject.name)));
+        let is_named = |fact: &&ChangedFact| words.iter().any(|words| words.contains(&fact.subject.name));
         let values = Vec::from_iter(facts.iter().filter(is_named).map(|fact| fact.values));
 
         let hash = digest(&(code, values));

@@ -7,6 +7,7 @@ use camfort_interpreter::hash::hash_text;
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{ProgramUnit, Site};
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::UnitPath;
 use camfort_source::join_with_and;
 use rustc_hash::FxHashSet;
 
@@ -217,7 +218,7 @@ fn add_runs(result: &mut ProcedureResult, search: &mut Search<'_>) {
 }
 
 /// Returns the [tested callees](ProcedureResult::tested_callees) of a finished search.
-fn tested_callees(runner: &Runner<'_>) -> Vec<(String, Vec<Position>)> {
+fn tested_callees(runner: &Runner<'_>) -> Vec<(UnitPath, Vec<Position>)> {
     let callees = runner.tested_callees[New].iter().filter_map(|&key| {
         let callee = runner.program(New).unit(key)?;
         let old_callee = runner.variant.counterpart(New, callee)?;

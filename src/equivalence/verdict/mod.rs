@@ -21,6 +21,7 @@ use camfort_diagnostics::{Finding, Location, Note, paths};
 use camfort_interpreter::execution::Resource;
 use camfort_interpreter::program::{Entity, ProgramUnit};
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::UnitPath;
 use camfort_source::LineColumn;
 use rustc_hash::FxHashMap;
 use serde::Serialize;
@@ -60,8 +61,8 @@ pub enum Verdict {
 pub struct ProcedureResult {
     /// The procedure with its hosts, in lower case: `module::procedure`.
     pub procedure: String,
-    /// Whether the result is that of a whole procedure. Otherwise `procedure` is the unit or the file of a change.
-    pub is_procedure: bool,
+    /// The procedure, if the result is that of a whole one. Otherwise `procedure` is the unit or the file of a change.
+    pub unit: Option<UnitPath>,
     /// The whole procedure in the new version.
     pub location: Location,
     /// The file of the old version.
@@ -94,9 +95,9 @@ pub struct ProcedureResult {
     heading: Location,
     /// The paths of the callees that only this procedure's runs have tested, each with its changed statements that the
     /// constant arguments of this procedure kept from running.
-    tested_callees: Vec<(String, Vec<Position>)>,
+    tested_callees: Vec<(UnitPath, Vec<Position>)>,
     /// For each version, the paths of the callees without verdicts of their own that the runs reached.
-    pub(crate) reached: [Vec<String>; 2],
+    pub(crate) reached: [Vec<UnitPath>; 2],
     /// The finding of a caller that keeps it from testing this procedure's new arguments.
     blocking_finding: Option<Location>,
 }
@@ -140,14 +141,18 @@ impl ProcedureResult {
         let [first, last] =
             [unit.file.tree.units[unit.id].first, unit.file.tree.units[unit.id].last].map(|id| location(unit.file, id));
         ProcedureResult {
-            is_procedure: true,
+            unit: Some(unit.path()),
             old_path,
             path,
             reason,
             dummies: unit.dummies().iter().flatten().map(|dummy| dummy.name().to_owned()).collect(),
             name: spelling(unit),
             heading: heading(unit),
-            ..ProcedureResult::for_lines(unit.path(), Location { end: last.end.max(first.end), ..first }, verdict)
+            ..ProcedureResult::for_lines(
+                unit.path().to_string(),
+                Location { end: last.end.max(first.end), ..first },
+                verdict,
+            )
         }
     }
 
@@ -155,7 +160,7 @@ impl ProcedureResult {
     fn for_lines(name: String, location: Location, verdict: Verdict) -> Self {
         ProcedureResult {
             procedure: name.clone(),
-            is_procedure: false,
+            unit: None,
             old_path: location.path.clone(),
             path: location.path.clone(),
             heading: location.clone(),
@@ -366,7 +371,7 @@ type Position = (Side, PathBuf, LineColumn, u64);
 
 /// Returns the line that sums up the verdicts.
 pub fn closing_text(results: &[ProcedureResult]) -> String {
-    let (procedures, others): (Vec<_>, Vec<_>) = results.iter().partition(|result| result.is_procedure);
+    let (procedures, others): (Vec<_>, Vec<_>) = results.iter().partition(|result| result.unit.is_some());
     let mut text = match procedures.len() {
         0 => "no procedure changed, so none was run".to_owned(),
         count => format!("{} changed: {}", counted(count, "procedure"), tally_text(&procedures)),

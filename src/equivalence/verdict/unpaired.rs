@@ -3,6 +3,7 @@
 
 use camfort_guard::pairing::Caller;
 use camfort_project::workspace::Side::{New, Old};
+use camfort_semantics::identity::UnitPath;
 
 use super::changed_code::text_digest;
 use super::not_compared::not_compared;
@@ -33,7 +34,7 @@ pub(crate) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut
         let verdict = |Caller { path, file }: &Caller| {
             let is_caller = |result: &&ProcedureResult| {
                 file_names.at(New, &result.path) == Some(file)
-                    && (*path == result.procedure || path.starts_with(&format!("{}::", result.procedure)))
+                    && result.unit.as_ref().is_some_and(|unit| unit.encloses(path))
             };
             results.iter().find(is_caller).map(|result| result.verdict)
         };
@@ -73,9 +74,9 @@ pub(crate) fn unpaired_results(
         let unpaired = pair.surroundings.correspondence.unpaired(side).iter();
         let untested =
             unpaired.filter(|procedure| !results.iter().any(|result| result.reached[side].contains(&procedure.path)));
-        let find = |path: &str, file: &str| {
+        let find = |path: &UnitPath, file: &str| {
             units(pair.edited_file(side, file)?)
-                .find(|unit| unit.path() == path && unit.file.tree.subprogram(unit.id).is_some())
+                .find(|unit| unit.path() == *path && unit.file.tree.subprogram(unit.id).is_some())
         };
         Vec::from_iter(
             untested.filter_map(|procedure| Some((find(&procedure.path, &procedure.file)?, &procedure.candidates))),
@@ -97,7 +98,7 @@ pub(crate) fn unpaired_results(
             continue;
         }
 
-        let quoted = |paths: Vec<String>| listed(paths.iter().map(|path| format!("'{path}'")).collect());
+        let quoted = |paths: Vec<UnitPath>| listed(paths.iter().map(|path| format!("'{path}'")).collect());
         let reason = match candidates.len() {
             0 => format!(
                 "it is new and no run reached it, and it may replace the deleted {}",

@@ -1,7 +1,7 @@
 //! Makes ambiguous names unique. A package often contains several programs, each with its own main program, its own
 //! `decode` and its own COMMON block `/data/`.
 //!
-//! Units with the same name in several files are renamed to `name (file)`. A reference from another file resolves to
+//! Units with the same name in several files get the file in their path. A reference from another file resolves to
 //! the unit in the nearest file. A COMMON block whose arrays had several different declarations is split into several
 //! blocks, named after their old declarations: `/data (4,n)/x`.
 
@@ -10,10 +10,13 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::code::Code;
+use camfort_semantics::identity::{CommonBlockId, EntityId, Owner, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, outermost_name, unit_and_hosts};
+use crate::record::lexical_mentions::plain_names;
+use crate::snapshot::{ArrayDeclaration, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text};
 
 /// Returns the file whose path shares the most directories with `target`. In a tie, the first file wins.
 pub(crate) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, target: &str) -> Option<&'f F> {
@@ -25,22 +28,10 @@ pub(crate) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'
     files.into_iter().min_by_key(|&file| std::cmp::Reverse(shared_depth(file.as_ref())))
 }
 
-/// Splits a name that was made unique into the original name and the file, if it has one.
-pub(crate) fn without_file(name: &str) -> (String, Option<&str>) {
-    // The parentheses in `/data (4,n)/x` hold bounds, and not a file.
-    if !name.starts_with('/')
-        && let Some((head, rest)) = name.split_once(" (")
-        && let Some((file, tail)) = rest.rsplit_once(')')
-    {
-        return (format!("{head}{tail}"), Some(file));
-    }
-    (name.to_owned(), None)
-}
-
 /// Disambiguates the names of units that occur in several files, consistently in both programs.
 pub(crate) fn disambiguate_units(old: &mut Snapshot, new: &mut Snapshot) {
     let mut owners = [&*old, &*new].map(files_by_unit);
-    let mut in_several: FxHashSet<String> = owners
+    let mut in_several: FxHashSet<Owner> = owners
         .iter()
         .flat_map(|owners| owners.iter().filter(|(_, files)| files.len() > 1).map(|(name, _)| name.clone()))
         .collect();
@@ -51,54 +42,51 @@ pub(crate) fn disambiguate_units(old: &mut Snapshot, new: &mut Snapshot) {
     // The components of a type in such a module are ambiguous too.
     for (snapshot, owners) in [&*old, &*new].into_iter().zip(&mut owners) {
         for unit in snapshot.modules() {
-            if !in_several.contains(&unit.name) {
+            if !in_several.contains(&Owner::Unit(unit.path.clone())) {
                 continue;
             }
-            let types =
-                unit.arrays.iter().filter_map(|declaration| Some(format!("{}%", declaration.array.split_once('%')?.0)));
-            for type_ in types {
+            let types = unit.arrays.iter().filter_map(|declaration| declaration.array.owning_type());
+            for type_ in types.cloned().map(Owner::Type) {
                 owners.entry(type_.clone()).or_default().insert(unit.file.clone());
                 in_several.insert(type_);
             }
         }
     }
 
-    let new_name = |version: Side, unit: &UnitSnapshot, name: &str| -> Option<String> {
-        let outermost_unit = name.find('%').map_or(outermost_name(name), |end| &name[..=end]);
-        if !in_several.contains(outermost_unit) {
-            return None;
-        }
-        let files = owners[version].get(outermost_unit)?;
-        let owner = if files.contains(&unit.file) { &unit.file } else { nearest_file(files, &unit.file)? };
-        let (head, tail) = name.split_at(outermost_unit.trim_end_matches('%').len());
-        Some(format!("{head} ({owner}){tail}"))
+    let file_of = |version: Side, user: &UnitSnapshot, owner: &Owner| {
+        let outermost = if let Owner::Unit(unit) = owner { &Owner::Unit(unit.root().clone()) } else { owner };
+        let files = owners[version].get(in_several.get(outermost)?)?;
+        files.get(&user.file).or_else(|| nearest_file(files, &user.file)).map(String::as_str)
     };
-    rename_arrays(old, new, &new_name);
+    rename_arrays(old, new, &|version, unit, array| {
+        Some(array.with_file(Some(file_of(version, unit, array.owner())?)))
+    });
     for (version, snapshot) in [(Old, old), (New, new)] {
         for unit in &mut snapshot.units {
-            if let Some(name) = new_name(version, unit, &unit.name) {
-                unit.name = name;
+            if let Some(file) = file_of(version, unit, &Owner::Unit(unit.path.clone())) {
+                unit.path = unit.path.with_file(Some(file));
             }
         }
     }
 }
 
 /// Maps the name of each top-level unit to the files that define such a unit.
-fn files_by_unit(snapshot: &Snapshot) -> FxHashMap<String, BTreeSet<String>> {
-    let mut owners: FxHashMap<String, BTreeSet<String>> = FxHashMap::default();
-    for unit in snapshot.units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody && !unit.name.contains("::")) {
-        owners.entry(unit.name.clone()).or_default().insert(unit.file.clone());
+fn files_by_unit(snapshot: &Snapshot) -> FxHashMap<Owner, BTreeSet<String>> {
+    let mut owners: FxHashMap<Owner, BTreeSet<String>> = FxHashMap::default();
+    for unit in snapshot.units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody && unit.path.host().is_none())
+    {
+        owners.entry(Owner::Unit(unit.path.clone())).or_default().insert(unit.file.clone());
     }
     owners
 }
 
 /// A callback that returns the replacement name for an array in a unit of one program version, or `None` to keep the
 /// name.
-type ArrayRenamer<'n> = &'n dyn Fn(Side, &UnitSnapshot, &str) -> Option<String>;
+type ArrayRenamer<'n> = &'n dyn Fn(Side, &UnitSnapshot, &EntityId) -> Option<EntityId>;
 
 /// Renames arrays throughout both snapshots. Statement lists that the snapshots share in memory stay shared if the same
 /// renamings apply to both.
-fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<'_>) {
+pub(super) fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<'_>) {
     let names = |version: Side, snapshot: &Snapshot| -> Vec<ArrayRenamings> {
         snapshot.units.iter().map(|unit| array_renamings(unit, version, new_name)).collect()
     };
@@ -131,16 +119,16 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<
 }
 
 /// A map from array names to their replacements.
-type ArrayRenamings = FxHashMap<Arc<str>, Arc<str>>;
+type ArrayRenamings = FxHashMap<EntityId, EntityId>;
 
 /// Returns the replacement names of the arrays that a unit uses.
 fn array_renamings(unit: &UnitSnapshot, version: Side, new_name: ArrayRenamer<'_>) -> ArrayRenamings {
-    let mut seen_arrays: FxHashSet<&str> = FxHashSet::default();
+    let mut seen_arrays: FxHashSet<&EntityId> = FxHashSet::default();
     let mut names = ArrayRenamings::default();
     for array_use in unit.uses() {
         let is_first_use = seen_arrays.insert(&array_use.array);
         if is_first_use && let Some(name) = new_name(version, unit, &array_use.array) {
-            names.insert(Arc::clone(&array_use.array), name.into());
+            names.insert(array_use.array.clone(), name);
         }
     }
     names
@@ -154,7 +142,7 @@ fn rename_uses(unit: &mut UnitSnapshot, names: &ArrayRenamings) {
     }
     for array_use in Arc::make_mut(&mut unit.statements).iter_mut().flat_map(|statement| &mut statement.uses) {
         if let Some(name) = names.get(&array_use.array) {
-            array_use.array = Arc::clone(name);
+            array_use.array = name.clone();
         }
     }
 }
@@ -163,25 +151,25 @@ fn rename_uses(unit: &mut UnitSnapshot, names: &ArrayRenamings) {
 /// lists the matched units.
 pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
     let old_of: FxHashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
-    let bounds = |unit: &UnitSnapshot, array: &str| Some(unit.declaration(array)?.written_bounds.text.to_string());
+    let bounds = |unit: &UnitSnapshot, array: &EntityId| unit.declaration(array).map(written_bounds);
     // Find the old declaration of each array, by its new declaration and for each unit.
-    let mut groups: FxHashMap<String, FxHashSet<String>> = FxHashMap::default();
-    let mut group_by_new_bounds: FxHashMap<(String, String), String> = FxHashMap::default();
-    let mut new_group_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
-    let mut old_group_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
+    let mut groups: FxHashMap<EntityId, FxHashSet<Arc<Code>>> = FxHashMap::default();
+    let mut group_by_new_bounds: FxHashMap<(EntityId, Arc<Code>), Arc<Code>> = FxHashMap::default();
+    let mut new_group_by_member: FxHashMap<(UnitPath, EntityId), Arc<Code>> = FxHashMap::default();
+    let mut old_group_by_member: FxHashMap<(UnitPath, EntityId), Arc<Code>> = FxHashMap::default();
     for unit in &old.units {
-        for declaration in unit.arrays.iter().filter(|declaration| declaration.array.starts_with('/')) {
-            let old_bounds = declaration.written_bounds.text.to_string();
+        for declaration in unit.arrays.iter().filter(|declaration| declaration.array.is_in_common()) {
+            let old_bounds = written_bounds(declaration);
             groups.entry(declaration.array.clone()).or_default().insert(old_bounds.clone());
-            old_group_by_member.entry((unit.name.clone(), declaration.array.clone())).or_insert(old_bounds);
+            old_group_by_member.entry((unit.path.clone(), declaration.array.clone())).or_insert(old_bounds);
         }
     }
 
     // Matched units come first, so that a new unit joins the group of those that now declare the same bounds.
     for is_matched in [true, false] {
         for (new_index, unit) in new.units.iter().enumerate() {
-            for declaration in unit.arrays.iter().filter(|declaration| declaration.array.starts_with('/')) {
-                let new_bounds = declaration.written_bounds.text.to_string();
+            for declaration in unit.arrays.iter().filter(|declaration| declaration.array.is_in_common()) {
+                let new_bounds = written_bounds(declaration);
                 let old_bounds =
                     old_of.get(&new_index).and_then(|&old_index| bounds(&old.units[old_index], &declaration.array));
                 if old_bounds.is_some() != is_matched {
@@ -191,7 +179,7 @@ pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
                 let group = old_bounds.unwrap_or_else(|| group_by_new_bounds.get(&key).cloned().unwrap_or(new_bounds));
                 group_by_new_bounds.entry(key).or_insert_with(|| group.clone());
                 groups.entry(declaration.array.clone()).or_default().insert(group.clone());
-                new_group_by_member.insert((unit.name.clone(), declaration.array.clone()), group);
+                new_group_by_member.insert((unit.path.clone(), declaration.array.clone()), group);
             }
         }
     }
@@ -201,13 +189,32 @@ pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
         return;
     }
 
-    let new_name = |version: Side, unit: &UnitSnapshot, array: &str| -> Option<String> {
+    let new_name = |version: Side, unit: &UnitSnapshot, array: &EntityId| -> Option<EntityId> {
         groups.get(array)?;
         let group_of = [&old_group_by_member, &new_group_by_member][version];
         // An internal procedure uses the declarations of its host.
-        let group = unit_and_hosts(&unit.name).find_map(|scope| group_of.get(&(scope.to_owned(), array.to_owned())))?;
-        let (block, array_name) = array.strip_prefix('/')?.rsplit_once('/')?;
-        Some(format!("/{block} {group}/{array_name}"))
+        let group = unit.path.ancestors().find_map(|scope| group_of.get(&(scope.clone(), array.clone())))?;
+        let block = CommonBlockId { name: array.common_block()?.into(), variant: Some(Arc::clone(group)) };
+        Some(EntityId::new(Owner::Common(block), array.name()))
     };
     rename_arrays(old, new, &new_name);
+}
+
+/// Returns the bounds of a declaration before its macros are expanded.
+fn written_bounds(declaration: &ArrayDeclaration) -> Arc<Code> {
+    let source = &*declaration.written_bounds.text;
+    let expanded = subscripts_text(&declaration.bounds);
+    if expanded.as_str() == source {
+        return Arc::new(expanded);
+    }
+
+    // Source text with macros has no tree.
+    let mut code = Code::default();
+    for word in plain_names(source.as_bytes(), 0) {
+        let [start, end] = [word.name.start, word.name.end].map(|offset| offset as usize);
+        let gap = &source[code.as_str().len()..start];
+        code = code.then_verbatim(gap).then(&source[start..end]);
+    }
+    let rest = &source[code.as_str().len()..];
+    Arc::new(code.then_verbatim(rest))
 }

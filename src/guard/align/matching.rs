@@ -13,15 +13,14 @@ use std::sync::Arc;
 use camfort_diagnostics::edit::differences;
 use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_project::workspace::Side::{self, New, Old};
-use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
 use similar::{Algorithm, DiffOp};
 
 use super::Renamings;
 use super::correspondence::{Correspondence, UnitPair};
-use super::disambiguate::without_file;
 use crate::snapshot::affine::renamed_text;
-use crate::snapshot::{ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, UseKind, plain_name, unqualified_name};
+use crate::snapshot::designators::PartName;
+use crate::snapshot::{ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// Returns the indices of the matching program units as (old, new), in the order of the new units.
 pub(crate) fn match_units(old: &Snapshot, new: &Snapshot, correspondence: &Correspondence) -> Vec<(usize, usize)> {
@@ -32,10 +31,10 @@ pub(crate) fn match_units(old: &Snapshot, new: &Snapshot, correspondence: &Corre
         new_unmatched: vec![true; new.units.len()],
         pairs: Vec::new(),
     };
-    matching.pair_by_key(|unit| (unit.name.clone(), unit.kind, unit.file.clone()));
-    matching.pair_by_key(|unit| (unit.name.clone(), unit.kind, String::new()));
+    matching.pair_by_key(|unit| (unit.path.clone(), unit.kind, unit.file.clone()));
+    matching.pair_by_key(|unit| (unit.path.clone(), unit.kind));
     matching.pair_renamed(correspondence);
-    matching.pair_by_key(|unit| (plain_name(&unit.name).to_owned(), unit.kind, unit.file.clone()));
+    matching.pair_by_key(|unit| (unit.path.name().to_owned(), unit.kind, unit.file.clone()));
     matching.pairs.sort_unstable_by_key(|&(_, new)| new);
     matching.pairs
 }
@@ -57,7 +56,7 @@ impl UnitMatching<'_> {
 
     /// Pairs old and new program units that have equal keys, in order. A key is used only if both versions have the
     /// same number of units with that key.
-    fn pair_by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, UnitKind, String)) {
+    fn pair_by_key<K: Hash + Eq>(&mut self, key: impl Fn(&UnitSnapshot) -> K) {
         let by_key = |units: &[UnitSnapshot], is_unmatched: &[bool]| {
             let mut by_key: FxHashMap<_, Vec<usize>> = FxHashMap::default();
             for (index, unit) in units.iter().enumerate().filter(|(index, _)| is_unmatched[*index]) {
@@ -80,7 +79,7 @@ impl UnitMatching<'_> {
             correspondence.units.iter().filter(|pair| pair.paths[Old] != pair.paths[New])
         {
             let find = |side: Side, units: &[UnitSnapshot], is_unmatched: &[bool]| {
-                let is_it = |unit: &UnitSnapshot| unit.file == files[side] && without_file(&unit.name).0 == paths[side];
+                let is_it = |unit: &UnitSnapshot| unit.file == files[side] && unit.path.with_file(None) == paths[side];
                 (0..units.len()).find(|&index| is_unmatched[index] && is_it(&units[index]))
             };
             if let (Some(old), Some(new)) =
@@ -132,7 +131,7 @@ pub(super) fn match_statements(
     matching.align(AlignmentLevel::Token, 0..old.len(), 0..new.len());
     matching.pair_unmatched(|statement, _| statement.hash);
     matching.pair_unmatched(|statement, names| {
-        let arrays: Vec<&str> = statement.uses.iter().map(|array_use| unqualified_name(&array_use.array)).collect();
+        let arrays: Vec<&str> = statement.uses.iter().map(|array_use| array_use.array.name()).collect();
         let loops: Vec<&Arc<str>> = statement.loops.iter().map(|enclosing_loop| &enclosing_loop.variable).collect();
         (renamed_text(&statement.head, names), arrays.join(","), loops)
     });
@@ -231,7 +230,7 @@ pub(crate) fn match_uses(
     let old_key = |array_use: &ArrayUse| (renamings.current_name(&array_use.array), kind_group(&array_use.role));
     let old_keys = Vec::from_iter(old.uses.iter().map(old_key));
     let new_keys: Vec<_> =
-        new.uses.iter().map(|array_use| (array_use.array.to_string(), kind_group(&array_use.role))).collect();
+        new.uses.iter().map(|array_use| (array_use.array.clone(), kind_group(&array_use.role))).collect();
     let operations = differences(Algorithm::Myers, &old_keys, &new_keys);
     let equal_runs = operations.into_iter().filter(|operation| matches!(operation, DiffOp::Equal { .. }));
     equal_runs.flat_map(|operation| operation.old_range().zip(operation.new_range())).collect()
@@ -242,7 +241,7 @@ pub(crate) fn match_uses(
 fn kind_group(role: &UseKind) -> UseKind {
     match role {
         UseKind::Argument(..) | UseKind::InputOutput | UseKind::Namelist | UseKind::Sequence => UseKind::Read,
-        UseKind::Inquiry(..) => UseKind::Inquiry("".into(), 0),
+        UseKind::Inquiry(..) => UseKind::Inquiry(PartName::Plain(Arc::default()), 0),
         other_kind => other_kind.clone(),
     }
 }

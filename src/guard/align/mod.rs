@@ -1,26 +1,26 @@
 //! Matches the units, statements, uses, renamed arrays and dimensions of two versions of a program to each other.
 //!
 //! Entry points: [`Correspondence::new`], which finds what was renamed or moved, and then [`AlignedVersions::new`],
-//! after [`disambiguate`] has made the names unique.
+//! after [`disambiguate`] has made the names unique. Before all these, [`types`] pairs the types that have moved.
 
 pub(crate) mod correspondence;
 pub(crate) mod dimensions;
 pub(crate) mod disambiguate;
 pub(crate) mod matching;
+pub(crate) mod types;
 
 use std::collections::hash_map::DefaultHasher;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::{EntityId, UnitPath};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::correspondence::Correspondence;
 use self::dimensions::LayoutChange;
 use crate::snapshot::affine::plus_scaled;
-use crate::snapshot::{
-    ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, plain_name, subscripts_text, unqualified_name,
-};
+use crate::snapshot::{ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text};
 
 /// For each statement in the new version of a program unit, the corresponding statement in the old version.
 pub(crate) enum StatementPairs {
@@ -69,9 +69,9 @@ pub(super) struct AlignedVersions<'s> {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Renamings {
     /// A map from old unit names to new unit names.
-    units: FxHashMap<String, String>,
+    units: FxHashMap<UnitPath, UnitPath>,
     /// A map from old array names to new array names.
-    arrays: FxHashMap<String, String>,
+    arrays: FxHashMap<EntityId, EntityId>,
 }
 
 impl Renamings {
@@ -80,8 +80,8 @@ impl Renamings {
     }
 
     /// Returns the current name of a unit, given its name in the old version.
-    pub(super) fn current_unit<'n>(&'n self, unit: &'n str) -> &'n str {
-        self.units.get(unit).map_or(unit, String::as_str)
+    pub(super) fn current_unit<'n>(&'n self, unit: &'n UnitPath) -> &'n UnitPath {
+        self.units.get(unit).unwrap_or(unit)
     }
 
     /// Returns the old and the new version of each use that two matched statements share.
@@ -91,12 +91,12 @@ impl Renamings {
     }
 
     /// Returns the current name of an array, given its name in the old version.
-    pub(super) fn current_name(&self, array: &str) -> String {
+    pub(super) fn current_name(&self, array: &EntityId) -> EntityId {
         if let Some(new_name) = self.arrays.get(array) {
             return new_name.clone();
         }
-        let Some((unit, name)) = array.rsplit_once("::") else { return array.to_owned() };
-        self.units.get(unit).map_or_else(|| array.to_owned(), |new_unit| format!("{new_unit}::{name}"))
+        let new_unit = array.unit().and_then(|unit| self.units.get(unit));
+        new_unit.map_or_else(|| array.clone(), |unit| unit.entity(array.name()))
     }
 }
 
@@ -113,8 +113,8 @@ impl<'s> AlignedVersions<'s> {
             AlignedVersions { old, new, correspondence, statements, renamings: Renamings::default(), units };
         for &(old_index, new_index) in &versions.units {
             let (old_unit, new_unit) = (&old.units[old_index], &new.units[new_index]);
-            if old_unit.name != new_unit.name {
-                versions.renamings.units.insert(old_unit.name.clone(), new_unit.name.clone());
+            if old_unit.path != new_unit.path {
+                versions.renamings.units.insert(old_unit.path.clone(), new_unit.path.clone());
             }
         }
         let arrays = correspondence.renamed_arrays().filter(|(old, new)| versions.renamings.current_name(old) != *new);
@@ -128,7 +128,7 @@ impl<'s> AlignedVersions<'s> {
     /// were all updated correctly are matched first. This distinguishes statements that differ only in their
     /// subscripts. Without layouts, subscripts would mislead, because after a swap `a(1,j)` corresponds to the old
     /// `a(j,1)`.
-    pub(super) fn align(&mut self, layouts: Option<&FxHashMap<String, LayoutChange>>) {
+    pub(super) fn align(&mut self, layouts: Option<&FxHashMap<EntityId, LayoutChange>>) {
         for &(old_index, new_index) in &self.units {
             let (old_unit, new_unit) = (&self.old.units[old_index], &self.new.units[new_index]);
             // If no statement was added or removed, the order determines the pairs.
@@ -139,11 +139,11 @@ impl<'s> AlignedVersions<'s> {
             }
 
             let names = old_unit.uses().filter_map(|array_use| {
-                let new_name = self.renamings.arrays.get(&*array_use.array)?;
-                Some((array_use.name.to_string(), unqualified_name(new_name).to_owned()))
+                let new_name = self.renamings.arrays.get(&array_use.array)?;
+                Some((array_use.name.to_string(), new_name.name().to_owned()))
             });
             let procedures =
-                self.renamings.units.iter().map(|(old, new)| [old, new].map(|unit| plain_name(unit).to_owned()).into());
+                self.renamings.units.iter().map(|(old, new)| [old, new].map(|unit| unit.name().to_owned()).into());
             let names: FxHashMap<String, String> = procedures.chain(names).collect();
 
             // If only unlike statements came or went, the order still determines the pairs of the others.
@@ -174,16 +174,16 @@ impl<'s> AlignedVersions<'s> {
         &self,
         side: Side,
         array_use: &ArrayUse,
-        layouts: &FxHashMap<String, LayoutChange>,
-    ) -> (String, Option<String>) {
+        layouts: &FxHashMap<EntityId, LayoutChange>,
+    ) -> (EntityId, Option<String>) {
         let array = match side {
             Old => self.renamings.current_name(&array_use.array),
-            New => array_use.array.to_string(),
+            New => array_use.array.clone(),
         };
         let Some(subscripts) = &array_use.subscripts else { return (array, None) };
         let has_rank = |layout: &&LayoutChange| subscripts.len() == [layout.old_rank, layout.rank()][side];
         let Some(layout) = layouts.get(&array).filter(has_rank) else {
-            return (array, Some(subscripts_text(subscripts)));
+            return (array, Some(subscripts_text(subscripts).to_string()));
         };
 
         let texts = layout.old_dimensions.iter().enumerate().map(|(new, &old)| match (side, old) {
@@ -195,7 +195,7 @@ impl<'s> AlignedVersions<'s> {
     }
 
     /// Returns the current names of the arrays for which the subscripts of at least one use changed.
-    pub(super) fn arrays_with_changed_subscripts(&self) -> FxHashSet<&'s str> {
+    pub(super) fn arrays_with_changed_subscripts(&self) -> FxHashSet<&'s EntityId> {
         let mut moved_arrays = FxHashSet::default();
         for (unit, old_unit, pairs) in self.matched_units() {
             // Shared statements are equal. After a renaming, however, their uses may not pair by position.
@@ -204,7 +204,7 @@ impl<'s> AlignedVersions<'s> {
             }
             self.visit_uses((unit, old_unit, pairs), &|_| true, &mut |MatchedUse { old, new, .. }| {
                 if old.subscripts != new.subscripts {
-                    moved_arrays.insert(&*new.array);
+                    moved_arrays.insert(&new.array);
                 }
             });
         }
@@ -213,12 +213,15 @@ impl<'s> AlignedVersions<'s> {
 
     /// Returns the matched uses, grouped by array. Only the arrays that `is_wanted` accepts are included,
     /// because the uses of all arrays would need too much memory.
-    pub(super) fn matched_uses(&self, is_wanted: &dyn Fn(&str) -> bool) -> FxHashMap<&'s str, Vec<MatchedUse<'s>>> {
-        let mut uses: FxHashMap<&str, Vec<_>> = FxHashMap::default();
+    pub(super) fn matched_uses(
+        &self,
+        is_wanted: &dyn Fn(&EntityId) -> bool,
+    ) -> FxHashMap<&'s EntityId, Vec<MatchedUse<'s>>> {
+        let mut uses: FxHashMap<&EntityId, Vec<_>> = FxHashMap::default();
         for matched_unit in self.matched_units() {
             self.visit_uses(matched_unit, is_wanted, &mut |matched @ MatchedUse { new, .. }| {
                 if is_wanted(&new.array) {
-                    uses.entry(&*new.array).or_default().push(matched);
+                    uses.entry(&new.array).or_default().push(matched);
                 }
             });
         }
@@ -236,7 +239,7 @@ impl<'s> AlignedVersions<'s> {
     fn visit_uses(
         &self,
         (unit, old_unit, pairs): MatchedUnit<'_, 's>,
-        is_wanted: &dyn Fn(&str) -> bool,
+        is_wanted: &dyn Fn(&EntityId) -> bool,
         visit: &mut dyn FnMut(MatchedUse<'s>),
     ) {
         for (new_index, statement) in unit.statements.iter().enumerate() {
@@ -261,7 +264,7 @@ fn shared_statement_hashes(unit: &UnitSnapshot, other_unit: &UnitSnapshot) -> Ve
 
 /// Hashes a statement with its loop bounds and array uses, for matching. `use_key` returns the array and the subscripts
 /// to hash for a use.
-fn statement_token(statement: &StatementSnapshot, use_key: &dyn Fn(&ArrayUse) -> (String, Option<String>)) -> u64 {
+fn statement_token(statement: &StatementSnapshot, use_key: &dyn Fn(&ArrayUse) -> (EntityId, Option<String>)) -> u64 {
     let mut hasher = DefaultHasher::new();
     (statement.hash, &statement.head).hash(&mut hasher);
     for enclosing_loop in &statement.loops {

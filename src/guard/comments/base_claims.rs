@@ -22,9 +22,8 @@ impl CommentChecker<'_> {
         comparison: &ProgramComparison,
         outcomes: &UseOutcomes<'_>,
     ) {
-        let influence = LazyCell::new(|| {
-            Influence::new(self.driver, self.recordings, self.versions, &comparison.arrays, Subject::Claims)
-        });
+        let influence =
+            LazyCell::new(|| Influence::new(self.driver, self.recordings, self.versions, comparison, Subject::Claims));
         let old_session = Session::new(&self.recordings.old_project, self.options.clone());
         for FileComments { path, comments, .. } in files {
             let old_file = LazyCell::new(|| {

@@ -16,7 +16,7 @@ use super::file_comments::{ArrayReads, CommentClaim, SpecificationComment};
 use crate::align::dimensions::LayoutChange;
 use crate::compare::ProgramComparison;
 use crate::layout::array_report::UseClass;
-use crate::snapshot::unqualified_name;
+use crate::snapshot::designators::last_name;
 use camfort_stencil::infer::{Approximation, subscript_scheme};
 
 /// The maximum number of computation steps for comparing two stencil regions.
@@ -65,7 +65,7 @@ impl<'c> UseOutcomes<'c> {
         let mut outcomes = UseOutcomes { statements, references, finished_arrays, other_edits };
         for array in comparison.arrays.iter().filter(|array| array.layout.moves_indices() || !array.is_changed()) {
             if array.is_changed() && array.uses.iter().all(|array_use| array_use.class == UseClass::UpToDate) {
-                outcomes.finished_arrays.insert(unqualified_name(&array.array), &array.layout);
+                outcomes.finished_arrays.insert(array.array.name(), &array.layout);
             }
             let has_shift = array.layout.shifts_indices();
             for array_use in &array.uses {
@@ -116,7 +116,7 @@ impl<'c> UseOutcomes<'c> {
         if let Some(change) = self.read_change(read) {
             return Some(change);
         }
-        let layout = *self.finished_arrays.get(unqualified_name(&read.name))?;
+        let layout = *self.finished_arrays.get(last_name(&read.name))?;
         self.are_up_to_date(read).then(|| ReadChange { layout: layout.clone(), has_shift: false })
     }
 

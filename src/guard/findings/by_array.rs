@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_project::workspace::digest;
 use camfort_project::workspace::program::Versions;
+use camfort_semantics::identity::EntityId;
 use serde::Serialize;
 
 use super::causes::add_places;
@@ -24,7 +25,7 @@ use camfort_diagnostics::{Finding, Location, Mark, Rule, Suppressions};
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ArrayRecord<'a> {
     /// Which array, in lower case: `module::name`, `/block/name` or `type%component`.
-    name: &'a str,
+    name: String,
     /// The old declaration, if it was found.
     before: Option<DeclarationRecord<'a>>,
     /// The new declaration.
@@ -55,9 +56,9 @@ struct DeclarationRecord<'a> {
 /// The description of a use of an array.
 #[derive(Serialize, Debug)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct UseRecord<'a> {
+pub struct UseRecord {
     /// The array, as [`ArrayRecord`] calls it.
-    array: &'a str,
+    array: String,
     /// The program unit that contains the use.
     unit: String,
     #[cfg_attr(
@@ -70,13 +71,13 @@ pub struct UseRecord<'a> {
 impl<'a> ArrayRecord<'a> {
     fn new(report: &'a ArrayReport, speller: Speller<'_>, location: &Location) -> Self {
         let declaration = |declaration: &'a ArrayDeclaration| DeclarationRecord {
-            name: speller.respell(&declaration.array, location),
-            bounds: speller.respell(&subscripts_text(&declaration.bounds), location),
+            name: speller.spell(&declaration.array, location),
+            bounds: speller.spell(subscripts_text(&declaration.bounds), location),
             kind: declaration.kind.name(),
-            type_: speller.print(&type_phrase(declaration), location),
+            type_: speller.spell(&declaration.type_, location),
         };
         ArrayRecord {
-            name: &report.array,
+            name: report.array.to_string(),
             before: report.old_declaration.as_ref().map(declaration),
             now: report.new_declaration.as_ref().map(declaration),
             is_changed: report.is_changed(),
@@ -90,8 +91,8 @@ impl<'a> ArrayRecord<'a> {
 /// uses.
 #[derive(Clone, Debug)]
 pub struct ArrayFindings {
-    /// The qualified name of the array.
-    pub array: String,
+    /// The array in the new version.
+    pub array: EntityId,
     /// The G001 finding that describes the change of the array, unless an `allow` comment suppresses it.
     pub heading: Option<Finding>,
     /// The findings about the array's uses, the most suspicious first.
@@ -163,7 +164,7 @@ fn headline(array: &ArrayReport) -> Message {
         clauses.push(change(message!(old_declaration.kind.name()), message!(new_declaration.kind.name())));
     }
     if old_declaration.type_ != new_declaration.type_ {
-        clauses.push(change(type_phrase(old_declaration), type_phrase(new_declaration)));
+        clauses.push(change(fortran(&old_declaration.type_), fortran(&new_declaration.type_)));
     }
     if array.is_changed() {
         let description = array.layout.description();
@@ -176,13 +177,6 @@ fn headline(array: &ArrayReport) -> Message {
         clauses.push(message!(quoted(&name), " is declared as before"));
     }
     Message::join(clauses, "; ")
-}
-
-/// Returns the type of an array. The keyword is prose, so that it does not take the spelling of a call `REAL(n)`.
-fn type_phrase(declaration: &ArrayDeclaration) -> Message {
-    let type_ = &declaration.type_;
-    let (keyword, parameters) = type_.split_at(type_.find('(').unwrap_or(type_.len()));
-    message!(keyword, fortran(parameters))
 }
 
 /// Formats the number of array uses with each verdict. Verdicts that do not occur are omitted.
@@ -240,8 +234,8 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
     finding.marks = blamed_subscripts.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
     array_use.evidence.iter().for_each(|(provenance, label)| finding.cite(provenance.location(), print(label)));
     let class = array_use.class.name();
-    let unit = speller.respell(&array_use.unit, &location);
-    finding.add_record("use", &UseRecord { array: &array.array, unit, class });
+    let unit = array_use.unit.as_ref().map(|unit| speller.spell(unit, &location)).unwrap_or_default();
+    finding.add_record("use", &UseRecord { array: array.array.to_string(), unit, class });
     finding
 }
 

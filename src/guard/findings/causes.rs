@@ -5,6 +5,7 @@
 
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Location, Suppressions, paths};
+use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use super::by_array::ArrayFindings;
@@ -19,12 +20,12 @@ const MAX_NAMED_PLACES: usize = 3;
 /// The findings with equal keys are merged.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 enum Key {
-    /// One reason, for the array with this name.
-    Array(Doubt, String),
+    /// One reason, for this array.
+    Array(Doubt, EntityId),
     /// One reason, for all arrays whose halo has changed by this width.
     Width(Doubt, Growth),
-    /// The bounds of the array with this name.
-    Bounds(String),
+    /// The bounds of this array.
+    Bounds(EntityId),
     Header(Location),
 }
 
@@ -32,7 +33,7 @@ enum Key {
 #[derive(Default)]
 pub struct Causes {
     /// The key of each finding that has one, by its array and its location.
-    keys: FxHashMap<(String, Location), Key>,
+    keys: FxHashMap<(EntityId, Location), Key>,
     /// The findings that replace those in each loop with a wrong header.
     headers: FxHashMap<Key, Finding>,
     /// The indices or arrays that differ, by the code and the location of a finding about footprints.
@@ -95,8 +96,8 @@ impl Causes {
         }
     }
 
-    fn key(&self, array: &str, finding: &Finding) -> Option<&Key> {
-        self.keys.get(&(array.to_owned(), finding.location.clone()))
+    fn key(&self, array: &EntityId, finding: &Finding) -> Option<&Key> {
+        self.keys.get(&(array.clone(), finding.location.clone()))
     }
 
     /// Removes the findings in the loops whose header is to blame and has an `allow` comment.

@@ -10,6 +10,7 @@ use camfort_diagnostics::{Finding, Location, Severity, sort_findings};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Versions;
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_stencil::CheckOptions;
 
 use self::by_array::{ArrayFindings, changed_footprints, findings_by_array};
@@ -49,7 +50,7 @@ pub fn compare_versions(
     options: CheckOptions,
 ) -> GuardOutcome {
     let mut comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot));
-    withhold_shifts(driver, recordings, versions, &mut comparison.arrays);
+    withhold_shifts(driver, recordings, versions, &mut comparison);
     let checker = CommentChecker { driver, recordings, versions, options };
     let mut comments = checker.out_of_date_findings(&comparison);
 
@@ -110,8 +111,8 @@ fn new_syntax_errors(old: &[(String, Finding)], new: &[(String, Finding)]) -> Ve
 /// A changed procedure that is known to give the same results as before.
 #[derive(Clone, Copy, Debug)]
 pub struct EquivalentProcedure<'p> {
-    /// Its lower-case name with its hosts: `module::procedure`.
-    pub path: &'p str,
+    /// Its identity in the new version.
+    pub path: &'p UnitPath,
     /// The lower-case names of its dummy arguments.
     pub dummies: &'p [String],
     /// The whole procedure in the new version.
@@ -119,10 +120,11 @@ pub struct EquivalentProcedure<'p> {
 }
 
 impl EquivalentProcedure<'_> {
-    /// Returns whether the array with this qualified name belongs to the procedure, and is not a dummy argument.
-    fn has_local(&self, array: &str) -> bool {
-        let name = array.strip_prefix(self.path).and_then(|rest| rest.strip_prefix("::"));
-        name.is_some_and(|name| !self.dummies.iter().any(|dummy| dummy == name))
+    /// Returns whether an array belongs to the procedure, and is not a dummy argument.
+    fn has_local(&self, array: &EntityId) -> bool {
+        let Some(owner) = array.unit() else { return false };
+        let is_dummy = owner == self.path && self.dummies.iter().any(|dummy| dummy == array.name());
+        self.path.encloses(owner) && !is_dummy
     }
 }
 
@@ -136,7 +138,7 @@ impl GuardOutcome {
     /// Removes the findings that cannot matter, given that some procedures have the same results as before.
     pub fn remove_refuted_findings(&mut self, procedures: &[EquivalentProcedure<'_>]) {
         // The layout of a dummy array still matters, because it concerns the callers.
-        let is_local = |array: &str| procedures.iter().any(|procedure| procedure.has_local(array));
+        let is_local = |array: &EntityId| procedures.iter().any(|procedure| procedure.has_local(array));
         self.groups.retain(|group| !is_local(&group.array));
         self.comparison.arrays.retain(|array| !is_local(&array.array));
 

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_project::workspace::{Side, digest};
+use camfort_semantics::code::{Code, Fortran};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::formula::{compare_formulas, first_new_term};
@@ -15,7 +16,7 @@ use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, names_in, replace_
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, inquiry_atom, is_shifted_origin, range_ends, swept_over_origins,
 };
-use crate::snapshot::{Provenance, subscripts_text};
+use crate::snapshot::{Provenance, subscripted, subscripts_text};
 
 /// The number of items that a message lists before it only counts them.
 const MAX_LISTED: usize = 4;
@@ -97,8 +98,8 @@ impl FootprintChange {
 }
 
 /// Returns the distinct items in quotes.
-pub(super) fn quoted_list(items: impl Iterator<Item = String>) -> Message {
-    let items: BTreeSet<String> = items.collect();
+pub(super) fn quoted_list(items: impl Iterator<Item = impl Fortran>) -> Message {
+    let items: BTreeSet<Code> = items.map(Code::new).collect();
     let text = Message::join(items.iter().take(MAX_LISTED).map(quoted), ", ");
     if items.len() > MAX_LISTED { message!(text, " and ", items.len() - MAX_LISTED, " more") } else { text }
 }
@@ -219,7 +220,7 @@ fn lost_specification(old: &Footprint, new: &Footprint) -> Option<FootprintChang
         return None;
     }
 
-    let names = quoted_list(arrays.iter().cloned());
+    let names = quoted_list(arrays.iter());
     let message = message!(
         "The assignment to ",
         quoted(&new.target),
@@ -346,7 +347,7 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
         [&lost_reads, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<FxHashSet<_>>());
     let dropped_arrays = &old_arrays - &new_arrays;
     let added_arrays = &new_arrays - &old_arrays;
-    let names = |names: &FxHashSet<&str>| quoted_list(names.iter().map(ToString::to_string));
+    let names = |names: &FxHashSet<&str>| quoted_list(names.iter());
     let has_same_indices = lost_reads.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
     let is_replaced =
         has_same_indices || !dropped_arrays.is_subset(&shared_arrays) || !added_arrays.is_subset(&shared_arrays);
@@ -361,14 +362,14 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
         message!(subject, " reads ", names(&(&(&old_arrays | &new_arrays) & &shared_arrays)), " ", manner)
     };
 
-    let text = |read: &ElementRead| {
-        format!("{}{}", read.name, subscripts_text(&displayed_indices(new, &read.name, &read.indices)))
-    };
+    let text = |read: &ElementRead| subscripted(&read.name, &displayed_indices(new, &read.name, &read.indices));
     let sides = [("no longer", &lost_reads), (if lost_reads.is_empty() { "now also" } else { "now" }, &gained)];
     let sides = sides.iter().filter(|(_, reads)| !reads.is_empty());
     let clauses: Vec<_> =
         sides.map(|(prefix, reads)| message!(prefix, " ", quoted_list(reads.keys().map(text)))).collect();
-    let difference = merging_key(lost_reads.keys().map(text).collect(), gained.keys().map(text).collect());
+    let [lost_texts, gained_texts] =
+        [&lost_reads, &gained].map(|reads| reads.keys().map(|read| text(read).to_string()).collect());
+    let difference = merging_key(lost_texts, gained_texts);
 
     // An array that only lost offsets has no new read to point at.
     let remaining_read = new

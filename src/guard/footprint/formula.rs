@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::operator::{OperatorSum, Point, Rational, number_text};
+use camfort_semantics::code::Code;
 use camfort_stencil::formula::{
-    ArrayWeights, ElementId, Formula, GridRead, Node, NodeId, Operation, Sample, StatedNames,
+    ArrayWeights, ElementId, Formula, Function, GridRead, Node, NodeId, Operation, Sample, StatedNames, Symbol,
 };
 use oxc_index::IndexVec;
 use rustc_hash::FxHashSet;
@@ -23,19 +24,26 @@ const MAX_OPERATORS: usize = 2;
 
 impl FootprintFormula {
     /// Returns the text of a number, a scalar, an array or a function.
-    fn label(&self, node: &Node) -> Option<String> {
+    fn label(&self, node: &Node) -> Option<Code> {
         match &node.operation {
-            Operation::Number => Some(number_text(node.coefficient * node.coefficient.numer().signum())),
-            Operation::Symbol(symbol) => Some(symbol.to_string()),
-            Operation::Opaque(function, _) => Some(function.to_string()),
-            Operation::Element(element) => Some(self.elements[*element].name.clone()),
+            Operation::Number => {
+                Some(Code::verbatim(number_text(node.coefficient * node.coefficient.numer().signum())))
+            }
+            Operation::Symbol(Symbol::Written(expression))
+            | Operation::Opaque(Function::Named(Symbol::Written(expression)), _) => Some(Code::new(expression)),
+            Operation::Symbol(symbol) => Some(Code::verbatim(symbol.to_string())),
+            Operation::Opaque(function @ (Function::Intrinsic(_) | Function::Truncation), _) => {
+                Some(Code::new(function.to_string()))
+            }
+            Operation::Opaque(function, _) => Some(Code::verbatim(function.to_string())),
+            Operation::Element(element) => Some(Code::new(&self.elements[*element].name)),
             Operation::Sum(_) | Operation::Product(_) | Operation::Named(..) => None,
         }
     }
 
     /// Returns the nodes that have each label.
-    fn nodes_by_label(&self) -> BTreeMap<String, Vec<NodeId>> {
-        let mut nodes: BTreeMap<String, Vec<NodeId>> = BTreeMap::new();
+    fn nodes_by_label(&self) -> BTreeMap<Code, Vec<NodeId>> {
+        let mut nodes: BTreeMap<Code, Vec<NodeId>> = BTreeMap::new();
         for (id, node) in self.formula.used_nodes() {
             self.label(node).into_iter().for_each(|label| nodes.entry(label).or_default().push(id));
         }
@@ -147,7 +155,7 @@ fn operator_change(old: &Footprint, new: &Footprint, array: &str) -> Option<Mess
         BTreeSet::from_iter(operator.terms.iter().flat_map(|term| term.names.powers()).map(|(name, _)| name))
     });
     let labels = new_formula.nodes_by_label();
-    let hides_factor = new_names.is_empty() && old_names.iter().any(|&name| labels.contains_key(name));
+    let hides_factor = new_names.is_empty() && old_names.iter().any(|&name| labels.contains_key(&Code::verbatim(name)));
     Some(if hides_factor { message!(change, " (factors not shown)") } else { change })
 }
 
@@ -162,7 +170,7 @@ pub(super) fn first_new_term<'f>(old: &Footprint, new: &'f Footprint) -> Option<
 }
 
 /// Returns the labels that have more nodes in one formula than in another.
-fn surplus_labels(nodes: &BTreeMap<String, Vec<NodeId>>, other: &BTreeMap<String, Vec<NodeId>>) -> Vec<String> {
+fn surplus_labels(nodes: &BTreeMap<Code, Vec<NodeId>>, other: &BTreeMap<Code, Vec<NodeId>>) -> Vec<Code> {
     let surplus = nodes.iter().filter(|(label, ids)| ids.len() > other.get(*label).map_or(0, Vec::len));
     surplus.map(|(label, _)| label.clone()).collect()
 }
@@ -214,7 +222,7 @@ fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Optio
     let clauses =
         [("now uses", &gained), ("no longer uses", &lost)].into_iter().filter(|(_, labels)| !labels.is_empty());
     let clauses: Vec<Message> =
-        clauses.map(|(prefix, labels)| message!(prefix, " ", quoted_list(labels.iter().cloned()))).collect();
+        clauses.map(|(prefix, labels)| message!(prefix, " ", quoted_list(labels.iter()))).collect();
     let text = if clauses.is_empty() {
         message!("it has the same variables, but other subscripts or operations")
     } else {

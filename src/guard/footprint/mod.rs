@@ -23,6 +23,7 @@ mod pairing;
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_project::workspace::Side::Old;
+use camfort_semantics::identity::EntityId;
 use camfort_stencil::computations::RootKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -30,10 +31,10 @@ pub(crate) use self::difference::FootprintChange;
 use self::pairing::TargetFootprints;
 use crate::align::AlignedVersions;
 use crate::align::correspondence::Correspondence;
-use crate::align::disambiguate::without_file;
 use crate::layout::ChangedArrays;
 use crate::layout::calls::ProceduresByName;
 use crate::rules::FORMULA_CHANGED;
+use crate::snapshot::UnitSnapshot;
 use crate::snapshot::affine::{
     Atom, SymbolicSubscript, SymbolicSum, last_index, names_in, names_in_list, new_name, plus_scaled, renamed_text,
     shifted,
@@ -41,7 +42,6 @@ use crate::snapshot::affine::{
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, substituted_subscript,
 };
-use crate::snapshot::{UnitSnapshot, unqualified_name};
 
 /// Returns the differences between the footprints of each unit whose statements or formulas changed.
 pub(crate) fn compare(
@@ -79,19 +79,16 @@ pub(crate) fn compare(
     result
 }
 
-/// Returns the local and the qualified name of each array that a unit declares or uses.
-fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &str)> {
+/// Returns the local name and the identity of each array that a unit declares or uses.
+fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &EntityId)> {
     let uses = unit.uses();
-    let used_arrays = uses.map(|array_use| (&*array_use.name, &*array_use.array));
-    unit.arrays
-        .iter()
-        .map(|declaration| (unqualified_name(&declaration.array), declaration.array.as_str()))
-        .chain(used_arrays)
+    let used_arrays = uses.map(|array_use| (&*array_use.name, &array_use.array));
+    unit.arrays.iter().map(|declaration| (declaration.array.name(), &declaration.array)).chain(used_arrays)
 }
 
 /// Returns the new text of each name in the old version of a unit that has changed.
 fn new_names(correspondence: &Correspondence, unit: &UnitSnapshot) -> FxHashMap<String, String> {
-    let pair = correspondence.unit(Old, &without_file(&unit.name).0, &unit.file);
+    let pair = correspondence.unit(Old, &unit.path.with_file(None), &unit.file);
     pair.into_iter().flat_map(|pair| pair.new_names.clone()).collect()
 }
 

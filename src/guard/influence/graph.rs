@@ -10,13 +10,14 @@ use std::sync::Arc;
 use camfort_diagnostics::Location;
 use camfort_diagnostics::edit::differences;
 use camfort_project::workspace::words::FileWords;
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_source::LineColumn;
 use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffTag};
 
 use super::Subject;
 use crate::snapshot::footprints::ConfigurationId;
-use crate::snapshot::{ArgumentPosition, Provenance, host_name, outermost_name, plain_name, unqualified_name};
+use crate::snapshot::{ArgumentPosition, Provenance};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct StepId {
@@ -42,16 +43,18 @@ pub(super) enum Node {
     Text(StepId),
     /// The values that a step computes.
     Value(StepId),
-    /// The values that are assigned to a variable with a qualified name.
-    Variable(Arc<str>),
-    /// The value of a named constant with a qualified name.
-    Constant(Arc<str>),
+    /// The values that are assigned to a variable.
+    Variable(EntityId),
+    /// The values that are assigned to the integers of a COMMON block, or to its other members.
+    Common { block: Arc<str>, is_integer: bool },
+    /// The value of a named constant.
+    Constant(EntityId),
     /// The values that are assigned to all components with a name.
     Component(Arc<str>),
     /// The values of all components, on which a whole structure may depend.
     AnyComponent,
-    /// The values that the callers pass to a dummy argument with a qualified name.
-    Passed(Arc<str>),
+    /// The values that the callers pass to a dummy argument.
+    Passed(EntityId),
     /// The value of an argument at the start of a procedure.
     Input(Arc<str>, ArgumentPosition),
     /// The value that a procedure assigns to an argument.
@@ -61,11 +64,11 @@ pub(super) enum Node {
     /// The times at which a procedure is called.
     Calls(Arc<str>),
     /// The paths that control takes through a unit.
-    Paths(Arc<str>),
+    Paths(UnitPath),
     /// The places at which a unit returns. They affect only the results that outlive its call.
-    Returns(Arc<str>),
+    Returns(UnitPath),
     /// The labels and the FORMAT statements of a unit.
-    Labels(Arc<str>),
+    Labels(UnitPath),
     /// The inputs of all calls whose procedure is unknown.
     UnknownInput,
     /// The outputs of all procedures that such a call may invoke.
@@ -112,7 +115,7 @@ enum Flow {
 #[derive(Default)]
 pub(super) struct DependenceGraph {
     /// The old and the new steps of each unit.
-    pub steps: BTreeMap<(Arc<str>, ConfigurationId), [Vec<Step>; 2]>,
+    pub steps: BTreeMap<(UnitPath, ConfigurationId), [Vec<Step>; 2]>,
     pub edges: Vec<Edge>,
     /// The statements and subscripts whose dependences are in the graph.
     pub analysed: FxHashSet<Node>,
@@ -191,15 +194,15 @@ impl DependenceGraph {
     /// Returns whether a value may flow between a node and files with some words.
     fn is_shared(&self, node: &Node, words: &FileWords, flow: Flow) -> bool {
         let is_read = flow == Flow::ToUnrecorded;
-        let is_named = |name: &str| words.contains(outermost_name(name)) && words.contains(unqualified_name(name));
+        let is_named = |entity: &EntityId| {
+            entity.unit().is_none_or(|owner| words.contains(owner.root().name())) && words.contains(entity.name())
+        };
         let is_callee = |name: &str| !self.known_procedures.contains(name) && (name.is_empty() || words.defines(name));
         let is_called = |name: &str| self.known_procedures.contains(name) && words.contains(name);
         match node {
-            Node::Variable(name) => match name.split('/').nth(1) {
-                Some(block) => words.contains("common") && (block.is_empty() || words.contains(block)),
-                None => !self.known_procedures.contains(plain_name(host_name(name))) && is_named(name),
-            },
-            Node::Constant(name) => is_read && is_named(name),
+            Node::Variable(variable) => !self.known_procedures.contains(variable.owner_name()) && is_named(variable),
+            Node::Common { block, .. } => words.contains("common") && (block.is_empty() || words.contains(block)),
+            Node::Constant(constant) => is_read && is_named(constant),
             Node::Component(name) => words.contains(name),
             Node::Input(name, _) | Node::Calls(name) => {
                 if is_read {

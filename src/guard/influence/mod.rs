@@ -18,16 +18,17 @@ mod steps;
 use camfort_diagnostics::Location;
 use camfort_project::workspace::program::{SourceFile, Versions};
 use camfort_project::workspace::{Driver, Side, digest};
+use camfort_semantics::identity::{EntityId, Owner};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::graph::{DependenceGraph, Node};
 use crate::align::dimensions::LayoutChange;
-use crate::align::disambiguate::without_file;
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
+use crate::compare::ProgramComparison;
+use crate::layout::array_report::{ComparedUse, Doubt, UseClass};
 use crate::message::{message, quoted};
 use crate::record::RecordedVersions;
 use crate::record::branches::configuration_views;
-use crate::snapshot::{ArrayUse, Provenance, UseKind, unqualified_name};
+use crate::snapshot::{ArrayUse, Provenance, UseKind};
 
 /// The text that a fix would change.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -64,10 +65,10 @@ impl Influence {
         driver: &Driver,
         recordings: &RecordedVersions,
         versions: &Versions,
-        arrays: &[ArrayReport],
+        comparison: &ProgramComparison,
         subject: Subject,
     ) -> Self {
-        let layouts = Layouts::new(arrays, subject);
+        let layouts = Layouts::new(comparison, subject);
         let mut graph = DependenceGraph::default();
         let programs = [(&versions.old, &recordings.old_project), (&versions.new, &recordings.project)];
         for (side, (program, project)) in Side::enumerate(programs) {
@@ -117,20 +118,20 @@ pub(crate) fn withhold_shifts(
     driver: &Driver,
     recordings: &RecordedVersions,
     versions: &Versions,
-    arrays: &mut [ArrayReport],
+    comparison: &mut ProgramComparison,
 ) {
     let is_repaired = |array_use: &ComparedUse| matches!(array_use.repair, Some(Ok(_)));
-    if !arrays.iter().any(|array| array.layout.shifts_indices() && array.uses.iter().any(is_repaired)) {
+    if !comparison.arrays.iter().any(|array| array.layout.shifts_indices() && array.uses.iter().any(is_repaired)) {
         return;
     }
 
-    let influence = Influence::new(driver, recordings, versions, arrays, Subject::Subscripts);
-    for array in arrays.iter_mut().filter(|array| array.layout.shifts_indices()) {
+    let influence = Influence::new(driver, recordings, versions, comparison, Subject::Subscripts);
+    for array in comparison.arrays.iter_mut().filter(|array| array.layout.shifts_indices()) {
         for stale in array.uses.iter_mut().filter(|array_use| is_repaired(array_use)) {
             let Some(edit) = influence.edit(&Node::Subscripts(stale.location.location())) else { continue };
             let message = message!(
                 "The subscripts of ",
-                quoted(&unqualified_name(&array.array)),
+                quoted(array.array.name()),
                 " depend on edited code, so they may already suit the new bounds"
             );
             *stale = ComparedUse {
@@ -145,23 +146,27 @@ pub(crate) fn withhold_shifts(
 
 /// The changes of layout, which explain some differences between the two versions.
 struct Layouts<'c> {
-    by_array: FxHashMap<String, &'c LayoutChange>,
+    by_array: FxHashMap<EntityId, &'c LayoutChange>,
     /// The uses in the new version that count as edits.
     edited_uses: FxHashSet<Location>,
 }
 
 impl<'c> Layouts<'c> {
-    fn new(arrays: &'c [ArrayReport], subject: Subject) -> Self {
+    fn new(comparison: &'c ProgramComparison, subject: Subject) -> Self {
+        let ProgramComparison { arrays, correspondence, .. } = comparison;
         let mut by_array = FxHashMap::default();
         for array in arrays.iter().filter(|array| array.is_changed()) {
             let names = array.old_declaration.iter().map(|old| &old.array).chain([&array.array]);
-            by_array.extend(names.map(|name| (array_key(name), &array.layout)));
+            for key in names.map(array_key) {
+                by_array.extend(correspondence.moved_types.old_identities(&key).map(|old| (old, &array.layout)));
+                by_array.insert(key, &array.layout);
+            }
         }
         let edited_uses = arrays.iter().flat_map(|array| &array.uses).filter(|array_use| subject.is_edit(array_use));
         Layouts { by_array, edited_uses: edited_uses.map(|array_use| array_use.location.location()).collect() }
     }
 
-    fn get(&self, array: &str) -> Option<&'c LayoutChange> {
+    fn get(&self, array: &EntityId) -> Option<&'c LayoutChange> {
         self.by_array.get(&array_key(array)).copied()
     }
 
@@ -176,11 +181,11 @@ impl<'c> Layouts<'c> {
     fn changes_inquiry(&self, array_use: &ArrayUse) -> bool {
         let (UseKind::Inquiry(function, _) | UseKind::Argument(function, None)) = &array_use.role else { return false };
         let Some(layout) = self.get(&array_use.array) else { return false };
-        layout.is_resized() || layout.shifts_indices() && matches!(&**function, "lbound" | "ubound")
+        layout.is_resized() || layout.shifts_indices() && matches!(function.text(), "lbound" | "ubound")
     }
 }
 
-/// Returns the qualified name of an array without the parts that the comparison may have extended to make it unique.
-fn array_key(array: &str) -> String {
-    if array.starts_with('/') { unqualified_name(array).to_owned() } else { without_file(array).0 }
+/// Returns the identity of an array without the parts that the comparison may have extended to make it unique.
+fn array_key(array: &EntityId) -> EntityId {
+    if array.is_in_common() { EntityId::new(Owner::Unknown, array.name()) } else { array.with_file(None) }
 }

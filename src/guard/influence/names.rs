@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use camfort_semantics::flow::{canonical_symbol, names_in_text, selector_of};
+use camfort_semantics::identity::{EntityId, Owner, UnitPath};
 use camfort_semantics::names::{PartClass, Symbol, SymbolId, SymbolKind};
 use camfort_source::Span;
 use camfort_syntax::forms::as_reference;
@@ -12,7 +13,6 @@ use camfort_syntax::{Identifier, Intent, Name, NameTable, Part, Reference, State
 use super::graph::Node;
 use crate::record::collect::{callee_name, only_specific};
 use crate::record::units::FileRecorder;
-use crate::snapshot::{host_name, plain_name, qualifier, unqualified_name};
 
 /// A name or a designator in a statement.
 pub(super) struct Occurrence<'t> {
@@ -69,7 +69,7 @@ fn is_derived(symbol: &Symbol) -> bool {
 }
 
 /// Returns the names and designators of a statement.
-pub(super) fn occurrences<'t>(file: &FileRecorder<'t>, id: StatementId, unit: &str) -> Vec<Occurrence<'t>> {
+pub(super) fn occurrences<'t>(file: &FileRecorder<'t>, id: StatementId, unit: &UnitPath) -> Vec<Occurrence<'t>> {
     let mut collector = OccurrenceCollector { file, id, unit, occurrences: Vec::new() };
     walk_statement(&mut collector, &file.tree.statements[id].kind);
     collector.occurrences
@@ -78,7 +78,7 @@ pub(super) fn occurrences<'t>(file: &FileRecorder<'t>, id: StatementId, unit: &s
 struct OccurrenceCollector<'r, 't> {
     file: &'r FileRecorder<'t>,
     id: StatementId,
-    unit: &'r str,
+    unit: &'r UnitPath,
     occurrences: Vec<Occurrence<'t>>,
 }
 
@@ -101,21 +101,20 @@ impl<'t> OccurrenceCollector<'_, 't> {
     fn variable(&self, id: SymbolId) -> Node {
         let file = self.file;
         let symbol = file.resolved.symbol(id);
-        let name = file.array_name(id);
+        let entity = file.identity(id);
         if symbol.is_result {
-            Node::Result(file.texts.intern(plain_name(host_name(&name))))
+            Node::Result(file.texts.intern(entity.owner_name()))
         } else if matches!(symbol.kind, SymbolKind::Parameter(_)) {
-            Node::Constant(file.texts.intern(name))
-        } else if name.starts_with('/') {
+            Node::Constant(entity)
+        } else if let Some(block) = entity.common_block() {
             // Each unit may divide a COMMON block in its own way, but only an integer can define an integer (19.6.6).
             let is_integer = symbol.type_.is_some_and(|type_| type_.is_integer());
-            let members = if is_integer { "integers" } else { "others" };
-            Node::Variable(file.texts.intern(format!("{}{members}", qualifier(&name))))
+            Node::Common { block: file.texts.intern(block), is_integer }
         } else if symbol.is_doubtful {
             // The name may come from a missing module.
-            Node::Variable(file.texts.intern(file.text(symbol.name)))
+            Node::Variable(EntityId::new(Owner::Unknown, file.text(symbol.name)))
         } else {
-            Node::Variable(file.texts.intern(name))
+            Node::Variable(entity)
         }
     }
 
@@ -142,12 +141,12 @@ impl<'t> OccurrenceCollector<'_, 't> {
             && let Some(id) = file.resolved.symbol_at(self.id, name.name)
         {
             let symbol = file.resolved.symbol(id);
-            let qualified_name = file.texts.intern(file.array_name(id));
+            let entity = file.identity(id);
             sources.clone_from(&targets);
             // The value of a variable that outlives a call depends on the time of the call.
-            let is_lasting = symbol.is_saved || symbol.is_doubtful || host_name(&qualified_name) != self.unit;
+            let is_lasting = symbol.is_saved || symbol.is_doubtful || entity.unit() != Some(self.unit);
             if is_lasting && matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Unknown) {
-                sources.push(Node::Calls(file.texts.intern(plain_name(self.unit))));
+                sources.push(Node::Calls(file.texts.intern(self.unit.name())));
             }
             is_local = matches!(symbol.kind, SymbolKind::Variable)
                 && !(is_lasting
@@ -156,7 +155,7 @@ impl<'t> OccurrenceCollector<'_, 't> {
                     || symbol.may_have_aliases()
                     || is_derived(symbol));
             if symbol.is_dummy {
-                sources.push(Node::Passed(qualified_name));
+                sources.push(Node::Passed(entity));
             }
         }
         let symbol = file.symbol(self.id, name.name);
@@ -174,7 +173,7 @@ impl<'t> OccurrenceCollector<'_, 't> {
             SymbolKind::Generic { .. } => Some(only_specific(file, self.id, reference)?.name),
             SymbolKind::ProcedurePointer => None,
             _ if symbol.is_dummy => None,
-            _ => Some(file.texts.intern(unqualified_name(&file.array_name(id)))),
+            _ => Some(file.texts.intern(file.identity(id).name())),
         }
     }
 }

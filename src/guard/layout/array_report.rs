@@ -1,6 +1,8 @@
 //! The result of a comparison for one array and each of its uses.
 
 use camfort_diagnostics::Location;
+use camfort_semantics::code::Code;
+use camfort_semantics::identity::{EntityId, UnitPath};
 use rustc_hash::FxHashMap;
 
 use super::repair::UseRepair;
@@ -66,8 +68,8 @@ pub(crate) enum Doubt {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Cause {
     Doubt(Doubt),
-    /// The array with this qualified name has kept its bounds, unlike the arrays that it meets.
-    Bounds(String),
+    /// This array has kept its bounds, unlike the arrays that it meets.
+    Bounds(EntityId),
     /// A loop has a wrong range.
     Header {
         location: Location,
@@ -79,8 +81,8 @@ pub(crate) enum Cause {
 #[derive(Clone, Debug)]
 pub(crate) struct ComparedUse {
     pub class: UseClass,
-    /// The unit that contains the use.
-    pub unit: String,
+    /// The unit that contains the use, if that is known.
+    pub unit: Option<UnitPath>,
     /// The message that explains the verdict. It is empty if the use was updated correctly.
     pub message: Message,
     pub location: Provenance,
@@ -98,10 +100,15 @@ pub(crate) struct ComparedUse {
 
 impl ComparedUse {
     /// Creates a report that blames no subscript.
-    pub(crate) fn new(class: UseClass, location: &Provenance, unit: &str, message: Message) -> Self {
+    pub(crate) fn new<'u>(
+        class: UseClass,
+        location: &Provenance,
+        unit: impl Into<Option<&'u UnitPath>>,
+        message: Message,
+    ) -> Self {
         ComparedUse {
             class,
-            unit: unit.to_owned(),
+            unit: unit.into().cloned(),
             message,
             location: location.clone(),
             wrong_subscripts: Vec::new(),
@@ -119,7 +126,12 @@ impl ComparedUse {
         is_stale || self.cause == Some(Cause::Doubt(Doubt::Subscripts))
     }
 
-    pub(crate) fn not_compared(doubt: Doubt, location: &Provenance, unit: &str, message: Message) -> Self {
+    pub(crate) fn not_compared<'u>(
+        doubt: Doubt,
+        location: &Provenance,
+        unit: impl Into<Option<&'u UnitPath>>,
+        message: Message,
+    ) -> Self {
         ComparedUse {
             cause: Some(Cause::Doubt(doubt)),
             ..ComparedUse::new(UseClass::NotCompared, location, unit, message)
@@ -131,8 +143,8 @@ impl ComparedUse {
 #[derive(Clone, Debug)]
 pub(crate) struct ChangedAllocation {
     /// The old bounds: `(m,n)`.
-    pub old_bounds: String,
-    pub new_bounds: String,
+    pub old_bounds: Code,
+    pub new_bounds: Code,
     /// The location of the array in the ALLOCATE statement.
     pub location: Provenance,
 }
@@ -140,8 +152,8 @@ pub(crate) struct ChangedAllocation {
 /// The result of the comparison for one array.
 #[derive(Clone, Debug)]
 pub(crate) struct ArrayReport {
-    /// The current name of the array.
-    pub array: String,
+    /// The current identity of the array.
+    pub array: EntityId,
     pub old_declaration: Option<ArrayDeclaration>,
     pub new_declaration: Option<ArrayDeclaration>,
     /// The ALLOCATE statement that changed the layout, if the declaration has no bounds.
@@ -180,9 +192,9 @@ impl ArrayReport {
     }
 
     /// Returns the report for an array. If there is no report yet, creates one that records no change.
-    pub(crate) fn entry<'a>(arrays: &'a mut FxHashMap<String, ArrayReport>, array: &str) -> &'a mut ArrayReport {
-        arrays.entry(array.to_owned()).or_insert_with(|| ArrayReport {
-            array: array.to_owned(),
+    pub(crate) fn entry<'a>(arrays: &'a mut FxHashMap<EntityId, ArrayReport>, array: &EntityId) -> &'a mut ArrayReport {
+        arrays.entry(array.clone()).or_insert_with(|| ArrayReport {
+            array: array.clone(),
             old_declaration: None,
             new_declaration: None,
             allocation: None,

@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use camfort_semantics::identity::{EntityId, UnitPath};
 use rustc_hash::FxHashMap;
 
 use super::allocations;
@@ -17,15 +18,15 @@ use crate::align::dimensions::deduce_layout;
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, names_in_list, variable_of};
 use crate::snapshot::footprints::{ResolvedCall, substituted_subscript};
-use crate::snapshot::{ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind, unqualified_name};
+use crate::snapshot::{ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of procedures that pass an array on before one allocates it.
 const MAX_DEPTH: usize = 4;
 
 /// A call that may allocate an array, and that is not treated as an allocation.
 pub(crate) struct IndirectAllocation {
-    array: Arc<str>,
-    unit: String,
+    array: EntityId,
+    unit: UnitPath,
     call: ResolvedCall,
     /// The bounds, unless they cannot be traced.
     bounds: Option<Vec<SymbolicSubscript>>,
@@ -82,18 +83,18 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
     let mut indirect_allocations = Vec::new();
     for (unit_index, unit) in program.units.iter().enumerate() {
         for call in unit.footprints.iter().flat_map(|footprints| &footprints.calls) {
-            let Some(callee) = find_callee(&procedures, unit, &call.procedure) else { continue };
+            let Some(callee) = find_callee(&procedures, unit, &*call.procedure) else { continue };
             let mut allocated_arrays = allocated_arrays(callee, call);
-            let mut add = |array: &Arc<str>, bounds| {
-                let array = Arc::clone(array);
-                let unit = unit.name.clone();
+            let mut add = |array: &EntityId, bounds| {
+                let array = array.clone();
+                let unit = unit.path.clone();
                 let call = call.clone();
                 indirect_allocations.push(IndirectAllocation { array, unit, call, bounds });
             };
 
             for (dummy, location) in &call.arrays {
-                let dummy = format!("{}::{dummy}", callee.name);
-                let bounds = Vec::from_iter(allocated_arrays.remove(&*dummy).into_iter().flatten());
+                let dummy = callee.path.entity(dummy);
+                let bounds = Vec::from_iter(allocated_arrays.remove(&dummy).into_iter().flatten());
                 let Some(argument) = unit.uses().find(|array_use| is_argument_at(array_use, location)) else {
                     continue;
                 };
@@ -120,16 +121,16 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
 }
 
 /// Returns whether a unit allocates an array, or passes it through at most `depth` procedures to one that does.
-fn may_allocate(procedures: &Procedures<'_>, unit: &UnitSnapshot, array: &str, depth: usize) -> bool {
+fn may_allocate(procedures: &Procedures<'_>, unit: &UnitSnapshot, array: &EntityId, depth: usize) -> bool {
     let mut dummies = BTreeMap::new();
-    for array_use in unit.uses().filter(|array_use| *array_use.array == *array) {
+    for array_use in unit.uses().filter(|array_use| array_use.array == *array) {
         match &array_use.role {
             UseKind::Allocate => return true,
             UseKind::Argument(procedure, Some(position)) if depth > 0 && array_use.subscripts.is_none() => {
                 if let Some(callee) = find_callee(procedures, unit, procedure)
                     && let Some(dummy) = callee.dummy_at(position)
                 {
-                    dummies.insert(format!("{}::{dummy}", callee.name), callee);
+                    dummies.insert(callee.path.entity(dummy), callee);
                 }
             }
             _ => {}
@@ -143,10 +144,10 @@ fn may_allocate(procedures: &Procedures<'_>, unit: &UnitSnapshot, array: &str, d
 fn allocated_arrays(
     callee: &UnitSnapshot,
     call: &ResolvedCall,
-) -> BTreeMap<Arc<str>, BTreeSet<Option<Vec<SymbolicSubscript>>>> {
+) -> BTreeMap<EntityId, BTreeSet<Option<Vec<SymbolicSubscript>>>> {
     let is_unknown = |name: &str| {
         let base = variable_of(name);
-        callee.arrays.iter().any(|declaration| unqualified_name(&declaration.array) == base)
+        callee.arrays.iter().any(|declaration| declaration.array.name() == base)
             || callee.defines(base)
             || callee.has_dummy(base) && !call.integers.contains_key(name)
     };
@@ -157,7 +158,7 @@ fn allocated_arrays(
         let bounds = allocation.values.as_deref().unwrap_or(bounds);
         let is_known = !names_in_list(bounds).any(is_unknown);
         let in_caller = is_known.then(|| bounds.iter().map(|bounds| substituted_subscript(bounds, &value)).collect());
-        arrays.entry(Arc::clone(&allocation.array)).or_default().insert(in_caller);
+        arrays.entry(allocation.array.clone()).or_default().insert(in_caller);
     }
     arrays
 }
@@ -166,21 +167,21 @@ fn allocated_arrays(
 pub(crate) fn report_indirect_allocations(
     [old, new]: &[Vec<IndirectAllocation>; 2],
     renamings: &Renamings,
-    arrays: &mut FxHashMap<String, ArrayReport>,
+    arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) {
-    let mut old_calls: FxHashMap<(String, &str), Vec<&IndirectAllocation>> = FxHashMap::default();
+    let mut old_calls: FxHashMap<(EntityId, &UnitPath), Vec<&IndirectAllocation>> = FxHashMap::default();
     for old in old {
         old_calls.entry((renamings.current_name(&old.array), &old.unit)).or_default().push(old);
     }
 
     for IndirectAllocation { array, unit, call, bounds } in new {
-        let Some(old_calls) = old_calls.get(&(array.to_string(), unit.as_str())) else { continue };
+        let Some(old_calls) = old_calls.get(&(array.clone(), unit)) else { continue };
         let may_move = |old: &&IndirectAllocation| {
             let layout = old.bounds.as_ref().zip(bounds.as_ref()).map(|(old, new)| deduce_layout(old, new, &|_| 0));
             old.call.integers != call.integers && layout.is_none_or(|layout| layout.moves_indices())
         };
         if old_calls.iter().all(may_move) {
-            let name = unqualified_name(array);
+            let name = array.name();
             let procedure = &call.procedure;
             let message = message!(
                 quoted(&procedure),

@@ -1,6 +1,7 @@
 //! Finds the procedure and the dummy array that an actual argument is passed to, in each version.
 
 use camfort_project::workspace::Side;
+use camfort_semantics::identity::EntityId;
 use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
 
@@ -11,10 +12,8 @@ use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::nearest_file;
 use crate::message::{message, quoted};
-use crate::snapshot::{
-    ArgumentPosition, ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, plain_name, subscripts_text,
-    unit_and_hosts,
-};
+use crate::snapshot::designators::PartName;
+use crate::snapshot::{ArgumentPosition, ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, subscripted};
 
 /// The procedures of one version that have dummy arguments, by their plain names.
 pub(super) type Procedures<'s> = FxHashMap<&'s str, Vec<&'s UnitSnapshot>>;
@@ -40,12 +39,21 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns the current version of a procedure that a unit calls.
-    pub(super) fn callee(&self, caller: &UnitSnapshot, procedure: &str) -> Option<&'s UnitSnapshot> {
+    pub(super) fn callee<'n>(
+        &self,
+        caller: &UnitSnapshot,
+        procedure: impl Into<PartName<&'n str>>,
+    ) -> Option<&'s UnitSnapshot> {
         find_callee(&self.new, caller, procedure)
     }
 
     /// Returns the procedure that a unit of one version calls.
-    pub(super) fn callee_in(&self, side: Side, caller: &UnitSnapshot, procedure: &str) -> Option<&'s UnitSnapshot> {
+    pub(super) fn callee_in(
+        &self,
+        side: Side,
+        caller: &UnitSnapshot,
+        procedure: &PartName,
+    ) -> Option<&'s UnitSnapshot> {
         find_callee([&self.old, &self.new][side], caller, procedure)
     }
 
@@ -58,7 +66,8 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     /// procedure, as alternatives for the linker.
     pub(super) fn old_dummy(&self, argument: &ArrayUse, new_dummy: &ArrayDeclaration) -> Option<Dummy<'s>> {
         let UseKind::Argument(procedure, Some(position)) = &argument.role else { return None };
-        let mut dummies = self.old.get(&**procedure)?.iter().filter_map(|callee| dummy_at(callee, position));
+        let mut dummies =
+            self.old.get(procedure.borrowed().plain()?)?.iter().filter_map(|callee| dummy_at(callee, position));
         dummies.find(|&(_, dummy)| self.changes.is_same_array([dummy, new_dummy]))
     }
 
@@ -70,22 +79,22 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Reports the arrays in an interface body that were not updated when the procedure itself changed.
-    pub(crate) fn stale_interfaces(&self, unit: &UnitSnapshot) -> Vec<(&'s str, ComparedUse)> {
+    pub(crate) fn stale_interfaces(&self, unit: &UnitSnapshot) -> Vec<(&'s EntityId, ComparedUse)> {
         if unit.kind != UnitKind::InterfaceBody {
             return Vec::new();
         }
 
-        let name = plain_name(&unit.name);
+        let name = unit.path.name();
         let units = self.new.get(name).map(Vec::as_slice).unwrap_or_default();
         let procedures: Vec<&&UnitSnapshot> =
             units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody).collect();
-        let body = units.iter().find(|candidate| candidate.name == unit.name);
+        let body = units.iter().find(|candidate| candidate.path == unit.path);
         let ([procedure], Some(body)) = (procedures.as_slice(), body) else { return Vec::new() };
 
         let mut stale_declarations = Vec::new();
         for (dummy, body_dummy) in procedure.dummies.iter().zip(&body.dummies) {
-            let dummy_array = format!("{}::{dummy}", procedure.name);
-            let body_array = format!("{}::{body_dummy}", body.name);
+            let dummy_array = procedure.path.entity(dummy);
+            let body_array = body.path.entity(body_dummy);
             let Some(declaration) = body.declaration(&body_array) else { continue };
             let [layout, body_layout] =
                 [&dummy_array, &body_array].map(|array| self.changes.layout(array, declaration.bounds.len()));
@@ -100,7 +109,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
                 || layout.moves_storage() && !body_layout.moves_storage()
             {
                 let reason = message!(
-                    quoted(&format!("{body_dummy}{}", subscripts_text(&declaration.bounds))),
+                    quoted(&subscripted(body_dummy, &declaration.bounds)),
                     " in this interface body does not match the new layout of ",
                     quoted(&dummy),
                     " in ",
@@ -114,8 +123,8 @@ impl<'a, 's> ProceduresByName<'a, 's> {
                     body_layout.is_identity() && !has_names && self.changes.is_implied_by_bounds(&dummy_array);
                 let bounds = if is_exact { required } else { None };
                 let repair = bounds.map(|bounds| Ok(Replacement::of_bounds(&layout, [&declaration.bounds, &bounds])));
-                let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.name, reason);
-                stale_declarations.push((declaration.array.as_str(), ComparedUse { repair, ..report }));
+                let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.path, reason);
+                stale_declarations.push((&declaration.array, ComparedUse { repair, ..report }));
             }
         }
         stale_declarations
@@ -135,7 +144,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
 pub(super) fn procedures_by_name(snapshot: &Snapshot) -> Procedures<'_> {
     let mut by_name: Procedures<'_> = FxHashMap::default();
     for unit in snapshot.units.iter().filter(|unit| !unit.dummies.is_empty()) {
-        by_name.entry(plain_name(&unit.name)).or_default().push(unit);
+        by_name.entry(unit.path.name()).or_default().push(unit);
     }
     by_name
 }
@@ -151,20 +160,19 @@ pub(super) fn dummy_declaration<'s>(
 }
 
 fn dummy_at<'s>(unit: &'s UnitSnapshot, position: &ArgumentPosition) -> Option<Dummy<'s>> {
-    let qualified_name = format!("{}::{}", unit.name, unit.dummy_at(position)?);
-    Some((unit, unit.declaration(&qualified_name)?))
+    Some((unit, unit.declaration(&unit.path.entity(unit.dummy_at(position)?))?))
 }
 
-/// Looks up a procedure in the innermost host scope, or else in the file whose path is closest.
-pub(super) fn find_callee<'s>(
+/// Looks up a procedure in the innermost host scope, or else in the file whose path is closest. The target of a
+/// binding is unknown.
+pub(super) fn find_callee<'s, 'n>(
     procedures: &Procedures<'s>,
     caller: &UnitSnapshot,
-    procedure: &str,
+    procedure: impl Into<PartName<&'n str>>,
 ) -> Option<&'s UnitSnapshot> {
-    let units = procedures.get(procedure)?;
-    let contained_unit = unit_and_hosts(&caller.name).find_map(|scope| {
-        let qualified_name = format!("{scope}::{procedure}");
-        units.iter().find(|unit| unit.name == qualified_name && unit.kind != UnitKind::InterfaceBody)
+    let units = procedures.get(procedure.into().plain()?)?;
+    let contained_unit = caller.path.ancestors().find_map(|scope| {
+        units.iter().find(|unit| unit.path.host() == Some(scope) && unit.kind != UnitKind::InterfaceBody)
     });
     // Prefer the real procedure to an interface body.
     let procedures: Vec<&&UnitSnapshot> = units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody).collect();

@@ -1,5 +1,6 @@
 //! Compares the subscripts of an array in an OpenMP or OpenACC directive, such as `!$acc update host(a(1:n,j))`.
 
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::{ExpressionContext, ModuleIndex, resolve};
 use camfort_source::PrescanOptions;
 use camfort_source::prescan::prescan;
@@ -11,21 +12,21 @@ use super::repair::Replacement;
 use crate::align::dimensions::LayoutChange;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, sum_of};
-use crate::snapshot::{Mention, UnitSnapshot, subscripts_text, unqualified_name};
+use crate::snapshot::{Mention, UnitSnapshot, subscripted};
 
 /// Classifies a mention in the new version of a unit. Returns `None` unless it certainly denotes the array, has an old
 /// version, and is stale or up to date. A new halo is not compared, because a section may no longer be contiguous.
 pub(super) fn compare_directive(
     units @ [_, unit]: [&UnitSnapshot; 2],
     mention: &Mention,
-    array: &str,
+    array: &EntityId,
     layout: &LayoutChange,
     changes: &ChangedArrays<'_>,
 ) -> Option<ComparedUse> {
-    let name = unqualified_name(array);
+    let name = array.name();
     let known_arrays =
-        unit.uses().map(|array_use| &*array_use.array).chain(unit.arrays.iter().map(|array| &*array.array));
-    let mut namesakes = known_arrays.filter(|other| unqualified_name(other) == name).peekable();
+        unit.uses().map(|array_use| &array_use.array).chain(unit.arrays.iter().map(|array| &array.array));
+    let mut namesakes = known_arrays.filter(|other| other.name() == name).peekable();
     if layout.is_resized() || namesakes.peek().is_none() || namesakes.any(|other| other != array) {
         return None;
     }
@@ -41,11 +42,11 @@ pub(super) fn compare_directive(
     let [old, new] = [parse_list(old_mention.list.as_deref()?)?, parse_list(mention.list.as_deref()?)?];
     let expected = layout.moved_subscripts(&old)?;
 
-    let report = |class, message| ComparedUse::new(class, &mention.provenance, &unit.name, message);
+    let report = |class, message| ComparedUse::new(class, &mention.provenance, &unit.path, message);
     if new == expected {
         return Some(report(UseClass::UpToDate, Message::default()));
     }
-    let [new_text, expected_text] = [&new, &expected].map(|list| quoted(&format!("{name}{}", subscripts_text(list))));
+    let [new_text, expected_text] = [&new, &expected].map(|list| quoted(&subscripted(name, list)));
     let message = message!(new_text, " was not updated: the new layout requires ", expected_text);
     let is_exact =
         changes.is_implied_by_bounds(array) && layout.bounds.iter().all(|change| change.shift.as_constant().is_some());

@@ -8,6 +8,7 @@
 //! only leaves a use for review. A repair that shifts a subscript must pass [`crate::influence`] too.
 
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::UnitPath;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -17,60 +18,53 @@ use super::subscripts::LoopChange;
 use crate::align::AlignedVersions;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{names_in, names_in_list};
-use crate::snapshot::{
-    ArrayDeclaration, IntegerDefinition, LoopBounds, Snapshot, Target, UnitSnapshot, host_name, plain_name,
-    unqualified_name,
-};
+use crate::snapshot::designators::{PartName, last_name, parts};
+use crate::snapshot::{ArrayDeclaration, IntegerDefinition, LoopBounds, Snapshot, Target, UnitSnapshot};
 
 /// A variable of the new program.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct Variable<'s> {
-    /// The unit that owns the variable, or an empty string if the variable is global.
-    unit: &'s str,
-    name: &'s str,
+    /// The unit that owns the variable, unless the variable is global.
+    unit: Option<&'s UnitPath>,
+    name: PartName<&'s str>,
     /// Whether this stands only for the values that are assigned, as opposed to those that a caller passes.
     is_assigned: bool,
 }
 
 impl<'s> Variable<'s> {
     /// The arguments of all calls whose procedure is unknown.
-    const UNKNOWN_DUMMY: Self = Variable { unit: "", name: "", is_assigned: false };
+    const UNKNOWN_DUMMY: Self = Variable { unit: None, name: PartName::Plain(""), is_assigned: false };
+
+    /// Returns a variable of a unit, with the values that a caller passes.
+    fn local(unit: &'s UnitSnapshot, name: &'s str) -> Self {
+        Variable { unit: Some(&unit.path), name: PartName::Plain(name), is_assigned: false }
+    }
 
     fn assigned(unit: &'s UnitSnapshot, target: &'s Target) -> Option<Self> {
         let (unit, name) = match target {
-            Target::Local(name) => (unit.name.as_str(), name),
-            Target::Host(name) => (host_name(&unit.name), name),
-            Target::Global(name) => ("", name),
+            Target::Local(name) => (Some(&unit.path), PartName::Plain(&**name)),
+            Target::Host(name) => (unit.path.host(), PartName::Plain(&**name)),
+            Target::Global(name) => (None, PartName::Plain(&**name)),
+            Target::Component(name) => (None, PartName::Component(&**name)),
             Target::Argument(..) | Target::Tested(_) => return None,
         };
         Some(Variable { unit, name, is_assigned: true })
     }
 
     fn is_among(&self, counters: &[&LoopBounds]) -> bool {
-        counters.iter().any(|counter| *counter.variable == *self.name)
+        counters.iter().any(|counter| self.name == PartName::Plain(&*counter.variable))
     }
 
     fn quoted_name(self) -> Message {
-        quoted(&self.name.trim_start_matches('%'))
+        quoted(self.name.text())
     }
 
     /// Returns the variables that some names may denote in a unit: its own, those of its host, and global ones.
     fn read_in(unit: &'s UnitSnapshot, names: &[&'s str]) -> impl Iterator<Item = Self> {
-        let units = [unit.name.as_str(), host_name(&unit.name), ""];
-        let parts = names.iter().copied().flat_map(path_parts);
+        let units = [Some(&unit.path), unit.path.host(), None];
+        let parts = names.iter().copied().flat_map(parts);
         parts.flat_map(move |name| units.map(|unit| Variable { unit, name, is_assigned: false }))
     }
-}
-
-/// Splits `grid%halo%width` into `grid`, `%halo` and `%width`.
-fn path_parts(path: &str) -> impl Iterator<Item = &str> {
-    let mut rest = path;
-    std::iter::from_fn(move || {
-        let after_first = rest.get(1..)?;
-        let (part, tail) = rest.split_at(after_first.find('%').map_or(rest.len(), |end| end + 1));
-        rest = tail;
-        Some(part)
-    })
 }
 
 /// For each variable, the variables whose definitions read it.
@@ -103,7 +97,7 @@ impl<'s> Dependents<'s> {
     fn add_indirect_calls(&mut self, unit: &UnitSnapshot, calls: &ProceduresByName<'_, 's>) {
         for callee in unit.indirect_callees().filter_map(|procedure| calls.callee(unit, procedure)) {
             for name in &callee.dummies {
-                self.add(Variable::UNKNOWN_DUMMY, Variable { unit: &callee.name, name, is_assigned: false });
+                self.add(Variable::UNKNOWN_DUMMY, Variable::local(callee, name));
             }
         }
     }
@@ -129,7 +123,7 @@ impl<'s> Dependents<'s> {
 
 /// Returns whether a variable gets its value from a statement, as opposed to a caller or a COMMON block.
 fn is_computed(variable: &Variable<'_>) -> bool {
-    variable.is_assigned && !variable.name.starts_with('$')
+    variable.is_assigned && !variable.name.text().starts_with('$')
 }
 
 /// Returns the variable or the dummy argument that a definition in a unit gives a value.
@@ -142,7 +136,7 @@ fn defined_variable<'s>(
         return Variable::assigned(unit, &definition.target);
     };
     let Some(callee) = calls.callee(unit, procedure) else { return Some(Variable::UNKNOWN_DUMMY) };
-    Some(Variable { unit: &callee.name, name: callee.dummy_at(position)?, is_assigned: false })
+    Some(Variable::local(callee, callee.dummy_at(position)?))
 }
 
 /// A definition in a form that stays the same if a callee is renamed, or gains an argument.
@@ -177,8 +171,8 @@ impl<'s> DefinitionKey<'s> {
             && let Some(callee) = calls.callee_in(side, unit, procedure)
             && let Some(name) = callee.dummy_at(position)
         {
-            let procedure = if side == Old { versions.renamings.current_unit(&callee.name) } else { &callee.name };
-            defined = Defined::Dummy { procedure: plain_name(procedure), name };
+            let procedure = if side == Old { versions.renamings.current_unit(&callee.path) } else { &callee.path };
+            defined = Defined::Dummy { procedure: procedure.name(), name };
         }
         DefinitionKey { defined, text: &definition.text, is_opaque: definition.is_opaque }
     }
@@ -214,7 +208,7 @@ fn reordered_dummies<'s>([old, new]: [&'s UnitSnapshot; 2]) -> impl Iterator<Ite
     let old_names = old.dummies.iter().filter(|name| new.has_dummy(name));
     let new_names = new.dummies.iter().filter(|name| old.has_dummy(name));
     let moved_names = new_names.zip(old_names).filter(|(new_name, old_name)| new_name != old_name);
-    moved_names.map(|(name, _)| Variable { unit: &new.name, name, is_assigned: false })
+    moved_names.map(|(name, _)| Variable::local(new, name))
 }
 
 /// The variables whose values may have been adapted to a new layout.
@@ -223,8 +217,8 @@ pub(crate) struct EditedValues<'s> {
     variables: FxHashSet<Variable<'s>>,
     /// The variables with a definition that was replaced, and those that are computed from them.
     redefined_variables: FxHashSet<Variable<'s>>,
-    /// The unit and the name of each variable in an edited condition.
-    tested_variables: FxHashSet<(&'s str, &'s str)>,
+    /// The variables in the edited conditions of each unit.
+    tested_variables: FxHashSet<Variable<'s>>,
     /// The plain names of the arrays that were shifted or resized, each with whether it was resized.
     moved_arrays: FxHashMap<String, bool>,
 }
@@ -237,8 +231,7 @@ impl<'s> EditedValues<'s> {
     ) -> Self {
         let moved_arrays =
             changes.changed_arrays().filter(|(_, layout)| layout.shifts_indices() || layout.is_resized());
-        let moved_arrays =
-            moved_arrays.map(|(array, layout)| (unqualified_name(array).to_owned(), layout.is_resized()));
+        let moved_arrays = moved_arrays.map(|(array, layout)| (array.name().to_owned(), layout.is_resized()));
         let sizes = changes.sizes_of_shifted_arrays();
         let mut edits = EditedValues { moved_arrays: moved_arrays.collect(), ..EditedValues::default() };
 
@@ -255,11 +248,11 @@ impl<'s> EditedValues<'s> {
                 match defined {
                     Defined::Dummy { procedure, name } => {
                         let callee = calls.callee(unit, procedure);
-                        edited.extend(callee.map(|callee| Variable { unit: &callee.name, name, is_assigned: false }));
+                        edited.extend(callee.map(|callee| Variable::local(callee, name)));
                     }
                     Defined::Other(Target::Argument(..)) => edited.push(Variable::UNKNOWN_DUMMY),
                     Defined::Other(Target::Tested(name)) if !sizes.contains(&**name) => {
-                        edits.tested_variables.insert((&unit.name, name));
+                        edits.tested_variables.insert(Variable::local(unit, name));
                     }
                     Defined::Other(target) => edited.extend(Variable::assigned(unit, target)),
                 }
@@ -293,19 +286,19 @@ impl<'s> EditedValues<'s> {
     fn inquired_array<'t>(&self, names: &[&'t str]) -> Option<&'t str> {
         let has = |inquiry| names.contains(&inquiry);
         let is_changed = |&is_resized: &bool| has("lbound") || has("ubound") || is_resized && has("size");
-        names.iter().copied().find(|name| self.moved_arrays.get(unqualified_name(name)).is_some_and(is_changed))
+        names.iter().copied().find(|name| self.moved_arrays.get(last_name(name)).is_some_and(is_changed))
     }
 
     /// Returns whether the definition of a variable was replaced that other files of a program may use.
     pub(crate) fn redefines_global(&self, program: &Snapshot) -> bool {
-        let modules: FxHashSet<&str> = program.modules().map(|unit| unit.name.as_str()).collect();
-        self.redefined_variables.iter().any(|variable| variable.unit.is_empty() || modules.contains(variable.unit))
+        let modules: FxHashSet<&UnitPath> = program.modules().map(|unit| &unit.path).collect();
+        self.redefined_variables.iter().any(|variable| variable.unit.is_none_or(|unit| modules.contains(unit)))
     }
 
     /// Returns a variable among the names in a bound whose definition was replaced.
     pub(crate) fn redefined_name<'t>(&self, unit: &'t UnitSnapshot, names: &[&'t str]) -> Option<&'t str> {
         let variable = Variable::read_in(unit, names).find(|variable| self.redefined_variables.contains(variable));
-        variable.map(|variable| variable.name.trim_start_matches('%'))
+        variable.map(|variable| variable.name.text())
     }
 
     /// Returns whether the bounds of an array in a unit depend on a value that may have changed.
@@ -329,8 +322,7 @@ impl<'s> EditedValues<'s> {
     ) -> Option<Message> {
         let is_edited = |variable: &Variable<'_>| {
             self.variables.contains(variable) && !variable.is_among(counters)
-                || self.tested_variables.contains(&(variable.unit, variable.name))
-                    && !change.shift.contains_key(variable.name)
+                || self.tested_variables.contains(variable) && !change.shift.contains_key(variable.name.text())
         };
         let variable = Variable::read_in(unit, names).find(is_edited).map(Variable::quoted_name);
         self.inquired_array(names).map(|array| message!("a bound of ", quoted(&array))).or(variable)

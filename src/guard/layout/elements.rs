@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::Location;
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::ExpressionContext;
 use camfort_syntax::Expression;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -13,10 +14,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::array_report::{ArrayReport, UseClass};
 use crate::align::correspondence::{Correspondence, Place};
 use crate::align::dimensions::{BoundsChange, extent};
-use crate::align::disambiguate::without_file;
+use crate::snapshot::DeclarationKind;
 use crate::snapshot::affine::{SymbolicSubscript, is_zero, sum_of};
 use crate::snapshot::outline::Lifetime;
-use crate::snapshot::{DeclarationKind, unqualified_name};
 
 /// The elements that a dimension has gained or lost at its ends.
 #[derive(Clone, Copy, Debug)]
@@ -184,35 +184,35 @@ struct DeclaredMap {
 /// The element maps of all arrays of a program whose declarations have changed.
 #[derive(Debug, Default)]
 pub struct ElementMaps {
-    /// For each version, the arrays by their qualified names.
-    arrays: [FxHashMap<String, Vec<DeclaredMap>>; 2],
+    /// For each version, the arrays by their identities.
+    arrays: [FxHashMap<EntityId, Vec<DeclaredMap>>; 2],
     /// The uses in the new version that are up to date.
     up_to_date: FxHashSet<Location>,
-    /// The qualified names and the mappings of the arrays that are not matched completely, by their plain names.
-    incomplete: FxHashMap<String, Vec<(String, Mapping)>>,
-    /// The qualified names of the arrays whose elements have other subscripts than before.
-    moved: Vec<String>,
+    /// The identities and the mappings of the arrays that are not matched completely, by their plain names.
+    incomplete: FxHashMap<String, Vec<(EntityId, Mapping)>>,
+    /// The identities of the arrays whose elements have other subscripts than before.
+    moved: Vec<EntityId>,
 }
 
 impl ElementMaps {
     pub(crate) fn new(reports: &[ArrayReport], correspondence: &Correspondence) -> Self {
         let mut maps = ElementMaps::default();
         for pair in &correspondence.variables {
-            let report = reports.iter().find(|report| report.array == pair.places[New].last().name);
+            let report = reports.iter().find(|report| report.array == pair.places[New].last().id);
             // An array with a map gets its mapping from its report, in the next loop.
             if report.and_then(ElementMap::new).is_none() {
                 for place in &pair.places {
-                    maps.add_mapping(&place.last().name, mapping_of_pair(&pair.places));
+                    maps.add_mapping(&place.last().id, mapping_of_pair(&pair.places));
                 }
             }
         }
 
         for report in reports {
-            let (name, _) = without_file(&report.array);
+            let name = report.array.with_file(None);
             match ElementMap::new(report) {
                 Some(map) => {
                     maps.add_mapping(&name, mapping_with_map(report));
-                    maps.add_map(report, &Arc::new(map));
+                    maps.add_map(report, &Arc::new(map), correspondence);
                 }
                 None => maps.add_mapping(&name, mapping_without_map(report)),
             }
@@ -223,43 +223,49 @@ impl ElementMaps {
         maps
     }
 
-    fn add_mapping(&mut self, array: &str, mapping: Mapping) {
+    fn add_mapping(&mut self, array: &EntityId, mapping: Mapping) {
         if mapping != Mapping::Complete {
-            self.incomplete.entry(unqualified_name(array).to_owned()).or_default().push((array.to_owned(), mapping));
+            self.incomplete.entry(array.name().to_owned()).or_default().push((array.clone(), mapping));
         }
     }
 
-    fn add_map(&mut self, report: &ArrayReport, map: &Arc<ElementMap>) {
+    fn add_map(&mut self, report: &ArrayReport, map: &Arc<ElementMap>, correspondence: &Correspondence) {
         for (side, declaration) in Side::enumerate([&report.old_declaration, &report.new_declaration]) {
-            let (name, file) =
-                without_file(declaration.as_ref().map_or(&report.array, |declaration| &declaration.array));
-            let declared_map = DeclaredMap { map: Arc::clone(map), file: file.map(str::to_owned) };
-            self.arrays[side].entry(name).or_default().push(declared_map);
+            let array = declaration.as_ref().map_or(&report.array, |declaration| &declaration.array);
+            let in_any_file = array.with_file(None);
+            let mut identities = vec![in_any_file.clone()];
+            if side == Old {
+                identities.extend(correspondence.moved_types.old_identities(&in_any_file));
+            }
+            for identity in identities {
+                let declared_map = DeclaredMap { map: Arc::clone(map), file: array.file().map(str::to_owned) };
+                self.arrays[side].entry(identity).or_default().push(declared_map);
+            }
         }
         let uses = report.uses.iter().filter(|array_use| array_use.class == UseClass::UpToDate);
         self.up_to_date.extend(uses.map(|array_use| array_use.location.location()));
     }
 
-    /// Returns the map of an array of one version, given its qualified name. If several files have a copy of its
+    /// Returns the map of an array of one version, given its identity. If several files have a copy of its
     /// module, `is_declared_in` is asked with the name of each.
-    pub fn get(&self, side: Side, array: &str, is_declared_in: impl Fn(&str) -> bool) -> Option<&ElementMap> {
+    pub fn get(&self, side: Side, array: &EntityId, is_declared_in: impl Fn(&str) -> bool) -> Option<&ElementMap> {
         let mut copies = self.arrays[side].get(array)?.iter();
         Some(&copies.find(|copy| copy.file.as_deref().is_none_or(&is_declared_in))?.map)
     }
 
-    /// Returns the new qualified names of the arrays that have maps.
-    pub fn mapped_arrays(&self) -> impl Iterator<Item = &str> {
-        self.arrays[New].keys().map(String::as_str)
+    /// Returns the new identities of the arrays that have maps.
+    pub fn mapped_arrays(&self) -> impl Iterator<Item = &EntityId> {
+        self.arrays[New].keys()
     }
 
-    /// Returns the new qualified names of the arrays whose elements have moved to unknown places.
-    pub fn unmapped_arrays(&self) -> impl Iterator<Item = &str> {
-        self.moved.iter().map(String::as_str).filter(|name| !self.arrays[New].contains_key(&without_file(name).0))
+    /// Returns the new identities of the arrays whose elements have moved to unknown places.
+    pub fn unmapped_arrays(&self) -> impl Iterator<Item = &EntityId> {
+        self.moved.iter().filter(|name| !self.arrays[New].contains_key(&name.with_file(None)))
     }
 
-    /// Returns the qualified name and the mapping of each array or component that has this lower-case name, and is not
+    /// Returns the identity and the mapping of each array or component that has this lower-case name, and is not
     /// matched completely.
-    pub fn incomplete_mappings(&self, name: &str) -> &[(String, Mapping)] {
+    pub fn incomplete_mappings(&self, name: &str) -> &[(EntityId, Mapping)] {
         self.incomplete.get(name).map_or(&[], Vec::as_slice)
     }
 

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum};
@@ -26,7 +27,7 @@ pub(crate) fn substitute_widths(old: &mut Snapshot, new: &mut Snapshot) {
     for unit in old.units.iter_mut().chain(&mut new.units) {
         for array in unit.arrays.iter_mut().filter(|array| has_width(&array.written_bounds)) {
             array.bounds = substitute(&array.bounds, &array.written_bounds);
-            array.written_bounds.text = subscripts_text(&array.bounds).into();
+            array.written_bounds.text = subscripts_text(&array.bounds).as_str().into();
         }
 
         // Both versions may share the statements, which are copied only if an allocation has to change.
@@ -41,7 +42,7 @@ pub(crate) fn substitute_widths(old: &mut Snapshot, new: &mut Snapshot) {
                 for bounds in [&mut *subscripts, values].into_iter().flatten() {
                     *bounds = substitute(bounds, written);
                 }
-                written.text = subscripts.as_deref().map(subscripts_text).unwrap_or_default().into();
+                written.text = subscripts.as_deref().map(subscripts_text).unwrap_or_default().as_str().into();
             }
         }
     }
@@ -72,13 +73,11 @@ fn edited_widths(versions: [&Snapshot; 2]) -> FxHashSet<String> {
 }
 
 /// Returns each array of a unit with each constant in its lower bounds, and the value of that constant.
-fn widths(unit: &UnitSnapshot) -> impl Iterator<Item = ((&str, &str), i64)> {
-    let declarations = unit
-        .arrays
-        .iter()
-        .map(|declaration| (declaration.array.as_str(), &*declaration.bounds, &declaration.written_bounds));
+fn widths(unit: &UnitSnapshot) -> impl Iterator<Item = ((&EntityId, &str), i64)> {
+    let declarations =
+        unit.arrays.iter().map(|declaration| (&declaration.array, &*declaration.bounds, &declaration.written_bounds));
     let allocations = unit.uses().filter_map(|array_use| {
-        Some((&*array_use.array, array_use.subscripts.as_deref()?, array_use.written_bounds.as_deref()?))
+        Some((&array_use.array, array_use.subscripts.as_deref()?, array_use.written_bounds.as_deref()?))
     });
     declarations.chain(allocations).flat_map(|(array, bounds, written)| {
         let is_width = move |name: &Atom| bounds.iter().any(|dimension| dimension.lower().coefficient(name) != 0);

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
@@ -23,7 +24,7 @@ struct LoopSubscripts<'s> {
 pub(crate) fn blame_headers(
     loops: &UnitLoops<'_, '_>,
     changes: &ChangedArrays<'_>,
-    arrays: &mut FxHashMap<String, ArrayReport>,
+    arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) {
     let unit = loops.unit();
     if !unit.uses().any(|array_use| changes.shifts_indices(&array_use.array)) {
@@ -58,7 +59,7 @@ pub(crate) fn blame_headers(
     }
 
     let reports = arrays.values_mut().flat_map(|array| &mut array.uses);
-    for report in reports.filter(|report| report.class <= UseClass::Stale && report.unit == unit.name) {
+    for report in reports.filter(|report| report.class <= UseClass::Stale && report.unit.as_ref() == Some(&unit.path)) {
         if let Some(cause) = causes.get(&report.location.location()) {
             report.cause = Some(cause.clone());
         }

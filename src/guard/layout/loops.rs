@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
@@ -12,7 +13,7 @@ use crate::align::{Renamings, StatementPairs};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{Atom, SymbolicSum, map_atoms, names_in_sum};
 use crate::snapshot::footprints::CounterTerm;
-use crate::snapshot::{ArrayUse, LoopBounds, UnitSnapshot, unqualified_name};
+use crate::snapshot::{ArrayUse, LoopBounds, UnitSnapshot};
 
 /// The nesting of the loops in one version of a unit.
 struct LoopNest<'s> {
@@ -51,7 +52,7 @@ impl<'s> LoopNest<'s> {
 
 /// A loop whose variable is an index of a shifted array, and whose range moved.
 struct ShiftedLoop<'s> {
-    array: &'s str,
+    array: &'s EntityId,
     /// The change of this loop alone.
     change: LoopChange,
 }
@@ -155,7 +156,7 @@ impl<'a, 's> UnitLoops<'a, 's> {
     }
 
     /// Reports the terms outside subscripts that no longer have their old values, because their loop was shifted.
-    pub(crate) fn report_counter_terms(&self, edits: &EditedValues<'_>, arrays: &mut FxHashMap<String, ArrayReport>) {
+    pub(crate) fn report_counter_terms(&self, edits: &EditedValues<'_>, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
         let Some((old, _)) = &self.old else { return };
         if self.shifted_loops.is_empty() {
             return;
@@ -196,14 +197,14 @@ impl<'a, 's> UnitLoops<'a, 's> {
                     "the loop over ",
                     quoted(&variable),
                     " was shifted along with the indices of ",
-                    quoted(&unqualified_name(array))
+                    quoted(array.name())
                 );
                 let report = if is_stale {
                     let message = message!("This comparison was not updated, although ", cause);
-                    ComparedUse::new(UseClass::Stale, &term.location, &unit.name, message)
+                    ComparedUse::new(UseClass::Stale, &term.location, &unit.path, message)
                 } else {
                     let message = message!("This may have another value now, because ", cause);
-                    ComparedUse::not_compared(Doubt::Subscripts, &term.location, &unit.name, message)
+                    ComparedUse::not_compared(Doubt::Subscripts, &term.location, &unit.path, message)
                 };
                 ArrayReport::entry(arrays, array).uses.push(report);
             }

@@ -3,6 +3,9 @@
 //! Name resolution cannot tell which array such a place concerns, so it is matched by name and reported as not
 //! compared. A clean run therefore does not rest on code that was not read.
 
+use std::collections::BTreeSet;
+
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
 
@@ -12,34 +15,36 @@ use super::directives::compare_directive;
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::{
-    Mention, MentionKind, UnitSnapshot, host_name, is_within, plain_name, qualifier, unqualified_name,
-};
+use crate::snapshot::designators::PartName;
+use crate::snapshot::{Mention, MentionKind, UnitSnapshot};
 
 /// Reports each mention that may concern a changed array.
 pub(crate) fn report_mentions(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
-    arrays: &mut FxHashMap<String, ArrayReport>,
+    arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) {
     let program = versions.new;
-    let units: FxHashMap<&str, &UnitSnapshot> = program.units.iter().map(|unit| (unit.name.as_str(), unit)).collect();
-    let mut by_name: FxHashMap<String, Vec<ChangedArray<'_>>> = FxHashMap::default();
+    let units: FxHashMap<&UnitPath, &UnitSnapshot> = program.units.iter().map(|unit| (&unit.path, unit)).collect();
+    let mut by_name: FxHashMap<PartName<&str>, Vec<ChangedArray<'_>>> = FxHashMap::default();
     for (array, layout) in changes.changed_arrays() {
-        let changed_array = ChangedArray { array, layout, unit: units.get(host_name(array)).copied() };
-        changed_array.names().into_iter().for_each(|name| by_name.entry(name).or_default().push(changed_array));
+        let changed_array =
+            ChangedArray { array, layout, unit: array.unit().and_then(|owner| units.get(owner)).copied() };
+        for name in BTreeSet::from([PartName::from(array), PartName::Plain(array.owner_name())]) {
+            by_name.entry(name).or_default().push(changed_array);
+        }
     }
 
     for (unit, pairs) in program.units.iter().zip(&versions.statements) {
         for mention in &unit.mentions {
-            for changed_array in by_name.get(&*mention.name).into_iter().flatten() {
+            for changed_array in by_name.get(&mention.name.borrowed()).into_iter().flatten() {
                 if let Some(message) = changed_array.doubt(mention, unit, changes) {
                     let ChangedArray { array, layout, .. } = *changed_array;
                     let compared = pairs
                         .as_ref()
                         .and_then(|(old, _)| compare_directive([old, unit], mention, array, layout, changes));
                     let report = compared.unwrap_or_else(|| {
-                        ComparedUse::not_compared(Doubt::Mention, &mention.provenance, &unit.name, message)
+                        ComparedUse::not_compared(Doubt::Mention, &mention.provenance, &unit.path, message)
                     });
                     let uses = &mut ArrayReport::entry(arrays, changed_array.array).uses;
                     if changed_array.may_lose_shift(mention, changes) {
@@ -55,35 +60,16 @@ pub(crate) fn report_mentions(
 
 #[derive(Clone, Copy)]
 struct ChangedArray<'a> {
-    array: &'a str,
+    array: &'a EntityId,
     layout: &'a LayoutChange,
     /// The unit that declares the array, unless it is a component or is in COMMON or in a BLOCK.
     unit: Option<&'a UnitSnapshot>,
 }
 
 impl ChangedArray<'_> {
-    /// Returns the name of the array's COMMON block, derived type or unit.
-    fn owner(&self) -> &str {
-        plain_name(qualifier(self.array).trim_matches(['/', '%', ':']))
-    }
-
-    /// Returns the array's name as a mention has it.
-    fn mentioned_name(&self) -> &str {
-        self.array.rfind('%').map_or(unqualified_name(self.array), |start| &self.array[start..])
-    }
-
-    /// Returns the names of the mentions that may concern the array.
-    fn names(&self) -> [String; 3] {
-        [
-            self.mentioned_name().to_owned(),
-            self.owner().to_owned(),
-            format!("{}::{}", self.owner(), self.mentioned_name()),
-        ]
-    }
-
     /// Returns whether the array's name may be accessible in a unit.
     fn may_be_visible_in(&self, unit: &UnitSnapshot) -> bool {
-        self.unit.is_none_or(|owner| owner.kind == UnitKind::Module || is_within(&unit.name, &owner.name))
+        self.unit.is_none_or(|owner| owner.kind == UnitKind::Module || owner.path.encloses(&unit.path))
     }
 
     /// Returns whether a mention may give a shifted array bounds that are not those of its ALLOCATE statements.
@@ -95,20 +81,20 @@ impl ChangedArray<'_> {
 
     /// Returns the message for a mention in a unit, if the mention may depend on the old layout.
     fn doubt(&self, mention: &Mention, unit: &UnitSnapshot, changes: &ChangedArrays<'_>) -> Option<Message> {
-        let name = unqualified_name(self.array);
-        let owner = self.owner();
-        let is_named = *mention.name == *self.mentioned_name() && self.may_be_visible_in(unit);
-        let is_owner = *mention.name == *owner;
+        let name = self.array.name();
+        let owner = self.array.owner_name();
+        let has_same_name = mention.name.borrowed() == self.array.into();
+        let is_named = has_same_name && self.may_be_visible_in(unit);
+        let is_owner = mention.name.borrowed() == PartName::Plain(owner);
         let is_reshaped = self.layout.moves_dimensions() || self.layout.is_resized();
         let has_other_elements = self.layout.changes_elements();
         let is_dummy = self.unit.is_some_and(|unit| unit.has_dummy(name));
-        let block_of = |array: &str| Some(array.strip_prefix('/')?.split([' ', '/']).next()?.to_owned());
         let has_changed_member = || {
-            let mut members = unit.arrays.iter().filter(|member| block_of(&member.array).as_deref() == Some(owner));
+            let mut members = unit.arrays.iter().filter(|member| member.array.common_block() == Some(owner));
             members.any(|member| changes.is_changed(&member.array))
         };
 
-        Some(match mention.kind {
+        Some(match &mention.kind {
             MentionKind::Unresolved if is_named => {
                 message!("This may be a use of ", quoted(&name), ", but its declaration was not found")
             }
@@ -119,7 +105,7 @@ impl ChangedArray<'_> {
                 message!("The subscripts of ", quoted(&name), " in a directive are not compared")
             }
             MentionKind::CommonBlock
-                if is_owner && has_other_elements && self.array.starts_with('/') && !has_changed_member() =>
+                if is_owner && has_other_elements && self.array.is_in_common() && !has_changed_member() =>
             {
                 message!("This COMMON block holds the storage of ", quoted(&name), " under another name or shape")
             }
@@ -128,12 +114,12 @@ impl ChangedArray<'_> {
             {
                 message!("This may allocate ", quoted(&name), " with bounds that are not shifted")
             }
-            MentionKind::Namelist if is_owner && self.layout.shifts_indices() && self.array.contains('%') => {
+            MentionKind::Namelist if is_owner && self.layout.shifts_indices() && self.array.is_component() => {
                 message!("The subscripts of ", quoted(&name), " in namelist input now select other elements")
             }
             MentionKind::Structure | MentionKind::Namelist | MentionKind::Constructor
                 if is_owner
-                    && self.array.contains('%')
+                    && self.array.is_component()
                     && (has_other_elements || is_reshaped && mention.kind != MentionKind::Structure) =>
             {
                 message!(
@@ -153,10 +139,11 @@ impl ChangedArray<'_> {
                     " could not be compared"
                 )
             }
-            MentionKind::FunctionResult if is_reshaped => {
+            MentionKind::FunctionResult(function) if !has_same_name || function.text() != owner => return None,
+            MentionKind::FunctionResult(_) if is_reshaped => {
                 message!("The result of ", quoted(&owner), " has a new shape")
             }
-            MentionKind::FunctionResult if changes.has_deferred_shape(self.array) => {
+            MentionKind::FunctionResult(_) if changes.has_deferred_shape(self.array) => {
                 message!("The result of ", quoted(&owner), " has new bounds")
             }
             _ => return None,

@@ -35,6 +35,8 @@ pub(crate) mod statement;
 mod subscripts;
 
 pub(crate) use self::changes::ChangedArrays;
+use camfort_semantics::identity::EntityId;
+
 use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::{ArrayUse, Provenance, UnitSnapshot, UseKind};
 
@@ -49,7 +51,7 @@ pub(super) fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&ArrayUs
 }
 
 /// Returns the declarations of a unit and then its allocations, each as the array, its bounds and their location.
-pub(super) fn all_bounds(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript], &Provenance)> {
-    let declared = unit.arrays.iter().map(|array| (array.array.as_str(), &*array.bounds, &array.provenance));
-    declared.chain(allocations(unit).map(|(array_use, bounds)| (&*array_use.array, bounds, &array_use.provenance)))
+pub(super) fn all_bounds(unit: &UnitSnapshot) -> impl Iterator<Item = (&EntityId, &[SymbolicSubscript], &Provenance)> {
+    let declared = unit.arrays.iter().map(|array| (&array.array, &*array.bounds, &array.provenance));
+    declared.chain(allocations(unit).map(|(array_use, bounds)| (&array_use.array, bounds, &array_use.provenance)))
 }

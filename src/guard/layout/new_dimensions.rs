@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ChangedArrays;
@@ -16,9 +17,9 @@ use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
 /// How the old statements of a unit now index each new dimension. The keys are an array and a dimension.
 pub(crate) struct NewDimensions<'s> {
     /// The loops whose variables are in the subscripts.
-    loops: FxHashMap<(&'s str, usize), Vec<&'s LoopBounds>>,
+    loops: FxHashMap<(&'s EntityId, usize), Vec<&'s LoopBounds>>,
     /// The dimensions in which some subscript grows with such a variable.
-    forwards: FxHashSet<(&'s str, usize)>,
+    forwards: FxHashSet<(&'s EntityId, usize)>,
 }
 
 impl<'s> NewDimensions<'s> {
@@ -32,7 +33,7 @@ impl<'s> NewDimensions<'s> {
                 let old_uses = || old_unit.statements[old_index].uses.iter().filter(|old| old.name == array_use.name);
                 let is_new = |around: &&LoopBounds| old_uses().all(|old| indexed_by(old, around).is_empty());
                 for dimension in changes.layout(&array_use.array, 0).added_dimensions() {
-                    let key = (&*array_use.array, dimension);
+                    let key = (&array_use.array, dimension);
                     let mut indexing_loops = loops.around(index);
                     indexing_loops.retain(|around| indexed_by(array_use, around) == [dimension] && is_new(around));
                     if indexing_loops.iter().any(|around| strides(array_use, around).nth(dimension) > Some(0)) {
@@ -73,7 +74,7 @@ impl<'s> NewDimensions<'s> {
                 let number = dimension + 1;
                 let message = if offsets.is_neighbour(array_use, dimension) {
                     message!(quoted(&text), " differs from the rest of the statement in the new dimension ", number)
-                } else if self.forwards.contains(&(&*array_use.array, dimension))
+                } else if self.forwards.contains(&(&array_use.array, dimension))
                     && offsets.is_reversed(uses, array_use, dimension)
                 {
                     message!(quoted(&text), " runs backwards in the new dimension ", number, ", unlike other uses")
@@ -111,7 +112,7 @@ impl<'s> NewDimensions<'s> {
             return None;
         }
 
-        let indexing_loops = self.loops.get(&(&*array_use.array, dimension))?;
+        let indexing_loops = self.loops.get(&(&array_use.array, dimension))?;
         let is_over_dimension = |around: &&LoopBounds| {
             indexing_loops
                 .iter()

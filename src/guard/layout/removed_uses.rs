@@ -3,6 +3,7 @@
 //! A new use has nothing to be compared with. But if it is written like a removed one, it may be that use in a moved or
 //! rewritten statement, and then it is stale.
 
+use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ChangedArrays;
@@ -11,7 +12,7 @@ use crate::align::dimensions::LayoutChange;
 use crate::snapshot::{ArrayUse, UseKind};
 
 /// The removed uses, by the current names of their arrays.
-pub(crate) struct RemovedUses<'s>(FxHashMap<String, Vec<&'s ArrayUse>>);
+pub(crate) struct RemovedUses<'s>(FxHashMap<EntityId, Vec<&'s ArrayUse>>);
 
 impl<'s> RemovedUses<'s> {
     pub(crate) fn new(versions: &AlignedVersions<'s>, changes: &ChangedArrays<'_>) -> Self {
@@ -30,7 +31,7 @@ impl<'s> RemovedUses<'s> {
         RemovedUses(removed)
     }
 
-    pub(crate) fn of(&self, array: &str) -> &[&'s ArrayUse] {
+    pub(crate) fn of(&self, array: &EntityId) -> &[&'s ArrayUse] {
         self.0.get(array).map_or(&[], Vec::as_slice)
     }
 

@@ -8,6 +8,7 @@ use std::path::PathBuf;
 
 use camfort_diagnostics::{Finding, Location, Suggestion, edit};
 use camfort_project::workspace::{Driver, FileView, Project};
+use camfort_semantics::code::Code;
 use camfort_source::Span;
 use camfort_syntax::intrinsics::{self, ResultShape};
 use camfort_syntax::visit::walk_references;
@@ -29,7 +30,7 @@ pub(crate) struct NewSubscript {
     /// The position in the stale list, from 0, unless the dimension is new.
     pub stale_position: Option<usize>,
     /// The text in lower case, unless it is that at the stale position.
-    pub text: Option<String>,
+    pub text: Option<Code>,
 }
 
 /// Stands for the array itself in the text of a [`NewSubscript`], as in `ubound(@,1)`. Only the source has the
@@ -53,18 +54,18 @@ impl Replacement {
 
     /// Returns the replacement of old subscripts by the new ones that a layout gives.
     pub(super) fn of_subscripts(layout: &LayoutChange, lists: [&[SymbolicSubscript]; 2]) -> Self {
-        Replacement::of_list(layout, lists, |[_, new]| new.to_string())
+        Replacement::of_list(layout, lists, |[_, new]| Code::new(new))
     }
 
     fn of_list(
         layout: &LayoutChange,
         [old, new]: [&[SymbolicSubscript]; 2],
-        text_of: fn([&SymbolicSubscript; 2]) -> String,
+        text_of: fn([&SymbolicSubscript; 2]) -> Code,
     ) -> Self {
         let items = layout.old_dimensions.iter().zip(new).map(|(&stale_position, new)| {
             let text = match stale_position.and_then(|position| old.get(position)) {
                 Some(old) => (old != new).then(|| text_of([old, new])),
-                None => Some(new.to_string()),
+                None => Some(Code::new(new)),
             };
             NewSubscript { stale_position, text }
         });
@@ -73,17 +74,20 @@ impl Replacement {
 }
 
 /// Returns the text of new bounds, with the terms of the old ones first: `1-h:n+h`.
-pub(super) fn bounds_text([old, new]: [&SymbolicSubscript; 2]) -> String {
-    let Some((old_upper, upper)) = old.upper().zip(new.upper()) else { return new.to_string() };
+pub(super) fn bounds_text([old, new]: [&SymbolicSubscript; 2]) -> Code {
+    let Some((old_upper, upper)) = old.upper().zip(new.upper()) else { return Code::new(new) };
     let size = old_upper.clone().with_constant(0);
     let margin = minus(upper, &size);
     let only_adds_width = margin.as_constant().is_none() && margin.terms().all(|(_, factor)| factor > 0);
     if is_zero(&size) || !only_adds_width {
-        return new.to_string();
+        return Code::new(new);
     }
-    let lower =
-        if let SymbolicSubscript::Index(_) = new { String::new() } else { format!("{}:", written(&new.lower())) };
-    format!("{lower}{}+{}", written(&size), written(&margin))
+    let lower = if let SymbolicSubscript::Index(_) = new {
+        Code::default()
+    } else {
+        Code::new(written(&new.lower())).then_verbatim(":")
+    };
+    lower.then(written(&size)).then_verbatim("+").then(written(&margin))
 }
 
 /// The replacement for a stale use or declaration, or the obstacle to it.
@@ -264,7 +268,8 @@ impl RepairWriter<'_, '_> {
     fn check_new_names(&self, id: StatementId, shape: &ArraySpec, new: &[NewSubscript]) -> Result<(), &'static str> {
         let old_text = String::from_utf8_lossy(self.view.texts().bytes(shape.span)).to_ascii_lowercase();
         let old_names = Vec::from_iter(names_in(&old_text).map(variable_of));
-        let names = new.iter().filter_map(|bounds| bounds.text.as_deref()).flat_map(names_in).map(variable_of);
+        let names =
+            new.iter().filter_map(|bounds| bounds.text.as_ref()).map(Code::as_str).flat_map(names_in).map(variable_of);
         for name in names.filter(|name| name.starts_with(char::is_alphabetic) && !old_names.contains(name)) {
             let mut table = self.view.tree().names.clone();
             let interned = table.intern(name);
@@ -320,7 +325,10 @@ impl RepairWriter<'_, '_> {
             match (&subscript.text, stale) {
                 (_, Some(None)) | (None, None) => return Err(CONTAINS_MACRO),
                 (Some(new), _) => {
-                    replacement += &self.speller.respell(new, &location).replace(THIS_ARRAY, text(array)?)
+                    let array = text(array)?;
+                    replacement += &new.spelt(|name| {
+                        if name == THIS_ARRAY { Some(array) } else { self.speller.spelling(name, &location) }
+                    });
                 }
                 (None, Some(Some(stale))) => replacement += text(*stale)?,
             }

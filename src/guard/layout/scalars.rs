@@ -3,9 +3,8 @@
 //! The old uses of a scalar are not recorded, so the new uses are compared with each other: a bare one is stale inside
 //! a loop that the others follow.
 
-use std::collections::BTreeMap;
-
 use camfort_diagnostics::Location;
+use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ChangedArrays;
@@ -14,15 +13,14 @@ use super::calls::ProceduresByName;
 use super::loops::UnitLoops;
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
-use crate::align::disambiguate::without_file;
 use crate::message::{message, quoted};
 use crate::snapshot::outline::{StatementOutline, UnitOutline};
 use crate::snapshot::{ArrayDeclaration, ArrayUse, LoopBounds, UseKind};
 
 /// The arrays that were scalars.
 pub(crate) struct FormerScalars<'s> {
-    /// Their declarations, by their qualified names.
-    declarations: BTreeMap<&'s str, &'s ArrayDeclaration>,
+    /// Their declarations, by their identities.
+    declarations: FxHashMap<&'s EntityId, &'s ArrayDeclaration>,
     /// The statements that the old version does not have, even with other subscripts.
     new_statements: FxHashSet<Location>,
 }
@@ -32,15 +30,15 @@ impl<'s> FormerScalars<'s> {
         let mut scalars = FxHashSet::default();
         for unit in &versions.old.outlines {
             let steps = unit.variables.iter().map(|variable| variable.last()).chain(&unit.components);
-            scalars.extend(steps.filter(|step| step.rank == 0).map(|step| versions.renamings.current_name(&step.name)));
+            scalars.extend(steps.filter(|step| step.rank == 0).map(|step| versions.renamings.current_name(&step.id)));
         }
 
         // Another preprocessor branch may already have declared an array.
         let declarations = versions.new.units.iter().flat_map(|unit| &unit.arrays);
         let new_arrays = declarations.filter(|declaration| {
-            scalars.contains(&without_file(&declaration.array).0) && changes.bounds(&declaration.array).is_none()
+            scalars.contains(&declaration.array.with_file(None)) && changes.bounds(&declaration.array).is_none()
         });
-        let declarations = BTreeMap::from_iter(new_arrays.map(|declaration| (declaration.array.as_str(), declaration)));
+        let declarations = FxHashMap::from_iter(new_arrays.map(|declaration| (&declaration.array, declaration)));
         let new_statements = if declarations.is_empty() { FxHashSet::default() } else { new_statements(versions) };
         FormerScalars { declarations, new_statements }
     }
@@ -50,7 +48,7 @@ impl<'s> FormerScalars<'s> {
     }
 
     pub(crate) fn contains(&self, array_use: &ArrayUse) -> bool {
-        self.declarations.contains_key(&*array_use.array)
+        self.declarations.contains_key(&array_use.array)
     }
 
     /// Reports the uses in a unit that still treat one of the arrays as a scalar.
@@ -58,7 +56,7 @@ impl<'s> FormerScalars<'s> {
         &self,
         loops: &UnitLoops<'_, 's>,
         calls: &ProceduresByName<'_, 's>,
-        arrays: &mut FxHashMap<String, ArrayReport>,
+        arrays: &mut FxHashMap<EntityId, ArrayReport>,
     ) {
         let unit = loops.unit();
         let statements = unit.statements.iter().enumerate();
@@ -91,16 +89,16 @@ impl<'s> FormerScalars<'s> {
                         " is now an array, but has no subscript here, while other uses are indexed by ",
                         quoted(&variable)
                     );
-                    ComparedUse::new(UseClass::Stale, &bare.provenance, &unit.name, message)
+                    ComparedUse::new(UseClass::Stale, &bare.provenance, &unit.path, message)
                 }
                 _ if matches!(bare.role, UseKind::InputOutput | UseKind::Argument(..)) => {
                     let message = message!(quoted(&name), " was a scalar, and is now a whole array here");
-                    ComparedUse::not_compared(Doubt::Elements, &bare.provenance, &unit.name, message)
+                    ComparedUse::not_compared(Doubt::Elements, &bare.provenance, &unit.path, message)
                 }
                 _ => continue,
             };
 
-            let declaration = self.declarations[&*bare.array];
+            let declaration = self.declarations[&bare.array];
             let array = ArrayReport::entry(arrays, &bare.array);
             array.layout =
                 LayoutChange { old_rank: 0, ..LayoutChange::permutation(vec![None; declaration.bounds.len()]) };
@@ -140,7 +138,7 @@ impl<'s> FormerScalars<'s> {
             let is_followed_anywhere =
                 same_array.iter().any(|&&(index, other)| follows(other) && loops.around(index).contains(&around));
             let has_same_bounds =
-                |other: &ArrayUse| self.declarations[&*other.array].bounds == self.declarations[&*bare.array].bounds;
+                |other: &ArrayUse| self.declarations[&other.array].bounds == self.declarations[&bare.array].bounds;
             let is_followed_by_peer =
                 indexed_uses.iter().any(|&(index, other)| is_inside(index) && follows(other) && has_same_bounds(other));
             if is_followed_anywhere || is_followed_by_peer {
@@ -168,5 +166,5 @@ fn new_statements(versions: &AlignedVersions<'_>) -> FxHashSet<Location> {
 
 /// Identifies a statement by its shape and its first variable. The others may have been renamed.
 fn statement_key<'u>(unit: &'u UnitOutline, statement: &StatementOutline) -> (u64, Option<&'u str>) {
-    (statement.shape, statement.operands.first().map(|&operand| unit.mentions[operand].last().unqualified_name()))
+    (statement.shape, statement.operands.first().map(|&operand| unit.mentions[operand].last().name()))
 }

@@ -172,7 +172,7 @@ impl ShapeChange {
             UseKind::Argument(_, Some(_)) => return None,
             // A loop up to the size follows an array that only grows or shrinks at its upper end.
             UseKind::Argument(name, _) | UseKind::Inquiry(name, _)
-                if opens_loop && &**name == "size" && new.role == old.role && self.keeps_positions() =>
+                if opens_loop && name.text() == "size" && new.role == old.role && self.keeps_positions() =>
             {
                 return Some(UseVerdict::up_to_date());
             }
@@ -180,13 +180,15 @@ impl ShapeChange {
                 let message = message!(quoted(&text), " is combined with a value that may still have the old shape");
                 return Some(UseVerdict::not_compared(Doubt::Shapes, message));
             }
-            UseKind::Inquiry(name, dimension) => return Some(self.dimension_verdict(old, new, name, *dimension)),
+            UseKind::Inquiry(name, dimension) => {
+                return Some(self.dimension_verdict(old, new, name.text(), *dimension));
+            }
             UseKind::Argument(name, _) => {
                 // In `associated(p, a(:,2))`, the section must have the elements of the pointer.
-                let is_target = &**name == "associated" && new.subscripts.is_some() && self.is_resized();
-                let is_accepted =
-                    !is_target && intrinsics::procedure(name).is_some_and(|function| self.is_accepted_by(function));
-                return Some(intrinsic_verdict(is_accepted, new, name));
+                let is_target = name.text() == "associated" && new.subscripts.is_some() && self.is_resized();
+                let is_accepted = !is_target
+                    && intrinsics::procedure(name.text()).is_some_and(|function| self.is_accepted_by(function));
+                return Some(intrinsic_verdict(is_accepted, new, name.text()));
             }
             UseKind::Write
                 if new.operands.is_association && new.operands.has_unknown_shape && self.has_other_start() =>

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use camfort_diagnostics::counts::counted;
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::code::Code;
 use rustc_hash::FxHashMap;
 
 use super::BoundsPair;
@@ -15,7 +16,7 @@ use crate::snapshot::affine::{
     Atom, SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in_sum, plus_scaled, renamed_sum,
 };
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
-use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind};
+use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind, subscripted};
 
 /// The intrinsic functions that give the lower and the upper end of a dimension.
 pub(super) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
@@ -26,9 +27,9 @@ pub(super) enum UseMessage {
     Text(Message),
     /// The use `old` has become `new` in place of `expected`. A later step may quote another form of the old use.
     Unexplained {
-        new: String,
-        old: String,
-        expected: String,
+        new: Code,
+        old: Code,
+        expected: Code,
     },
 }
 
@@ -362,11 +363,9 @@ impl<'s> UsePair<'s> {
             return UseVerdict::up_to_date();
         }
 
-        let subscript_texts: Vec<String> = expected
-            .iter()
-            .map(|subscript| subscript.as_ref().map_or("…".to_owned(), SymbolicSubscript::to_string))
-            .collect();
-        let expected_text = format!("{}({})", self.new.name, subscript_texts.join(","));
+        let subscript_texts: Vec<Code> =
+            expected.iter().map(|subscript| subscript.as_ref().map_or(Code::verbatim("…"), Code::new)).collect();
+        let expected_text = subscripted(&self.new.name, &subscript_texts);
 
         let rename = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loop_change.renamings));
         // Every old subscript is still in its old position.
@@ -444,8 +443,8 @@ impl<'s> UsePair<'s> {
                 return Some(NewSubscript { stale_position: Some(position), text: None });
             }
             // The expected text comes from the old version, and has lost the blanks of any character constant.
-            let text = expected.to_string();
-            let is_valid = self.loop_change.renamings.is_empty() && !text.contains(['\'', '"']);
+            let text = Code::new(expected);
+            let is_valid = self.loop_change.renamings.is_empty() && !text.as_str().contains(['\'', '"']);
             is_valid.then_some(NewSubscript { stale_position: Some(position), text: Some(text) })
         };
         expected.iter().enumerate().map(subscript).collect::<Option<_>>().map(Replacement::Subscripts)

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use camfort_project::workspace::words::FileWords;
 use rustc_hash::FxHashSet;
 
-use crate::snapshot::{ArrayUse, StatementSnapshot, UnitSnapshot, UseKind, outermost_name, unqualified_name};
+use crate::snapshot::{ArrayUse, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The amount of analysis that a file needs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -95,25 +95,24 @@ pub(crate) fn relevance_of_files(
 /// loops. A use is retained if its array is non-local and is named in a changed file, or if it is an argument of a
 /// procedure that a changed file defines. `changed_words` contains the words of both versions of all changed files.
 pub(crate) fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &FileWords) {
-    let unit_names: FxHashSet<String> = units.iter().map(|unit| outermost_name(&unit.name).to_owned()).collect();
+    let roots = FxHashSet::from_iter(units.iter().map(|unit| unit.path.root().clone()));
     let is_concerned = |array_use: &ArrayUse| match &array_use.role {
-        UseKind::Argument(procedure, _) if changed_words.defines(unqualified_name(procedure)) => true,
+        UseKind::Argument(procedure, _) if changed_words.defines(procedure.text()) => true,
         // The bounds may depend on a changed file.
         UseKind::Allocate => true,
         _ => {
-            let is_local = array_use.array.contains("::") && unit_names.contains(outermost_name(&array_use.array));
-            !is_local && changed_words.contains(unqualified_name(&array_use.array))
+            let is_local = array_use.array.unit().is_some_and(|owner| roots.contains(owner.root()));
+            !is_local && changed_words.contains(array_use.array.name())
         }
     };
 
     for unit in units {
         // The dummy arrays of such a procedure may have to follow their actual arguments.
-        if unit.name.split("::").any(|name| changed_words.defines(name)) {
+        if unit.path.names().any(|name| changed_words.defines(name)) {
             continue;
         }
         // Blank COMMON has no name to look for in the changed files, so it is always retained.
-        unit.mentions
-            .retain(|mention| mention.name.is_empty() || changed_words.contains(unqualified_name(&mention.name)));
+        unit.mentions.retain(|mention| mention.name.text().is_empty() || changed_words.contains(mention.name.text()));
 
         let is_retained = |statement: &StatementSnapshot| statement.uses.iter().any(is_concerned);
         let statements = Arc::make_mut(&mut unit.statements);

@@ -18,16 +18,14 @@ pub(crate) fn configuration_views<'p>(view: &FileView<'p>) -> Vec<FileView<'p>> 
 /// Adds the units, declarations and statements that another preprocessor configuration has or reads differently.
 pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units: Vec<UnitSnapshot>) {
     for new in additional_units {
-        let Some(unit) = units.iter_mut().find(|unit| unit.name == new.name && unit.kind == new.kind) else {
+        let Some(unit) = units.iter_mut().find(|unit| unit.path == new.path && unit.kind == new.kind) else {
             units.push(new);
             continue;
         };
         extend_with_new(&mut unit.arrays, new.arrays, |array| {
             (array.array.clone(), Arc::clone(&array.bounds), array.provenance.start)
         });
-        extend_with_new(&mut unit.mentions, new.mentions, |mention| {
-            (Arc::clone(&mention.name), mention.provenance.start)
-        });
+        extend_with_new(&mut unit.mentions, new.mentions, |mention| (mention.name.clone(), mention.provenance.start));
         extend_with_new(&mut unit.definitions, new.definitions, Clone::clone);
         unit.variables.extend(new.variables);
         for (name, value) in new.constants {

@@ -1,7 +1,5 @@
 //! Records the definitions of the variables that may be integers, so that an edit of an index can be detected.
 
-use std::sync::Arc;
-
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::{PartClass, SymbolType, TypeCategory};
 use camfort_source::Span;
@@ -12,7 +10,8 @@ use camfort_syntax::*;
 use super::collect::{argument_position, callee_name};
 use super::units::FileRecorder;
 use crate::snapshot::affine::sum_of;
-use crate::snapshot::{IntegerDefinition, LoopBounds, Target, plain_name};
+use crate::snapshot::designators::PartName;
+use crate::snapshot::{IntegerDefinition, LoopBounds, Target};
 
 /// Returns the definitions in a statement, given its loops and the spans of its subscripts.
 #[expect(clippy::wildcard_enum_match_arm, reason = "the visitor finds the definitions in all other statements")]
@@ -246,7 +245,7 @@ impl DefinitionRecorder<'_, '_> {
     }
 
     /// Records that each actual argument which may be an integer defines its dummy argument.
-    fn define_dummies(&mut self, procedure: &Arc<str>, call: &Reference) {
+    fn define_dummies(&mut self, procedure: &PartName, call: &Reference) {
         let file = self.file;
         for (index, argument) in call.arguments().enumerate() {
             let Some(value) = argument.expression() else { continue };
@@ -255,8 +254,7 @@ impl DefinitionRecorder<'_, '_> {
             }
             let variable = argument.reference();
             let output = variable.and_then(|variable| self.designator(variable)).map(Box::new);
-            let target =
-                Some(Target::Argument(Arc::clone(procedure), argument_position(file, index, argument), output));
+            let target = Some(Target::Argument(procedure.clone(), argument_position(file, index, argument), output));
             self.add_value(target, variable.map_or(value.span, Reference::span), value);
         }
     }
@@ -274,7 +272,7 @@ impl DefinitionRecorder<'_, '_> {
     }
 
     fn component(&self, name: &str) -> Target {
-        Target::Global(self.file.texts.intern(format!("%{name}")))
+        Target::Component(self.file.texts.intern(name))
     }
 
     /// Returns the variable with a name, unless it cannot be an integer.
@@ -290,12 +288,12 @@ impl DefinitionRecorder<'_, '_> {
         if !symbol.is_doubtful && symbol.type_.is_some_and(|type_| !type_.is_integer()) {
             return None;
         }
-        let unit = file.tree.unit_path(file.tree.unit_of[self.id]?);
+        let unit = &file.units[file.tree.unit_of[self.id]?];
         Some(if symbol.is_result {
-            Target::Global(file.texts.intern(plain_name(&unit)))
+            Target::Global(file.texts.intern(unit.name()))
         } else if symbol.use_associated || symbol.in_common || symbol.is_doubtful {
             Target::Global(text)
-        } else if file.array_name(id).starts_with(&(unit + "::")) {
+        } else if file.identity(id).unit().is_some_and(|owner| unit.encloses(owner)) {
             Target::Local(text)
         } else {
             Target::Host(text)

@@ -6,6 +6,7 @@ use camfort_syntax::{StatementKind, Tree, UseItem};
 use rustc_hash::FxHashMap;
 
 use super::units::FileRecorder;
+use crate::snapshot::designators::PartName;
 use crate::snapshot::{Mention, MentionKind, UnitSnapshot};
 
 /// Adds the words on the lines that are not part of any statement to their units. `views` are the configurations of one
@@ -34,8 +35,8 @@ pub(super) fn add_lexical_mentions(views: &[FileView<'_>], units: &mut [UnitSnap
             // A line belongs to the unit of the statement before it.
             let count = root_statements.partition_point(|(_, statement)| statement.span.start < span.start);
             let unit = root_statements.get(count.saturating_sub(1)).and_then(|&(id, _)| tree.unit_of[id]);
-            let name = unit.map(|unit| tree.unit_path(unit));
-            if let Some(unit) = units.iter_mut().find(|unit| Some(&unit.name) == name.as_ref()) {
+            let path = unit.map(|unit| &recorder.units[unit]);
+            if let Some(unit) = units.iter_mut().find(|unit| Some(&unit.path) == path) {
                 unit.mentions.extend(words(&recorder, &renamings, span, kind));
             }
         }
@@ -89,11 +90,12 @@ fn words(
         let list = if kind == MentionKind::Directive && b"(,:%&".contains(&previous) { list } else { None };
         let list = list.map(|list| recorder.texts.intern(String::from_utf8_lossy(texts.bytes(list)).into_owned()));
         let provenance = recorder.provenance(name);
-        let prefix = if previous == b'%' { "%" } else { "" };
-        let name = format!("{prefix}{}", String::from_utf8_lossy(texts.bytes(name)).to_ascii_lowercase());
-        for name in [&*name].into_iter().chain(renamings.get(&*name).copied()) {
-            let name = recorder.texts.intern(name);
-            mentions.push(Mention { kind, name, list: list.clone(), provenance: provenance.clone() });
+        let is_component = previous == b'%';
+        let name = String::from_utf8_lossy(texts.bytes(name)).to_ascii_lowercase();
+        let original = if is_component { None } else { renamings.get(&*name).copied() };
+        for name in [&*name].into_iter().chain(original) {
+            let name = PartName::new(recorder.texts.intern(name), is_component);
+            mentions.push(Mention { kind: kind.clone(), name, list: list.clone(), provenance: provenance.clone() });
         }
     }
     mentions

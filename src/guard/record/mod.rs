@@ -29,6 +29,7 @@ use camfort_project::workspace::words::{FileWords, WordCache};
 use camfort_project::workspace::{
     Coverage, Driver, FileView, OtherFiles, Project, Side, SummaryLookup, analyse_branches, is_long_line,
 };
+use camfort_semantics::identity::UnitPath;
 use camfort_source::{Configuration, SourceNote};
 use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
 use camfort_syntax::UnitKind;
@@ -453,10 +454,10 @@ fn first_long_line(view: &FileView<'_>) -> Option<Finding> {
 }
 
 /// The key that identifies a unit across versions: its name, kind and file.
-type UnitKey<'u> = (&'u str, UnitKind, &'u str);
+type UnitKey<'u> = (&'u UnitPath, UnitKind, &'u str);
 
 fn unit_key(unit: &UnitSnapshot) -> UnitKey<'_> {
-    (&unit.name, unit.kind, &unit.file)
+    (&unit.path, unit.kind, &unit.file)
 }
 
 /// Makes the old version of a unit share the statement list of the new version, if the lists are equal. This saves most

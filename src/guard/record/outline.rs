@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::hash::BuildHasher;
 
 use camfort_semantics::flow::own_statements;
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId, SymbolKind};
 use camfort_syntax::print::Substitution;
 use camfort_syntax::visit::walk_references;
@@ -55,13 +56,13 @@ pub(super) fn record_outlines(tree: &Tree, resolved: &Resolved, file: &str, is_c
         let body =
             outlined_statements.iter().filter(|&&statement| Some(statement) != unit.opening && statement != unit.last);
         UnitOutline {
-            path: tree.unit_path(id),
+            path: recorder.units[id].clone(),
             kind: unit.kind,
             file: file.to_owned(),
             is_in_changed_file: is_changed,
             dummies: dummies(tree, id),
             variables: unit_symbols
-                .filter_map(|&symbol| Designator::new(context, symbol, recorder.array_name(symbol), &[]))
+                .filter_map(|&symbol| Designator::new(context, symbol, recorder.identity(symbol), &[]))
                 .collect(),
             components: outlined_statements.iter().flat_map(|&statement| components(&recorder, statement)).collect(),
             members: common_members(&recorder, id, &statements, &used),
@@ -99,10 +100,10 @@ pub(super) fn add_outlines(outlines: &mut Vec<UnitOutline>, others: Vec<UnitOutl
         extend_with_new(&mut unit.statements, statements, |statement| {
             (statement.shape, statement.operands.clone(), statement.indices.clone())
         });
-        extend_with_new(&mut unit.variables, other.variables, |variable| variable.steps[0].name.clone());
-        extend_with_new(&mut unit.components, other.components, |component| component.name.clone());
+        extend_with_new(&mut unit.variables, other.variables, |variable| variable.steps[0].id.clone());
+        extend_with_new(&mut unit.components, other.components, |component| component.id.clone());
         for member in other.members {
-            match unit.members.iter_mut().find(|known| known.name == member.name) {
+            match unit.members.iter_mut().find(|known| known.id == member.id) {
                 Some(known) => known.is_used |= member.is_used,
                 None => unit.members.push(CommonMember { bytes: None, ..member }),
             }
@@ -123,7 +124,7 @@ fn components(recorder: &FileRecorder<'_>, id: StatementId) -> Vec<Step> {
     let type_ = recorder.symbol(id, name.name).and_then(|symbol| symbol.type_?.derived());
     let Some(table) = type_.and_then(|type_| resolved.derived_type(type_)) else { return Vec::new() };
 
-    table.components.iter().map(|component| Step::component(context, &table.name, component)).collect()
+    table.components.iter().map(|component| Step::component(context, table, component)).collect()
 }
 
 /// Returns the variables in the COMMON statements of a unit. `used` has the symbols that any statement mentions.
@@ -147,7 +148,7 @@ fn common_members(
         members.extend(block.members.iter().map(|member| {
             let symbol = resolved.symbol(member.symbol);
             CommonMember {
-                name: format!("/{}/{}", block.text(&tree.names), recorder.text(symbol.name)),
+                id: EntityId::in_common(block.text(&tree.names), recorder.text(symbol.name)),
                 bytes: member.offset.zip(symbol.byte_size()).map(|(start, size)| start..start.saturating_add(size)),
                 is_used: used.contains(&member.symbol) || namelist_members.contains(&symbol.name),
                 provenance: recorder.provenance(member.span),
@@ -196,7 +197,7 @@ impl<'r, 't> OutlineWriter<'r, 't> {
 
     fn designator(&self, reference: &Reference) -> Option<Designator> {
         let id = self.recorder.resolved.symbol_at(self.statement.get(), reference.parts[0].name.name)?;
-        Designator::new(self.context(), id, self.recorder.array_name(id), &reference.parts[1..])
+        Designator::new(self.context(), id, self.recorder.identity(id), &reference.parts[1..])
     }
 
     /// Describes a reference such as `size(a, 2)`, if `a` is a whole dummy array.

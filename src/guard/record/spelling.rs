@@ -9,7 +9,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::Location;
-use camfort_source::{LineColumn, is_name_byte};
+use camfort_semantics::code::{Code, Fortran};
+use camfort_source::LineColumn;
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_reference};
 use camfort_syntax::{Identifier, Name, NameTable, Reference, StatementId, Tree};
 use rustc_hash::FxHashMap;
@@ -125,61 +126,18 @@ pub(crate) struct Speller<'s> {
     pub old: &'s ProgramSpellings,
 }
 
-impl Speller<'_> {
+impl<'s> Speller<'s> {
     /// Returns the text of a message, with the spellings nearest to a location.
     pub(crate) fn print(self, message: &Message, location: &Location) -> String {
-        message.text_with(|code| self.respell(code, location))
+        self.spell(message.code(), location)
     }
 
-    /// Restores the letter case of an expression, or of a qualified name such as `module::name`.
-    pub(crate) fn respell(self, code: &str, location: &Location) -> String {
-        respelt(code, |name| self.new.nearest(name, location).or_else(|| self.old.nearest(name, location)))
+    /// Prints an expression or an identity, with the spellings nearest to a location.
+    pub(crate) fn spell(self, code: impl Fortran, location: &Location) -> String {
+        Code::new(code).spelt(|name| self.spelling(name, location))
     }
-}
 
-/// Replaces each name in an expression or a qualified name by its spelling.
-fn respelt<'s>(code: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> String {
-    let mut result = String::with_capacity(code.len());
-    let mut rest = code;
-    while let Some(next) = rest.chars().next() {
-        let word_length = rest.bytes().take_while(|&byte| is_name_byte(byte)).count();
-        // The file that disambiguates a unit is not a name: `step (old/step.f90)::u`.
-        let length = file_suffix_length(rest).unwrap_or(word_length.max(next.len_utf8()));
-        let (token, tail) = rest.split_at(length);
-        // Neither is a phrase of several words: `main program::u`.
-        let is_phrase = result.ends_with(' ') || tail.starts_with(' ') && !tail.starts_with(" (");
-        // Nor is the `d0` of `1.d0`.
-        let is_exponent = matches!(result.as_bytes(), [.., b'0'..=b'9', b'.']);
-        let is_name = word_length > 0 && !is_phrase && !is_exponent;
-
-        result.push_str(if is_name { spelling(token).unwrap_or(token) } else { token });
-        rest = tail;
-    }
-    result
-}
-
-/// Returns the length of the ` (file)` in a qualified name, if a text starts with one.
-fn file_suffix_length(text: &str) -> Option<usize> {
-    if !text.starts_with(" (") {
-        return None;
-    }
-    let length = text.find(')')? + 1;
-    let rest = &text[length..];
-    (rest.starts_with("::") || rest.starts_with('%')).then_some(length)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_names_are_spelt_as_in_the_source() {
-        let spelling = |name: &str| {
-            ["U", "Nx", "Step", "MAIN", "D0"].into_iter().find(|candidate| candidate.eq_ignore_ascii_case(name))
-        };
-        assert_eq!(respelt("u(nx,i)", spelling), "U(Nx,i)");
-        assert_eq!(respelt("step (step.f)::u", spelling), "Step (step.f)::U");
-        assert_eq!(respelt("main program::u", spelling), "main program::U");
-        assert_eq!(respelt("u(int(1.d0),d0)", spelling), "U(int(1.d0),D0)");
+    pub(crate) fn spelling(self, name: &str, location: &Location) -> Option<&'s str> {
+        self.new.nearest(name, location).or_else(|| self.old.nearest(name, location))
     }
 }

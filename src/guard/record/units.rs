@@ -2,18 +2,23 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
-use std::cell::{LazyCell, OnceCell};
+use std::cell::{LazyCell, OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_semantics::code::Code;
 use camfort_semantics::flow::{FlowPosition, own_statements};
+use camfort_semantics::identity::{DerivedTypeId, EntityId, Owner, UnitPath};
 use camfort_semantics::names::{
-    BaseType, Bounds, ExpressionContext, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind, SymbolType,
+    BaseType, Bounds, DerivedTypeTable, ExpressionContext, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind,
+    SymbolType,
 };
 use camfort_source::Span;
 use camfort_syntax::*;
+use oxc_index::IndexVec;
+use rustc_hash::FxHashMap;
 
 use super::collect::{IndexEvaluator, UseCollector};
 use super::definitions::integer_definitions;
@@ -22,7 +27,7 @@ use super::written::Branches;
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, names_in_list, names_in_sum, sum_of, variable_of};
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, Block, Blocks, DeclarationKind, IntegerDefinition, Interner, Provenance,
-    StatementSnapshot, UnitSnapshot, collect_exact, plain_name,
+    StatementSnapshot, UnitSnapshot, collect_exact,
 };
 
 /// Records the program units of a file. `file` is the name by which the comparison knows the file.
@@ -41,7 +46,7 @@ fn record_unit(recorder: &FileRecorder<'_>, id: UnitId, statements: &[StatementI
 
     let tree = recorder.tree;
     let mut unit = UnitSnapshot {
-        name: tree.unit_path(id),
+        path: recorder.units[id].clone(),
         kind: tree.units[id].kind,
         file: file.to_owned(),
         dummies: dummies(tree, id),
@@ -86,6 +91,12 @@ pub(crate) struct FileRecorder<'t> {
     pub subscripts: Interner<[SymbolicSubscript]>,
     /// The interned loop bounds.
     pub bounds: Interner<SymbolicSubscript>,
+    /// The interned element types.
+    types: Interner<Code>,
+    pub units: IndexVec<UnitId, UnitPath>,
+    /// The identities that all uses of a symbol or a component share.
+    identities: RefCell<FxHashMap<SymbolId, EntityId>>,
+    components: Interner<EntityId>,
 }
 
 impl<'t> FileRecorder<'t> {
@@ -95,18 +106,27 @@ impl<'t> FileRecorder<'t> {
         let bounds = Interner::default();
         let paths = tree.source.texts.all().iter().map(|text| Arc::new(text.path.clone())).collect();
         let branches = tree.source.texts.all().iter().map(|_| OnceCell::new()).collect();
-        FileRecorder { tree, resolved, paths, branches, texts, subscripts, bounds }
+        let units = tree.units.indices().map(|unit| UnitPath::new(tree, unit)).collect();
+        let (types, identities, components) = Default::default();
+        FileRecorder {
+            tree,
+            resolved,
+            paths,
+            branches,
+            texts,
+            subscripts,
+            bounds,
+            types,
+            units,
+            identities,
+            components,
+        }
     }
 
-    /// Returns the name of the derived type whose definition contains a statement.
-    pub(crate) fn defined_type(&self, id: StatementId) -> Option<&'t str> {
+    /// Returns the derived type whose definition contains a statement.
+    pub(crate) fn defined_type(&self, id: StatementId) -> Option<DerivedTypeId> {
         let ScopeKind::Type(construct) = self.resolved.scope_kind(self.resolved.scope_of(id)) else { return None };
-        let header = &self.tree.statements[*self.tree.constructs[construct].headers.first()?].kind;
-        let (StatementKind::DerivedType { name, .. } | StatementKind::Structure { name: Some(name), .. }) = header
-        else {
-            return Some("");
-        };
-        Some(self.text(name.name))
+        Some(DerivedTypeId::new(self.tree, construct))
     }
 
     pub(crate) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
@@ -133,44 +153,55 @@ impl<'t> FileRecorder<'t> {
         Some(self.resolved.symbol(self.resolved.symbol_at(id, name)?))
     }
 
-    /// Returns the qualified name of the array that a symbol denotes.
-    pub(crate) fn array_name(&self, id: SymbolId) -> String {
+    /// Returns the identity of a component that a type declares.
+    pub(super) fn component(&self, owner: &DerivedTypeTable, name: &str) -> EntityId {
+        EntityId::clone(&self.components.intern(owner.identity().component(name)))
+    }
+
+    /// Like [`Resolved::identity`], but a BLOCK owns its variables, and a separate module procedure has the dummy
+    /// arguments of its interface.
+    pub(crate) fn identity(&self, id: SymbolId) -> EntityId {
+        self.identities.borrow_mut().entry(id).or_insert_with(|| self.find_identity(id)).clone()
+    }
+
+    fn find_identity(&self, id: SymbolId) -> EntityId {
         let symbol = self.resolved.symbol(id);
         let name = self.text(symbol.name);
         if symbol.declaration_span.is_none()
             && symbol.use_associated
             && let Some(origin) = self.resolved.origin(self.tree, id)
         {
-            return format!("{}::{}", origin.module, origin.name);
+            return UnitPath::top_level(origin.module).entity(origin.name);
         }
 
         if let Some((block, _)) = self.resolved.common_block(id) {
-            return format!("/{}/{name}", block.text(&self.tree.names));
+            return EntityId::in_common(block.text(&self.tree.names), name);
         }
         let mut scope = Some(symbol.scope);
-        let mut block = String::new();
+        let mut blocks: Vec<String> = Vec::new();
         while let Some(current_scope) = scope {
             match self.resolved.scope_kind(current_scope) {
                 ScopeKind::Unit(unit) => {
-                    return format!("{}{block}::{name}", self.declaring_unit(unit, symbol));
+                    let unit = self.declaring_unit(unit, symbol);
+                    return blocks.iter().rfold(unit, |host, block| host.child(block)).entity(name);
                 }
-                ScopeKind::Block(construct) => block = format!("::block {}{block}", self.block_number(construct)),
+                ScopeKind::Block(construct) => blocks.push(format!("block {}", self.block_number(construct))),
                 ScopeKind::File | ScopeKind::Associate(_) | ScopeKind::Guard(..) | ScopeKind::Type(_) => {}
             }
             scope = self.resolved.parent_scope(current_scope);
         }
-        name.to_owned()
+        EntityId::new(Owner::Unknown, name)
     }
 
-    /// Returns the name of the unit that declares a symbol. The declaring unit may differ from `unit`: the dummy
+    /// Returns the path of the unit that declares a symbol. The declaring unit may differ from `unit`: the dummy
     /// arguments of a separate module procedure are declared in the module (Fortran standard, 15.6.2.5).
-    fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> String {
-        let path = self.tree.unit_path(unit);
+    fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> UnitPath {
+        let path = self.units[unit].clone();
         if self.tree.units[unit].kind == UnitKind::ModuleProcedure
             && symbol.declaration_span.is_none()
             && let Some(module) = self.tree.owning_module(unit)
         {
-            return format!("{}::{}", self.text(module), plain_name(&path));
+            return UnitPath::top_level(self.text(module)).child(path.name());
         }
         path
     }
@@ -182,7 +213,8 @@ impl<'t> FileRecorder<'t> {
         constructs.iter().filter(|candidate| candidate.kind == ConstructKind::Block && candidate.unit == unit).count()
     }
 
-    fn type_text(&self, type_: SymbolType) -> String {
+    /// Prints a type. Its keyword is not a name, so it does not take the spelling of a call `REAL(n)`.
+    fn type_text(&self, type_: SymbolType) -> Code {
         let kind = type_.kind.map(|kind| format!("({kind})")).unwrap_or_default();
         let base = match type_.base {
             BaseType::Integer => "integer",
@@ -195,12 +227,12 @@ impl<'t> FileRecorder<'t> {
             BaseType::Byte => "byte",
             BaseType::Derived(id) | BaseType::Class(id) => {
                 let name = self.resolved.derived_type(id).map_or("", |table| table.name.as_str());
-                return format!("type({name})");
+                return Code::verbatim("type").then(Code::list([name]));
             }
             BaseType::Unlimited => "class(*)",
             BaseType::Unknown => "unknown type",
         };
-        format!("{base}{kind}")
+        Code::verbatim(format!("{base}{kind}"))
     }
 
     /// Returns the arrays that a statement declares.
@@ -219,13 +251,13 @@ impl<'t> FileRecorder<'t> {
         let is_contiguous = matches!(&self.tree.statements[id].kind,
             StatementKind::TypeDeclaration(declaration) if declaration.attributes.contains(&Attribute::Contiguous));
 
-        if let Some(type_name) = self.defined_type(id) {
+        if let Some(owner) = self.defined_type(id) {
             let kind = match shape.dimensions.first() {
                 Some(DimensionSpec::Colon(_)) => DeclarationKind::DeferredShape,
                 _ => DeclarationKind::ExplicitShape,
             };
-            let array = format!("{type_name}%{}", self.text(name));
-            let type_ = self.texts.intern("");
+            let array = owner.component(self.text(name));
+            let type_ = self.types.intern(Code::default());
             return Some(ArrayDeclaration {
                 array,
                 type_,
@@ -246,8 +278,8 @@ impl<'t> FileRecorder<'t> {
         let named_bounds = symbol.shape.as_ref().filter(|shape| shape.has_named_bounds);
         let constant_bounds = named_bounds.and_then(|shape| shape.bounds.iter().map(constant_section).collect());
         Some(ArrayDeclaration {
-            array: self.array_name(symbol_id),
-            type_: self.texts.intern(type_),
+            array: self.identity(symbol_id),
+            type_: self.types.intern(type_),
             kind: declaration_kind(symbol, shape),
             bounds,
             constant_bounds,

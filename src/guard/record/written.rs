@@ -101,7 +101,7 @@ impl FileRecorder<'_> {
     pub(super) fn written_bounds(&self, id: StatementId, span: Span, bounds: &[SymbolicSubscript]) -> WrittenBounds {
         let texts = &self.tree.source.texts;
         let text = match texts.bytes(span) {
-            _ if !self.tree.is_from_macro(id) => subscripts_text(bounds),
+            _ if !self.tree.is_from_macro(id) => subscripts_text(bounds).to_string(),
             list @ [b'(', .., b')'] => without_blanks(list),
             _ => {
                 let statement = self.tree.statements[id].span;

@@ -8,6 +8,7 @@ use std::convert::Infallible;
 use std::fmt::{Display, Formatter};
 
 use camfort_math::symbolic::Affine;
+use camfort_semantics::code::{CodeWriter, Fortran};
 use camfort_semantics::expression::{Form, Operator, ResolvedExpression};
 use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::sums::{integer_literal, linear_sum};
@@ -149,7 +150,7 @@ fn add_names<'a>(atom: &'a Atom, names: &mut Vec<&'a str>) {
 }
 
 /// Returns the `%nx` of `grid%nx`, if an atom is a component.
-pub(crate) fn component_name(atom: &Atom) -> Option<&str> {
+fn component_name(atom: &Atom) -> Option<&str> {
     let Form::Component(path) = atom.form() else { return None };
     Some(&path[path.rfind('%')?..])
 }
@@ -332,6 +333,12 @@ impl SymbolicSubscript {
             }
             SymbolicSubscript::Star(lower) => SymbolicSubscript::Star(lower.as_ref().map(change)),
         }
+    }
+}
+
+impl Fortran for SymbolicSubscript {
+    fn write_to(&self, out: &mut dyn CodeWriter) -> std::fmt::Result {
+        self.written().write_to(out)
     }
 }
 

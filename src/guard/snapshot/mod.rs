@@ -4,6 +4,7 @@
 //! resolved expressions (`affine`), and the reads and ranges of assignments are `footprints`.
 
 pub(crate) mod affine;
+pub(crate) mod designators;
 pub(crate) mod footprints;
 pub(crate) mod nonlinear;
 pub(crate) mod outline;
@@ -17,6 +18,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::Location;
+use camfort_semantics::code::{Code, Fortran};
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_source::LineColumn;
 use camfort_syntax::UnitKind;
 use rustc_hash::FxHashSet;
@@ -26,6 +29,7 @@ use self::affine::{Atom, SymbolicSubscript, SymbolicSum, is_inquiry, names_in_li
 use self::footprints::{CounterTerm, UnitFootprints};
 use self::outline::UnitOutline;
 use self::written::{UnexpandedSource, WrittenBounds};
+use crate::snapshot::designators::PartName;
 
 /// The recorded form of a program.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -46,8 +50,7 @@ impl Snapshot {
 /// A program unit, subprogram or interface body.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct UnitSnapshot {
-    /// The unit's lower-case name, qualified by its hosts: `module::procedure`.
-    pub name: String,
+    pub path: UnitPath,
     /// The kind of unit, which distinguishes a procedure from its interface body.
     pub kind: UnitKind,
     /// The path of the file, relative to the root of the comparison and with slashes.
@@ -94,19 +97,20 @@ impl UnitSnapshot {
         self.dummies.iter().any(|dummy| dummy == name)
     }
 
-    /// Returns the first declaration of an array in the unit, given its qualified name.
-    pub(crate) fn declaration(&self, array: &str) -> Option<&ArrayDeclaration> {
-        self.arrays.iter().find(|declaration| declaration.array == array)
+    /// Returns the first declaration of an array in the unit.
+    pub(crate) fn declaration(&self, array: &EntityId) -> Option<&ArrayDeclaration> {
+        self.arrays.iter().find(|declaration| declaration.array == *array)
     }
 
-    /// Returns whether the unit declares an array, given its qualified name.
-    pub(crate) fn declares(&self, array: &str) -> bool {
+    /// Returns whether the unit declares an array.
+    pub(crate) fn declares(&self, array: &EntityId) -> bool {
         self.declaration(array).is_some()
     }
 
     /// Returns the names of the procedures that get arguments which cannot be compared.
     pub(crate) fn indirect_callees(&self) -> impl Iterator<Item = &str> {
-        self.mentions.iter().filter(|mention| mention.kind == MentionKind::Procedure).map(|mention| &*mention.name)
+        let procedures = self.mentions.iter().filter(|mention| mention.kind == MentionKind::Procedure);
+        procedures.filter_map(|mention| mention.name.borrowed().plain())
     }
 
     /// Returns whether a statement of the unit gives a value to one of its integer variables or constants.
@@ -167,10 +171,9 @@ impl Provenance {
 /// The declaration of an array.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ArrayDeclaration {
-    /// The qualified name: `unit::name`, `module::name`, `type%component` or `/block/name`.
-    pub array: String,
+    pub array: EntityId,
     /// The element type, such as `real(8)`.
-    pub type_: Arc<str>,
+    pub type_: Arc<Code>,
     pub kind: DeclarationKind,
     /// The bounds as written, one entry per dimension.
     pub bounds: Arc<[SymbolicSubscript]>,
@@ -296,8 +299,7 @@ pub(crate) struct LoopBounds {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ArrayUse {
     pub role: UseKind,
-    /// The qualified name of the array.
-    pub array: Arc<str>,
+    pub array: EntityId,
     /// The array's name as written, with the components that lead to it: `d%y`.
     pub name: Arc<str>,
     /// The subscripts, or `None` if the whole array is used.
@@ -386,10 +388,10 @@ pub(crate) enum UseKind {
     Allocate,
     /// The array is an actual argument. The fields are the procedure's name and the argument's position, which is
     /// `None` for an intrinsic procedure.
-    Argument(Arc<str>, Option<ArgumentPosition>),
+    Argument(PartName, Option<ArgumentPosition>),
     /// An intrinsic function refers to one dimension of the array, counted from 1: `size(a, 2)`, `sum(a, dim=1)`. The
     /// number is 0 if the dimension is not a constant.
-    Inquiry(Arc<str>, u32),
+    Inquiry(PartName, u32),
     /// The array is an item of an I/O statement.
     InputOutput,
     /// The array is in a namelist group, whose input may give subscripts.
@@ -428,10 +430,12 @@ pub(crate) enum Target {
     Local(Arc<str>),
     /// A variable of the host procedure.
     Host(Arc<str>),
-    /// A module variable, a variable in COMMON, a function, or a component as `%name`.
+    /// A module variable, a variable in COMMON, or a function.
     Global(Arc<str>),
+    /// A component of any type.
+    Component(Arc<str>),
     /// The dummy argument of a procedure at a position or keyword, with the actual argument if that is a variable.
-    Argument(Arc<str>, ArgumentPosition, Option<Box<Target>>),
+    Argument(PartName, ArgumentPosition, Option<Box<Target>>),
     /// A variable whose values a condition restricts.
     Tested(Arc<str>),
 }
@@ -440,14 +444,13 @@ pub(crate) enum Target {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Mention {
     pub(crate) kind: MentionKind,
-    /// The name in lower case. A component starts with `%`.
-    pub(crate) name: Arc<str>,
+    pub(crate) name: PartName,
     /// The subscripts of a name in a directive, as they are written and with their parentheses.
     pub(crate) list: Option<Arc<str>>,
     pub(crate) provenance: Provenance,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum MentionKind {
     /// A variable or component whose declaration was not found.
     Unresolved,
@@ -465,53 +468,20 @@ pub(crate) enum MentionKind {
     Constructor,
     /// A procedure that gets arguments which cannot be compared, for example through a generic name.
     Procedure,
-    /// A function with an array result, as `function::result`.
-    FunctionResult,
+    /// The array result of the function with this name.
+    FunctionResult(PartName),
     /// An allocatable array that may be allocated without bounds, so that its indices start at 1.
     Reallocation,
 }
 
-/// Returns the name of a program unit without the names of its hosts and without the ` (file)` suffix that makes it
-/// unique.
-pub(crate) fn plain_name(unit: &str) -> &str {
-    let unqualified_name = unit.rsplit("::").next().unwrap_or(unit);
-    unqualified_name.split_once(" (").map_or(unqualified_name, |(name, _)| name)
+/// Prints an array with its subscripts or bounds: `temp(i,j)`.
+pub(crate) fn subscripted(array: &str, subscripts: &[impl Fortran]) -> Code {
+    Code::new(array).then(Code::list(subscripts))
 }
 
-/// Returns the last part of an array's qualified name: `temp` for `heat::temp`.
-pub fn unqualified_name(array: &str) -> &str {
-    array.rsplit(['%', '/', ':']).next().unwrap_or(array)
-}
-
-/// Returns the part of a qualified name before the last: `heat::` for `heat::temp`, and `/data/` for `/data/x`.
-pub(crate) fn qualifier(name: &str) -> &str {
-    &name[..name.len() - unqualified_name(name).len()]
-}
-
-/// Returns the qualified name of a unit's host, or an empty string if it has none.
-pub(crate) fn host_name(unit: &str) -> &str {
-    unit.rsplit_once("::").map_or("", |(host, _)| host)
-}
-
-/// Returns the qualified name of a unit, followed by those of its hosts.
-pub(crate) fn unit_and_hosts(unit: &str) -> impl Iterator<Item = &str> {
-    std::iter::successors(Some(unit), |scope| Some(scope.rsplit_once("::")?.0))
-}
-
-/// Returns whether a unit is another one, or is contained in it.
-pub(crate) fn is_within(unit: &str, host: &str) -> bool {
-    unit.strip_prefix(host).is_some_and(|rest| rest.is_empty() || rest.starts_with("::"))
-}
-
-/// Returns the first part of a qualified name, which is the outermost unit.
-pub(crate) fn outermost_name(name: &str) -> &str {
-    name.split("::").next().unwrap_or(name)
-}
-
-/// Formats subscripts or bounds in parentheses.
-pub(crate) fn subscripts_text(subscripts: &[SymbolicSubscript]) -> String {
-    let texts: Vec<String> = subscripts.iter().map(SymbolicSubscript::to_string).collect();
-    format!("({})", texts.join(","))
+/// Prints subscripts or bounds in parentheses.
+pub(crate) fn subscripts_text(subscripts: &[SymbolicSubscript]) -> Code {
+    Code::list(subscripts)
 }
 
 impl ArrayUse {
@@ -527,7 +497,7 @@ impl ArrayUse {
 
     /// Returns whether the use only asks for the size or the bounds of its array.
     pub(crate) fn is_inquiry(&self) -> bool {
-        matches!(&self.role, UseKind::Inquiry(name, _) | UseKind::Argument(name, None) if is_inquiry(name))
+        matches!(&self.role, UseKind::Inquiry(name, _) | UseKind::Argument(name, None) if is_inquiry(name.text()))
     }
 
     /// Returns whether the use may give its array the shape of a value, as in `p => a` or `allocate(p, mold=a)`.
@@ -564,7 +534,7 @@ impl ArrayUse {
     }
 
     /// Returns the text of the reference for messages, such as `temp(i,j)`.
-    pub(crate) fn text(&self) -> String {
-        format!("{}{}", self.name, self.subscripts.as_deref().map(subscripts_text).unwrap_or_default())
+    pub(crate) fn text(&self) -> Code {
+        Code::new(&self.name).then(self.subscripts.as_deref().map(subscripts_text).unwrap_or_default())
     }
 }

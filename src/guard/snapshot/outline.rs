@@ -5,18 +5,18 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use camfort_semantics::identity::{EntityId, EntityPath, UnitPath};
 use camfort_semantics::names::{
-    BaseType, ExpressionContext, ScopeKind, Shape, SymbolId, SymbolKind, SymbolType, TypeComponent,
+    BaseType, DerivedTypeTable, ExpressionContext, ScopeKind, Shape, SymbolId, SymbolKind, SymbolType, TypeComponent,
 };
 use camfort_syntax::{Part, UnitKind};
 
-use super::{Provenance, qualifier, unqualified_name};
+use super::Provenance;
 
 /// The outline of a program unit or a procedure. For an unchanged file, it has only the `members` and the `callees`.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct UnitOutline {
-    /// The lower-case name, qualified by the hosts: `module::procedure`.
-    pub(crate) path: String,
+    pub(crate) path: UnitPath,
     pub(crate) kind: UnitKind,
     /// The name by which the comparison knows the file.
     pub(crate) file: String,
@@ -54,8 +54,7 @@ pub(crate) struct StatementOutline {
 /// One unit's declaration of a variable in COMMON.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct CommonMember {
-    /// The qualified name: `/block/name`.
-    pub name: String,
+    pub id: EntityId,
     /// The bytes in the block, if the sizes of this member and of those before it are known.
     pub bytes: Option<Range<i64>>,
     /// Whether a statement mentions the variable, or it has an initial value.
@@ -80,8 +79,7 @@ pub enum Lifetime {
 /// A variable or a component.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Step {
-    /// The qualified name: `unit::name`, `/block/name` or `type%component`.
-    pub name: String,
+    pub id: EntityId,
     pub rank: u8,
     /// The type without its kind: `real`, or the name of a derived type.
     pub(crate) type_: String,
@@ -89,11 +87,11 @@ pub struct Step {
 }
 
 impl Step {
-    fn new(context: ExpressionContext<'_>, name: String, type_: Option<SymbolType>, shape: Option<&Shape>) -> Self {
+    fn new(context: ExpressionContext<'_>, id: EntityId, type_: Option<SymbolType>, shape: Option<&Shape>) -> Self {
         let derived = type_.and_then(|type_| context.resolved.derived_type(type_.derived()?));
         let intrinsic = || type_.and_then(SymbolType::intrinsic).map(|intrinsic| intrinsic.category.to_string());
         Step {
-            name,
+            id,
             rank: shape.map_or(0, |shape| shape.rank),
             type_: derived.map(|table| table.name.clone()).or_else(intrinsic).unwrap_or_default(),
             is_derived: type_.is_some_and(|type_| matches!(type_.base, BaseType::Derived(_) | BaseType::Class(_))),
@@ -101,18 +99,17 @@ impl Step {
     }
 
     /// Describes a component of the derived type `owner`.
-    pub(crate) fn component(context: ExpressionContext<'_>, owner: &str, component: &TypeComponent) -> Self {
-        Step::new(context, format!("{owner}%{}", component.name), component.type_, component.shape.as_ref())
+    pub(crate) fn component(
+        context: ExpressionContext<'_>,
+        owner: &DerivedTypeTable,
+        component: &TypeComponent,
+    ) -> Self {
+        Step::new(context, owner.identity().component(&component.name), component.type_, component.shape.as_ref())
     }
 
     /// Returns the name without its owner.
-    pub fn unqualified_name(&self) -> &str {
-        unqualified_name(&self.name)
-    }
-
-    /// Returns the name of the unit, the `/block/` or the type that has the variable or component.
-    pub fn owner(&self) -> &str {
-        qualifier(&self.name).trim_end_matches([':', '%'])
+    pub fn name(&self) -> &str {
+        self.id.name()
     }
 }
 
@@ -127,9 +124,9 @@ pub struct Designator {
 }
 
 impl Designator {
-    /// Describes a declared variable or constant with this qualified `name`, followed by as many of the `components`
+    /// Describes a declared variable or constant with this `identity`, followed by as many of the `components`
     /// as are known to be data. Returns `None` for anything else, and for the variables of a construct.
-    pub fn new(context: ExpressionContext<'_>, id: SymbolId, name: String, components: &[Part]) -> Option<Self> {
+    pub fn new(context: ExpressionContext<'_>, id: SymbolId, identity: EntityId, components: &[Part]) -> Option<Self> {
         let ExpressionContext { tree, resolved, .. } = context;
         let symbol = resolved.symbol(id);
         let owner = if let ScopeKind::Unit(unit) = resolved.scope_kind(symbol.scope) { Some(unit) } else { None };
@@ -144,13 +141,13 @@ impl Designator {
             _ => return None,
         };
 
-        let mut steps = vec![Step::new(context, name, symbol.type_, symbol.shape.as_ref())];
+        let mut steps = vec![Step::new(context, identity, symbol.type_, symbol.shape.as_ref())];
         let mut type_ = symbol.type_;
         for part in components {
             let found = type_
                 .and_then(|parent| resolved.component_with_owner(parent.derived()?, tree.names.text(part.name.name)));
             let Some((component, owner)) = found.filter(|(component, _)| !component.is_procedure) else { break };
-            steps.push(Step::component(context, &owner.name, component));
+            steps.push(Step::component(context, owner, component));
             type_ = component.type_;
         }
         Some(Designator { steps, lifetime, extent: None })
@@ -161,13 +158,12 @@ impl Designator {
     }
 }
 
-/// Joins some steps: `module::variable%component`, or `type%component%component` if the first is a component.
-pub fn path_of(steps: &[Step]) -> String {
-    let rest = steps.iter().skip(1).map(Step::unqualified_name);
-    Vec::from_iter(steps.first().map(|step| step.name.as_str()).into_iter().chain(rest)).join("%")
+/// Returns the path along one or more steps.
+pub fn path_of(steps: &[Step]) -> EntityPath {
+    EntityPath { root: steps[0].id.clone(), components: steps[1..].iter().map(|step| step.name().into()).collect() }
 }
 
 /// Joins the steps as a statement writes them: `variable%component`.
 pub fn text_of(steps: &[Step]) -> String {
-    Vec::from_iter(steps.iter().map(Step::unqualified_name)).join("%")
+    Vec::from_iter(steps.iter().map(Step::name)).join("%")
 }

@@ -60,7 +60,7 @@ impl Program<'_> {
 
     fn with_callees<'a>(&'a self, file: &'a File, code: Arc<CodeEffects>) -> EffectSummary {
         summarise((file, code), |caller, path| {
-            let callee = self.unit_at(caller, path).or_else(|| {
+            let callee = self.unit_at(caller, path.split("::")).or_else(|| {
                 // A main program without a name cannot be looked up.
                 let id = caller.tree.executable_units().into_iter().find(|&id| caller.tree.unit_path(id) == path)?;
                 Some(ProgramUnit { file: caller, id })
@@ -94,7 +94,7 @@ impl Program<'_> {
 
     /// Returns whether a main program of the project is known to call a procedure, directly or not.
     pub fn is_called_by_main_program(&self, procedure: ProgramUnit<'_>) -> bool {
-        self.definitions.is_called_by_main_program(self.project, &procedure.path())
+        self.definitions.is_called_by_main_program(self.project, &procedure.file.tree.unit_path(procedure.id))
     }
 
     /// Returns whether a procedure certainly changes nothing but its result and its local variables.

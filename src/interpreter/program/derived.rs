@@ -1,5 +1,6 @@
 //! The definitions of derived types.
 
+use camfort_semantics::identity::{DerivedTypeId, EntityId};
 use camfort_semantics::names::ScopeId;
 use camfort_syntax::*;
 
@@ -27,6 +28,13 @@ pub struct Component<'p> {
     pub declaration: Declaration<'p>,
 }
 
+impl Component<'_> {
+    /// Returns the component's identity in all files and versions.
+    pub fn identity(&self) -> EntityId {
+        self.owner.identity().component(self.name)
+    }
+}
+
 impl<'p> DerivedType<'p> {
     /// Returns the type that a TYPE construct defines.
     pub fn new(file: &'p File, construct: ConstructId) -> Self {
@@ -36,6 +44,11 @@ impl<'p> DerivedType<'p> {
     /// Returns the type's identity.
     pub fn key(self) -> TypeKey {
         (self.file.id, self.construct)
+    }
+
+    /// Returns the type's identity in all files and versions.
+    pub fn identity(self) -> DerivedTypeId {
+        DerivedTypeId::new(&self.file.tree, self.construct)
     }
 
     /// Returns the TYPE statement.

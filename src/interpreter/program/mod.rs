@@ -11,6 +11,7 @@ use std::sync::{Arc, OnceLock};
 use camfort_project::program::definitions::{Definitions, Place};
 use camfort_project::program::effects::{CodeEffects, EffectSummary};
 use camfort_project::workspace::{Memo, Project};
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, nearest_files};
 use camfort_semantics::values::accesses::Liveness;
 use camfort_source::Configuration;
@@ -60,9 +61,9 @@ impl<'p> ProgramUnit<'p> {
         (self.file.id, self.id)
     }
 
-    /// Returns the unit's name, qualified by its hosts: `module::procedure`.
-    pub fn path(self) -> String {
-        self.file.tree.unit_path(self.id)
+    /// Returns the unit's identity in all files and versions.
+    pub fn path(self) -> UnitPath {
+        UnitPath::new(&self.file.tree, self.id)
     }
 
     /// Returns the unit's own name, which is empty if it has none.
@@ -208,12 +209,9 @@ impl<'p> Entity<'p> {
         statement.is_some_and(|statement| !tree.source.texts.is_in_root(statement.span))
     }
 
-    /// Returns the name with its owner: `module::name`, `module::procedure::name` or `/block/name`.
-    pub fn qualified_name(self) -> String {
-        if let Some(block) = self.common_block() {
-            return format!("/{block}/{}", self.name());
-        }
-        self.file.names.qualified_name(&self.file.tree, self.id)
+    /// Returns the entity's identity in all files and versions.
+    pub fn identity(self) -> EntityId {
+        self.file.names.identity(&self.file.tree, self.id)
     }
 
     pub(crate) fn key(self) -> EntityKey {
@@ -338,9 +336,13 @@ impl<'p> Program<'p> {
         Some(ProgramUnit { file, id: file.unit(None, name)? })
     }
 
-    /// Returns the unit with a [path](ProgramUnit::path), as seen from a file.
-    pub fn unit_at<'a>(&'a self, user: &'a File, path: &str) -> Option<ProgramUnit<'a>> {
-        let mut names = path.split("::");
+    /// Returns the unit whose path has some [names](UnitPath::names), as seen from a file.
+    pub fn unit_at<'a, 'n>(
+        &'a self,
+        user: &'a File,
+        names: impl IntoIterator<Item = &'n str>,
+    ) -> Option<ProgramUnit<'a>> {
+        let mut names = names.into_iter();
         let first = names.next()?;
         let mut unit = self.module(user, first).or_else(|| self.external(user, first))?;
         for name in names {

@@ -1,5 +1,7 @@
 //! The ways in which a variable, its elements and its components correspond to those of the other version.
 
+use camfort_semantics::identity::EntityPath;
+
 use crate::execution::Surplus;
 use crate::hash::mix;
 use crate::machine::memory::{Dimension, View};
@@ -141,7 +143,7 @@ pub struct DummyRole<'e> {
 #[derive(Clone, Debug)]
 pub(super) struct Trail {
     /// The path as [`Environment::find_move`](super::Environment::find_move) takes it.
-    pub(super) path: String,
+    pub(super) path: EntityPath,
     /// The two hashes of the object at which the path starts, or 0 if it starts at a variable.
     pub(super) start: [u64; 2],
     /// The [hash](crate::execution::Element::unshared) of that object, if the other version lacks it.
@@ -152,7 +154,7 @@ pub(super) struct Trail {
 }
 
 impl Trail {
-    pub(super) fn new(path: String, start: [u64; 2], unshared: Option<u64>) -> Self {
+    pub(super) fn new(path: EntityPath, start: [u64; 2], unshared: Option<u64>) -> Self {
         Trail { path, start, unshared, subscripts: Vec::new(), columns: Vec::new() }
     }
 

@@ -5,6 +5,7 @@
 
 use std::ops::Range;
 
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::{StatementId, UnitId};
 use rustc_hash::FxHashSet;
@@ -25,8 +26,8 @@ pub struct Excerpt {
     pub unit: UnitId,
     /// The statements. Only IF, SELECT CASE and DO constructs may enclose them.
     pub statements: Range<StatementId>,
-    /// The [qualified names](Entity::qualified_name) of the local variables whose values are not used afterwards.
-    pub dead_variables: FxHashSet<String>,
+    /// The local variables whose values are not used afterwards.
+    pub dead_variables: FxHashSet<EntityId>,
 }
 
 impl<'p> Machine<'p> {
@@ -75,8 +76,8 @@ impl<'p> Machine<'p> {
     /// Invents a variable of the state. Earlier statements may have changed it, so its intent and its initial value do
     /// not apply.
     pub(super) fn invent_state(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
-        let name = entity.qualified_name();
-        let source = Source::new(entity.name(), hash_text(&name));
+        let name = entity.identity();
+        let source = Source::new(entity.name(), hash_text(name.to_string()));
         let mut slot = if matches!(entity.symbol().kind, SymbolKind::Variable) {
             let empty = self.entity_slot(entity, declaration)?;
             let bounds = self.argument_bounds(entity, declaration, None, 0)?;

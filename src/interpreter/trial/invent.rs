@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use camfort_math::exact::Exact;
 use camfort_project::program::definitions::Variable;
+use camfort_semantics::identity::EntityPath;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::intrinsics::wrap_to_kind;
 use rustc_hash::FxHashSet;
@@ -75,13 +76,13 @@ impl<'p> Machine<'p> {
     }
 
     pub(super) fn layout_of(&self, entity: Entity<'p>) -> Option<Rc<Layout>> {
-        self.world.environment.layout(entity.file, &entity.qualified_name()).map(Rc::new)
+        self.world.environment.layout(entity.file, &entity.identity()).map(Rc::new)
     }
 
     /// Invents a module variable or a saved variable.
     pub(super) fn invent_static(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
         let is_shared = self.world.environment.shares_variable(entity);
-        let moved = self.world.environment.find_move(&entity.qualified_name());
+        let moved = self.world.environment.find_move(&entity.identity().into());
         let is_local = !entity.symbol().use_associated && !moved.is_some_and(|moved| moved.is_input);
         // A variable such as `real :: g = 9.81` keeps its initial value if nothing can change it.
         let is_constant = declaration.is_initialised()
@@ -96,7 +97,7 @@ impl<'p> Machine<'p> {
             return self.initialised_variable(entity, declaration);
         }
 
-        let key = hash_text(entity.qualified_name());
+        let key = hash_text(entity.identity().to_string());
         let source = Source { unshared: (!is_shared).then_some(key), ..Source::new(entity.name(), key) };
         let slot = self.invent_root(entity, declaration, source)?;
         // On the first call, `logical, save :: first = .true.` has its initial value and not an invented one.
@@ -121,7 +122,7 @@ impl<'p> Machine<'p> {
     ) -> Result<SlotId> {
         // A block in a header changes for all its users at once. One in a procedure must keep matching the others.
         let key = if entity.is_common_in_header() {
-            hash_text(entity.qualified_name())
+            hash_text(entity.identity().to_string())
         } else {
             mix(storage_key(&entity.storage()), offset as u64)
         };
@@ -132,7 +133,7 @@ impl<'p> Machine<'p> {
     /// Gives a variable the name under which the other version has it, if it has moved.
     pub(super) fn follow_move(&self, entity: Entity<'p>, source: &mut Source) {
         let rank = entity.rank().map_or(0, usize::from);
-        source.follow(Trail::new(entity.qualified_name(), [0; 2], None), rank, self.world.environment);
+        source.follow(Trail::new(entity.identity().into(), [0; 2], None), rank, self.world.environment);
     }
 
     /// Invents a module, COMMON or saved variable, and registers it as an output.
@@ -187,11 +188,11 @@ impl<'p> Machine<'p> {
     pub(super) fn component_source(&self, parent: &Source, type_: &RecordType<'p>, position: usize) -> Source {
         let component = &type_.components[position];
         let environment = self.world.environment;
-        let path = || format!("{}%{}", component.owner.name(), component.name);
+        let path = || EntityPath::from(component.identity());
         let mut counterparts = self.world.counterparts.borrow_mut();
         let Counterpart { is_shared, has_moved, layout } =
             counterparts.entry((type_.ancestry[0].key(), position)).or_insert_with(|| {
-                let layout = environment.layout(component.owner.file, &path()).map(Rc::new);
+                let layout = environment.layout(component.owner.file, &component.identity()).map(Rc::new);
                 Counterpart {
                     is_shared: environment.shares_component(component),
                     has_moved: environment.find_move(&path()).is_some(),
@@ -204,7 +205,7 @@ impl<'p> Machine<'p> {
         let longer = parent
             .trail
             .as_ref()
-            .map(|trail| Trail { path: format!("{}%{}", trail.path, component.name), ..Trail::clone(trail) });
+            .map(|trail| Trail { path: trail.path.with_component(component.name), ..Trail::clone(trail) });
         let trail = match longer {
             Some(trail) if environment.find_move(&trail.path).is_some() => trail,
             _ if *has_moved => Trail::new(path(), [parent.variable, parent.key], parent.unshared),

@@ -34,6 +34,7 @@ use std::cell::RefCell;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
+use camfort_semantics::identity::{EntityId, EntityPath};
 use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
@@ -73,9 +74,8 @@ pub trait Environment {
     /// Returns the role of the tested procedure's dummy argument at a position.
     fn dummy_role(&self, position: usize) -> Option<&DummyRole<'_>>;
 
-    /// Returns how a variable or component has moved. The path starts with a
-    /// [qualified name](Entity::qualified_name) or with the name of a type, and continues with `%component`.
-    fn find_move(&self, path: &str) -> Option<&Move>;
+    /// Returns how a variable or component has moved.
+    fn find_move(&self, path: &EntityPath) -> Option<&Move>;
 
     /// Returns the hash that stands for a [storage](camfort_semantics::names::Storage) in both versions, given the hash
     /// of its name. Storages between which variables have moved count as one.
@@ -87,9 +87,8 @@ pub trait Environment {
     /// Returns the old version of an unchanged statement.
     fn old_site(&self, statement: Site) -> Site;
 
-    /// Returns the layout of an array that changed, given its [qualified name](Entity::qualified_name) or
-    /// `type%component`, and the file that declares it.
-    fn layout(&self, file: &File, array: &str) -> Option<Layout>;
+    /// Returns the layout of an array that changed, given the file that declares it.
+    fn layout(&self, file: &File, array: &EntityId) -> Option<Layout>;
 
     /// Returns whether some statements of a unit may be skipped if they fail, because the other version has them too.
     fn may_skip(&self, unit: ProgramUnit<'_>, statements: RangeInclusive<StatementId>) -> bool;

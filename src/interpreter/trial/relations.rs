@@ -73,7 +73,7 @@ impl<'p> Machine<'p> {
         if self.world.excerpt.is_some() {
             return None;
         }
-        let reader = self.world.entry.path();
+        let reader = self.world.entry.path().to_string();
         let value = if self.is_one_sided(shared) { Definitions::value_for_new_reader } else { Definitions::value };
         let look_up =
             |program: &Program<'_>| value(&program.definitions, program.project, &shared.variable, element, &reader);

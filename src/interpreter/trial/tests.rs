@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use camfort_project::workspace::{Driver, Files, OtherFiles, SourceOptions};
+use camfort_semantics::identity::{EntityId, EntityPath};
 use camfort_syntax::StatementId;
 
 use super::*;
@@ -47,7 +48,7 @@ impl Environment for Unchanged<'_> {
     fn dummy_role(&self, _: usize) -> Option<&DummyRole<'_>> {
         None
     }
-    fn find_move(&self, _: &str) -> Option<&Move> {
+    fn find_move(&self, _: &EntityPath) -> Option<&Move> {
         None
     }
     fn shared_storage(&self, storage: u64) -> u64 {
@@ -59,7 +60,7 @@ impl Environment for Unchanged<'_> {
     fn old_site(&self, statement: Site) -> Site {
         statement
     }
-    fn layout(&self, _: &File, _: &str) -> Option<Layout> {
+    fn layout(&self, _: &File, _: &EntityId) -> Option<Layout> {
         None
     }
     fn may_skip(&self, _: ProgramUnit<'_>, _: RangeInclusive<StatementId>) -> bool {
@@ -120,7 +121,7 @@ fn with_step(text: &str, test: impl FnOnce(&mut Subject<'_>) + Send) {
     driver.install(|| {
         let program = Program::new(&project);
         let procedure = program
-            .unit_at(program.file_at(&paths[0]).expect("the file is in the project"), "step")
+            .unit_at(program.file_at(&paths[0]).expect("the file is in the project"), ["step"])
             .expect("the file has a procedure step");
         let environment = Unchanged { program: &program, takes_shortcuts: false };
         test(&mut Subject { environment, procedure, inputs: Inputs::default(), scenario: Scenario::default() })

@@ -3,7 +3,7 @@
 //! Two files, or two versions of one, share no symbols and no spans. A [`ResolvedExpression`] has neither, so it can be
 //! kept after its file is closed, and compared with an expression of another. Its references are classified, and the
 //! arguments of intrinsic functions are bound, so that `size(a, dim=1)` equals `size(a, 1)`. Operands stay in their
-//! written order, because messages and fixes show them. Text is made only by [`Display`](std::fmt::Display).
+//! written order, because messages and fixes show them. Text is made only by [`Fortran`](crate::code::Fortran).
 //!
 //! Entry point: [`ExpressionContext::resolve`](crate::names::ExpressionContext::resolve).
 

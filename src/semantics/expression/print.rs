@@ -3,10 +3,11 @@
 use std::fmt::{Debug, Display, Formatter, Result};
 
 use super::{Form, Operator, ResolvedExpression, last_name};
+use crate::code::{CodeWriter, Fortran, write_joined};
 use crate::names::OperatorName;
 
-impl Display for ResolvedExpression {
-    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
+impl Fortran for ResolvedExpression {
+    fn write_to(&self, f: &mut dyn CodeWriter) -> Result {
         let parts = self.parts();
         match self.form() {
             // The `$` keeps these apart from all names.
@@ -17,24 +18,49 @@ impl Display for ResolvedExpression {
             Form::Integer(value, None) => write!(f, "{value}"),
             Form::Integer(value, Some(kind)) => write!(f, "{value}_{kind}"),
             Form::Logical(value) => write!(f, ".{value}."),
-            Form::Real(text) | Form::Verbatim(text) | Form::Name(text) => f.write_str(text),
-            Form::Component(path) => write!(f, "{}%{}", parts[0], last_name(path)),
-            Form::Reference => write!(f, "{}({})", parts[0], Joined(&parts[1..], ",")),
-            Form::Parentheses => write!(f, "({})", Joined(parts, ",")),
-            Form::Image => write!(f, "{}[{}]", parts[0], Joined(&parts[1..], ",")),
-            Form::List(None) => write!(f, "[{}]", Joined(parts, ",")),
-            Form::List(Some(type_)) => write!(f, "[{type_}::{}]", Joined(parts, ",")),
-            Form::Conditional => {
-                write!(f, "({})", Joined(&Vec::from_iter(parts.chunks(2).map(|branch| Joined(branch, "?"))), ":"))
+            Form::Real(text) | Form::Verbatim(text) => f.write_str(text),
+            Form::Name(name) => f.write_name(name),
+            Form::Component(path) => {
+                parts[0].write_to(f)?;
+                f.write_str("%")?;
+                f.write_name(last_name(path))
             }
-            Form::Choice => write!(f, "{{{}}}", Joined(parts, "|")),
-            Form::Section => Joined(parts, ":").fmt(f),
-            Form::Keyword => Joined(parts, "=").fmt(f),
+            Form::Reference => {
+                parts[0].write_to(f)?;
+                write_list(["(", ",", ")"], &parts[1..], f)
+            }
+            Form::Parentheses => write_list(["(", ",", ")"], parts, f),
+            Form::Image => {
+                parts[0].write_to(f)?;
+                write_list(["[", ",", "]"], &parts[1..], f)
+            }
+            Form::List(None) => write_list(["[", ",", "]"], parts, f),
+            Form::List(Some(type_)) => write_list([&format!("[{type_}::"), ",", "]"], parts, f),
+            Form::Conditional => {
+                for (position, branch) in parts.chunks(2).enumerate() {
+                    f.write_str(if position == 0 { "(" } else { ":" })?;
+                    write_joined(branch, "?", f)?;
+                }
+                f.write_str(")")
+            }
+            Form::Choice => write_list(["{", "|", "}"], parts, f),
+            Form::Section => write_joined(parts, ":", f),
+            Form::Keyword => write_joined(parts, "=", f),
             Form::Operation(operators) => {
-                Display::fmt(&parts[0], f)?;
-                operators.iter().zip(&parts[1..]).try_for_each(|(operator, operand)| write!(f, "{operator}{operand}"))
+                parts[0].write_to(f)?;
+                for (operator, operand) in operators.iter().zip(&parts[1..]) {
+                    write!(f, "{operator}")?;
+                    operand.write_to(f)?;
+                }
+                Ok(())
             }
         }
+    }
+}
+
+impl Display for ResolvedExpression {
+    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
+        self.write_to(f)
     }
 }
 
@@ -57,12 +83,12 @@ impl Display for Operator {
     }
 }
 
-/// Some expressions with a separator between them.
-struct Joined<'a, T>(&'a [T], &'a str);
-
-impl<T: Display> Display for Joined<'_, T> {
-    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        let separators = std::iter::once("").chain(std::iter::repeat(self.1));
-        separators.zip(self.0).try_for_each(|(separator, part)| write!(f, "{separator}{part}"))
-    }
+fn write_list(
+    [opening, separator, closing]: [&str; 3],
+    items: &[ResolvedExpression],
+    f: &mut dyn CodeWriter,
+) -> Result {
+    f.write_str(opening)?;
+    write_joined(items, separator, f)?;
+    f.write_str(closing)
 }

@@ -122,7 +122,15 @@ fn map_type_indices(
         existing.unwrap_or_else(|| {
             let (name, parent) = (derived_type.name.clone(), derived_type.parent.clone());
             let (components, bindings) = (Vec::new(), Vec::new());
-            merged.push(DeclaredDerivedType { name, parent, components, bindings, is_incomplete: false });
+            let is_repeatable = derived_type.is_repeatable;
+            merged.push(DeclaredDerivedType {
+                name,
+                parent,
+                components,
+                bindings,
+                is_repeatable,
+                is_incomplete: false,
+            });
             merged.len() - 1
         }) as u32
     };

@@ -15,6 +15,7 @@ use super::symbol::{
     BaseType, Bounds, DerivedTypeTable, InterfaceDummy, MemberIndex, ProcedureInterface, Shape, SymbolKind, SymbolType,
     TypeComponent, TypeId,
 };
+use crate::identity::UnitPath;
 
 /// Returns the type that a type specification declares. A `length` after the entity's name overrides that of the type.
 pub(super) fn declared_type(spec: &TypeSpec, length: Option<&Length>, names: &NameTable) -> DeclaredType<Name> {
@@ -283,6 +284,7 @@ pub(super) fn resolve_derived_type<N>(
         parent,
         is_incomplete: definition.is_incomplete || (definition.parent.is_some() && parent.is_none()),
         module: module.map(str::to_owned),
+        unit: if definition.is_repeatable { None } else { module.map(UnitPath::top_level) },
         ..DerivedTypeTable::default()
     };
     for component in &definition.components {

@@ -28,6 +28,7 @@ use super::scopes::{FILE_SCOPE, Scope, ScopeKind, Scopes, UnseenCode};
 use super::summary::{declared_type, module_summaries, summary_name};
 use super::symbol::*;
 use super::unseen::PlaceholderTypes;
+use crate::identity::DerivedTypeId;
 
 /// The state of name resolution for one file.
 pub(super) struct Resolution<'t> {
@@ -99,8 +100,10 @@ pub fn missing_modules(tree: &Tree, index: &ModuleIndex) -> BTreeSet<String> {
 impl Resolution<'_> {
     fn run(&mut self, declarations: Declarations) {
         let scopes_of_types = declarations.types.iter().map(|&(scope, ..)| scope);
-        let types: Vec<_> =
-            scopes_of_types.zip(0..).map(|(scope, index)| (scope, declared_type(&declarations, index))).collect();
+        let types: Vec<_> = scopes_of_types
+            .zip(0..)
+            .map(|(scope, index)| (scope, declared_type(self.tree, &declarations, index)))
+            .collect();
         self.resolved.scopes = declarations.scopes;
         self.find_modules();
         let hosts = &self.resolved.hosts;
@@ -111,7 +114,10 @@ impl Resolution<'_> {
         self.evaluate_declared();
         for (scope, definition) in types {
             let module = self.enclosing_module(scope);
-            let table = resolve_derived_type(&definition, module, &self.view(scope));
+            let mut table = resolve_derived_type(&definition, module, &self.view(scope));
+            if let ScopeKind::Type(construct) = self.resolved.scope_kind(scope) {
+                table.unit = DerivedTypeId::new(self.tree, construct).unit;
+            }
             self.resolved.types.push(table);
         }
         self.declare_separate_procedures();

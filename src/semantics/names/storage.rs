@@ -7,6 +7,7 @@ use super::resolved::Resolved;
 use super::scopes::ScopeKind;
 use super::summary::module_identifier;
 use super::symbol::{Symbol, SymbolId, SymbolType};
+use crate::identity::{EntityId, Owner, UnitPath};
 
 /// The memory that a variable occupies, with all its components. All names are in lower case, and units of the same
 /// name count as one.
@@ -68,6 +69,20 @@ impl Resolved {
             Some((module, name)) => Storage::Module(format!("{module}::{name}")),
             None => Storage::Local(self.qualified_name(tree, id)),
         }
+    }
+
+    /// Returns the identity of an entity. One that a construct declares counts as an entity of the enclosing unit.
+    pub fn identity(&self, tree: &Tree, id: SymbolId) -> EntityId {
+        let symbol = self.symbol(id);
+        let name = tree.names.text(symbol.name);
+        if let Some((block, _)) = self.common_block(id) {
+            return EntityId::in_common(block.text(&tree.names), name);
+        }
+        if let Some(origin) = self.origin(tree, id) {
+            return UnitPath::top_level(origin.module).entity(origin.name);
+        }
+        let unit = self.unit_of_scope(symbol.scope).map(|unit| UnitPath::new(tree, unit));
+        EntityId::new(unit.map_or(Owner::Unknown, Owner::Unit), name)
     }
 
     /// Returns the name of an entity in the unit that declares it, after the path of that unit: `grid::refine::n`.

@@ -8,8 +8,9 @@ use rustc_hash::FxHasher;
 
 use super::declare::Declarations;
 use super::declared::*;
-use super::scopes::{Scopes, UnseenCode};
+use super::scopes::{ScopeKind, Scopes, UnseenCode};
 use super::symbol::ScopeId;
+use crate::identity::is_repeatable;
 
 /// Returns a summary of the file's external functions, or `None` if it has none.
 pub(super) fn summary_outside_modules(tree: &Tree) -> Option<ModuleSummary> {
@@ -114,7 +115,7 @@ fn summarise_scope(
         declaration
     });
     let types = types.iter().map(|&index| {
-        let mut definition = declared_type(declarations, index).map(&to_text);
+        let mut definition = declared_type(tree, declarations, index).map(&to_text);
         definition.components.iter_mut().for_each(|component| renumber_types(component, &type_numbers));
         definition
     });
@@ -141,7 +142,7 @@ fn summarise_scope(
 }
 
 /// Builds the declaration of the file's derived type at `index`, from the scope that holds its components.
-pub(super) fn declared_type(declarations: &Declarations, index: u32) -> DeclaredDerivedType<Name> {
+pub(super) fn declared_type(tree: &Tree, declarations: &Declarations, index: u32) -> DeclaredDerivedType<Name> {
     let (scope, name, parent) = declarations.types[index as usize];
     let scope = declarations.scopes.get(scope);
     DeclaredDerivedType {
@@ -149,6 +150,7 @@ pub(super) fn declared_type(declarations: &Declarations, index: u32) -> Declared
         parent,
         components: scope.symbols.clone(),
         bindings: scope.bindings.clone(),
+        is_repeatable: matches!(scope.kind, ScopeKind::Type(construct) if is_repeatable(tree, construct)),
         is_incomplete: !scope.unseen_code.is_empty(),
     }
 }

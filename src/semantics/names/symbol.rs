@@ -12,6 +12,7 @@ use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use super::declared::{DeclaredBinding, Properties};
+use crate::identity::{DerivedTypeId, UnitPath};
 
 define_index_type! {
     /// Index of a scope in one [`Resolved`](super::Resolved).
@@ -396,6 +397,15 @@ pub struct DerivedTypeTable {
     pub bindings: Vec<DeclaredBinding<String>>,
     /// Components and bindings by name.
     pub(super) by_name: FxHashMap<String, MemberIndex>,
+    /// See [`DerivedTypeId::unit`].
+    pub(super) unit: Option<UnitPath>,
+}
+
+impl DerivedTypeTable {
+    /// Returns the identity of the type in all files.
+    pub fn identity(&self) -> DerivedTypeId {
+        DerivedTypeId { name: self.name.as_str().into(), unit: self.unit.clone(), file: None }
+    }
 }
 
 /// The index of a component or type-bound procedure.

@@ -255,16 +255,19 @@ impl Tree {
         std::iter::successors(Some(unit), |&inner| self.units[inner].parent).filter(is_procedure).last()
     }
 
-    /// Returns the name of a unit, qualified by the names of its hosts: `module::procedure`. Unnamed units are called
-    /// `main program` and `block data`.
-    pub fn unit_path(&self, unit: UnitId) -> String {
-        let name = |unit: UnitId| match self.unit_name(unit) {
+    /// Returns the name of a unit. Unnamed units are called `main program` and `block data`.
+    pub fn unit_label(&self, unit: UnitId) -> &str {
+        match self.unit_name(unit) {
             Some(name) => self.names.text(name),
             None if self.units[unit].kind == UnitKind::BlockData => "block data",
             None => "main program",
-        };
-        let mut path: Vec<&str> =
-            std::iter::successors(Some(unit), |&unit| self.units[unit].parent).map(name).collect();
+        }
+    }
+
+    /// Returns the [label](Self::unit_label) of a unit, after those of its hosts: `module::procedure`.
+    pub fn unit_path(&self, unit: UnitId) -> String {
+        let units = std::iter::successors(Some(unit), |&unit| self.units[unit].parent);
+        let mut path = Vec::from_iter(units.map(|unit| self.unit_label(unit)));
         path.reverse();
         path.join("::")
     }

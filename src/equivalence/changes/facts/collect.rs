@@ -4,6 +4,7 @@ use std::hash::{BuildHasher, Hash};
 
 use camfort_interpreter::program::{DerivedType, File, ProgramUnit, declared_entities};
 use camfort_project::workspace::Side;
+use camfort_semantics::identity::EntityId;
 use camfort_syntax::*;
 use rustc_hash::FxBuildHasher;
 
@@ -35,14 +36,14 @@ impl<'c, 'p> Collector<'c, 'p> {
 
     /// Adds a fact, and returns it so that its defaults can be changed.
     pub(super) fn add(&mut self, aspect: Aspect, name: &str, id: StatementId, value: impl Hash) -> &mut Fact<'p> {
-        let outer_name = name.split('%').next().unwrap_or(name);
         let subject = Subject {
             aspect,
             owner: self.meanings.path.clone(),
+            type_name: None,
             name: name.to_owned(),
             word: None,
             is_shared: self.unit.is_module(),
-            is_public: self.unit.exports(outer_name),
+            is_public: self.unit.exports(name),
         };
         self.facts.push_mut(Fact {
             subject,
@@ -50,10 +51,27 @@ impl<'c, 'p> Collector<'c, 'p> {
             values: [FxBuildHasher.hash_one(value)].into(),
             statement: (self.file, id),
             acts_alone: false,
-            // A type keeps its components and bindings when it moves to another module.
-            may_move: name.contains('%'),
+            may_move: false,
             initial: None,
         })
+    }
+
+    /// Like [`Self::add`], for a component or a binding.
+    pub(super) fn add_to_type(
+        &mut self,
+        aspect: Aspect,
+        member: &EntityId,
+        id: StatementId,
+        value: impl Hash,
+    ) -> &mut Fact<'p> {
+        let is_public = self.unit.exports(member.owner_name());
+        let fact = self.add(aspect, member.name(), id, value);
+        fact.subject.type_name = Some(member.owner_name().to_owned());
+        fact.subject.is_public = is_public;
+        // A type keeps its components and bindings when it moves to another module.
+        fact.key = fact.subject.label();
+        fact.may_move = true;
+        fact
     }
 
     pub(super) fn normaliser(&self, id: StatementId) -> Normaliser<'c, 'p> {

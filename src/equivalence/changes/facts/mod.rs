@@ -20,6 +20,7 @@ use camfort_interpreter::program::File;
 use camfort_interpreter::value::Data;
 use camfort_interpreter::{Holder, initial_values};
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::UnitPath;
 use camfort_syntax::StatementId;
 use rustc_hash::FxBuildHasher;
 
@@ -61,8 +62,10 @@ pub(crate) enum Aspect {
 pub(crate) struct Subject {
     pub(crate) aspect: Aspect,
     /// The path of the unit, in the fact's own version.
-    pub(crate) owner: String,
-    /// The lower-case name: `name`, `type%name`, an operator, or `*` for any name.
+    pub(crate) owner: UnitPath,
+    /// The name of the type, if the subject is a component or a binding.
+    pub(crate) type_name: Option<String>,
+    /// The lower-case name, an operator, or `*` for any name.
     pub(crate) name: String,
     /// A word that every program which depends on the fact has in a further statement, if there is such a word.
     pub(crate) word: Option<String>,
@@ -70,6 +73,13 @@ pub(crate) struct Subject {
     pub(crate) is_shared: bool,
     /// Whether code outside the project can use it.
     pub(crate) is_public: bool,
+}
+
+impl Subject {
+    /// Returns the name for a message: `name` or `type%name`.
+    pub(crate) fn label(&self) -> String {
+        self.type_name.as_ref().map_or_else(|| self.name.clone(), |type_name| format!("{type_name}%{}", self.name))
+    }
 }
 
 /// One property of one entity in one version.

@@ -61,15 +61,15 @@ impl<'p> Collector<'_, 'p> {
             return;
         };
         let normaliser = self.normaliser(id);
-        let path = format!("{}%{name}", owner.name());
-        self.add(Aspect::Visibility, &path, id, normaliser.contents(file, component.type_));
-        self.add(Aspect::Declaration, &path, id, normaliser.component(file, table, component)).subject.word =
+        let member = owner.identity().component(name);
+        self.add_to_type(Aspect::Visibility, &member, id, normaliser.contents(file, component.type_));
+        self.add_to_type(Aspect::Declaration, &member, id, normaliser.component(file, table, component)).subject.word =
             Some(name.to_owned());
         // An assignment of the whole object copies an allocatable component, but shares the target of a pointer.
         let is_pointer = component.attributes.pointer;
-        self.add(
+        self.add_to_type(
             Aspect::Attributes,
-            &path,
+            &member,
             id,
             (self.other_attributes(name, &[id]), is_pointer, self.may_be_extended(component.type_)),
         );
@@ -102,13 +102,13 @@ impl<'p> Collector<'_, 'p> {
         let file = owner.file;
         let normaliser = self.normaliser(heir.header()).inside(file, id);
         let side = self.meanings.side;
-        let path = format!("{}%{name}", owner.name());
+        let member = owner.identity().component(name);
         let is_pointer = component.attributes.pointer;
 
         let values = normaliser.initialisers_of(name);
         let type_ = (!is_pointer).then(|| normaliser.declared_type(file, component.type_, declaration));
-        let has_layout = self.meanings.pair.surroundings.layouts.get(side, &path, || Some(file)).is_some();
-        let fact = self.add(Aspect::InitialValue, &path, id, (&values, &type_));
+        let has_layout = self.meanings.pair.surroundings.layouts.get(side, &member, || Some(file)).is_some();
+        let fact = self.add_to_type(Aspect::InitialValue, &member, id, (&values, &type_));
         fact.key = format!("{}%{name}", heir.name());
         fact.statement = (file, id);
         if !is_pointer {
@@ -152,9 +152,10 @@ impl<'p> Collector<'_, 'p> {
                 let statement =
                     type_.statements().map(|(id, _)| id).find(|&id| statement_words(file, [id]).contains(name));
                 let aspect = if binding.specifics.is_empty() { Aspect::Binding } else { Aspect::Declaration };
-                let path = format!("{}%{name}", type_.name());
-                self.add(aspect, &path, statement.unwrap_or(type_.header()), (callees, target)).subject.word =
-                    Some(name.clone());
+                let member = type_.identity().component(name);
+                self.add_to_type(aspect, &member, statement.unwrap_or(type_.header()), (callees, target))
+                    .subject
+                    .word = Some(name.clone());
             }
         }
         implicit_calls

@@ -92,7 +92,7 @@ impl<'p> Collector<'_, 'p> {
     fn add_moved_table(&mut self, array: Entity<'p>, id: StatementId) {
         let Meanings { pair, side, path, .. } = self.meanings;
         if array.symbol().shape.is_some()
-            && let Some(moved) = pair.surroundings.correspondence.pair(*side, path, &array.qualified_name())
+            && let Some(moved) = pair.surroundings.correspondence.pair(*side, path, &array.identity().into())
             && moved.places.iter().any(|place| place.lifetime == Some(Lifetime::Constant))
             && !self.normaliser(id).initialisers(array).is_empty()
         {
@@ -161,8 +161,11 @@ impl<'p> Collector<'_, 'p> {
 
         if member.declaration().is_initialised() {
             // A member that has become a module variable has a pair only if it has kept its value.
-            let pair =
-                meanings.pair.surroundings.correspondence.pair(meanings.side, &meanings.path, &member.qualified_name());
+            let pair = meanings.pair.surroundings.correspondence.pair(
+                meanings.side,
+                &meanings.path,
+                &member.identity().into(),
+            );
             let fact = self.add_initial_value(Aspect::CommonValue, member, id);
             // Units may name the same storage differently, and any of them may initialise it.
             fact.key = format!("/{block}/{place}");

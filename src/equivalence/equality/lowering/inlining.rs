@@ -2,6 +2,7 @@
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_project::workspace::Side;
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{SymbolKind, SymbolType};
 use camfort_syntax::*;
 use rustc_hash::FxHashSet;
@@ -20,7 +21,7 @@ const MAX_STEPS: usize = 50_000;
 
 /// Returns the procedures that one version calls, itself or through helpers that only it has. They are given by their
 /// paths in the other version.
-pub(super) fn kept_callees(variant: &Variant<'_>, side: Side) -> FxHashSet<String> {
+pub(super) fn kept_callees(variant: &Variant<'_>, side: Side) -> FxHashSet<UnitPath> {
     let mut paths = FxHashSet::default();
     let mut visited = FxHashSet::default();
     let mut pending = running_units(variant.units[side]);

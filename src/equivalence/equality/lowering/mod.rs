@@ -17,6 +17,7 @@ use std::rc::Rc;
 use camfort_interpreter::program::{Entity, FileId, ProgramUnit};
 use camfort_project::workspace::Side;
 use camfort_semantics::flow::Jumps;
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::*;
 use oxc_index::IndexVec;
@@ -39,7 +40,7 @@ pub(super) fn lower<'l>(
     units: [ProgramUnit<'l>; 2],
     side: Side,
     variables: &mut Variables,
-    inlined: &mut Vec<String>,
+    inlined: &mut Vec<UnitPath>,
 ) -> Option<Graph> {
     let meanings = Meanings::new(units[side], side, variant.pair);
     let mut lowering = Lowering {
@@ -67,9 +68,9 @@ struct Lowering<'a, 'l> {
     variant: &'l Variant<'l>,
     meanings: &'a Meanings<'l>,
     variables: &'a mut Variables,
-    inlined: &'a mut Vec<String>,
+    inlined: &'a mut Vec<UnitPath>,
     /// The paths of the procedures that the other version calls too, and that are therefore not inlined.
-    kept_callees: FxHashSet<String>,
+    kept_callees: FxHashSet<UnitPath>,
     /// The changed statements of the procedure, if this is the new version.
     new_statements: FxHashSet<StatementId>,
     usages: FxHashMap<(FileId, UnitId), Rc<Usage<'l>>>,

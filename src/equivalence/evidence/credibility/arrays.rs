@@ -1,6 +1,6 @@
 //! The objections to differences that may come from guessed bounds, shapes or layouts.
 
-use camfort_guard::pairing::{Lifetime, unqualified_name};
+use camfort_guard::pairing::{Lifetime, last_name};
 use camfort_interpreter::execution::{Call, CallKind};
 use camfort_interpreter::program::ProgramUnit;
 use camfort_project::workspace::Side::{self, New, Old};
@@ -10,7 +10,6 @@ use crate::cause::Cause;
 use crate::changes::statements::statement_words;
 use crate::obstacle::Obstacle;
 use crate::runs::differences::{Difference, changed_argument};
-use crate::wording::last_name;
 
 impl Critic<'_> {
     /// Objects to a call that gets an array with guessed bounds in place of one whose bounds are known, or the reverse.
@@ -42,7 +41,7 @@ impl Critic<'_> {
         let is_local_in = |side: Side, name: &str| {
             let mut moved = pairs.iter().filter(|pair| !pair.is_equivalent).map(|pair| &pair.places);
             moved.any(|places| {
-                places[side].lifetime == Some(Lifetime::Local) && places[side.other()].last().unqualified_name() == name
+                places[side].lifetime == Some(Lifetime::Local) && places[side.other()].last().name() == name
             })
         };
         let guessed =
@@ -92,7 +91,7 @@ impl Critic<'_> {
         let pair = changed_argument(old, call)?;
         let layouts = &self.runner.variant.pair.surroundings.layouts;
         let array = &*pair.new.or(pair.old)?.element.variable;
-        if !layouts.names().any(|name| unqualified_name(name) == array) || self.has_dummy_layout(call) {
+        if !layouts.arrays().any(|changed| changed.name() == array) || self.has_dummy_layout(call) {
             return None;
         }
 

@@ -1,6 +1,6 @@
 //! The objections to differences that may come from elements which the runs did not match.
 
-use camfort_guard::pairing::{Mapping, unqualified_name};
+use camfort_guard::pairing::{Mapping, last_name};
 use camfort_interpreter::execution::{Agreement, CallKind, Element, OutputPair};
 use camfort_project::workspace::Side::{New, Old};
 use camfort_source::is_name_byte;
@@ -40,7 +40,7 @@ impl<'c> Critic<'c> {
     }
 
     fn has_guessed_bounds(&self, array: &str) -> bool {
-        self.runs.iter().flat_map(|run| &run.guessed_bounds).any(|(name, _)| unqualified_name(name) == array)
+        self.runs.iter().flat_map(|run| &run.guessed_bounds).any(|(name, _)| last_name(name) == array)
     }
 
     /// Objects if a loop was split or fused, and a value now comes from another iteration's call of a callee that was

@@ -10,6 +10,7 @@ mod states;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
+use camfort_guard::pairing::last_name;
 use camfort_interpreter::Execution;
 use camfort_interpreter::execution::{Call, CallKind, Input, Origin, SideEffects};
 use camfort_interpreter::inputs::Reals;
@@ -28,7 +29,7 @@ use crate::obstacle::Obstacle;
 use crate::runs::Runner;
 use crate::runs::differences::{Difference, changed_argument, subject};
 use crate::runs::shortcuts::MAX_ITERATIONS;
-use crate::wording::{last_name, location};
+use crate::wording::location;
 
 /// The keywords of tests and jumps.
 const CONTROL_WORDS: [&str; 12] =

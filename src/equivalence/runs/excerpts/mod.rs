@@ -15,6 +15,7 @@ use camfort_interpreter::Excerpt;
 use camfort_interpreter::program::{Entity, ProgramUnit};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::flow::Jumps;
+use camfort_semantics::identity::EntityId;
 use camfort_syntax::visit::Access;
 use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Intent, Reference, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
@@ -138,7 +139,7 @@ fn has_side_entry(unit: ProgramUnit<'_>, range: &Range<StatementId>) -> bool {
 }
 
 /// See [`Excerpt::dead_variables`].
-fn dead_variables(units: [ProgramUnit<'_>; 2], ranges: &Ranges) -> FxHashSet<String> {
+fn dead_variables(units: [ProgramUnit<'_>; 2], ranges: &Ranges) -> FxHashSet<EntityId> {
     let mut dead = FxHashSet::default();
     let mut live = FxHashSet::default();
     for (side, unit) in Side::enumerate(units) {
@@ -147,7 +148,7 @@ fn dead_variables(units: [ProgramUnit<'_>; 2], ranges: &Ranges) -> FxHashSet<Str
             FxHashSet::from_iter(variable_mentions(unit, &ranges[side]).iter().map(|mention| mention.entity.id));
         for id in symbols {
             let names = if liveness.is_live_after(&ranges[side], id) { &mut live } else { &mut dead };
-            names.insert(Entity { file: unit.file, id }.qualified_name());
+            names.insert(Entity { file: unit.file, id }.identity());
         }
     }
     &dead - &live

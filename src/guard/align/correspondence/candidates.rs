@@ -5,6 +5,7 @@ use std::hash::BuildHasher;
 
 use camfort_diagnostics::edit::differences;
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::EntityId;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffTag};
@@ -12,7 +13,6 @@ use similar::{Algorithm, DiffTag};
 use super::declarations::Declarations;
 use super::{Place, SizeArgument};
 use crate::snapshot::outline::{Designator, Lifetime, StatementOutline, Step, UnitOutline, text_of};
-use crate::snapshot::{is_within, qualifier};
 
 /// The evidence for one pair. Earlier fields count more than later ones.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -50,7 +50,7 @@ pub(super) struct Candidates<'d, 's> {
     pub(super) half_moved: BTreeSet<[Place; 2]>,
     pub(super) sizes: BTreeSet<SizeArgument>,
     /// For each version, the last steps of the designators that a statement without a match assigns.
-    pub(super) redefined: [FxHashSet<&'s str>; 2],
+    pub(super) redefined: [FxHashSet<&'s EntityId>; 2],
 }
 
 /// Both versions of a unit, with the designators that they and their internal procedures mention.
@@ -65,9 +65,9 @@ struct UnitVersions<'s> {
 impl UnitVersions<'_> {
     /// Returns whether one version mentions a place of the other, or a part of it.
     fn has_mention(&self, side: Side, place: &Place) -> bool {
-        let is_same = |(step, other): (&Step, &Step)| step.unqualified_name() == other.unqualified_name();
+        let is_same = |(step, other): (&Step, &Step)| step.name() == other.name();
         self.mentions[side].iter().any(|mention| {
-            let is_same_variable = mention.steps[0].name == place.steps[0].name
+            let is_same_variable = mention.steps[0].id == place.steps[0].id
                 || mention.lifetime == Lifetime::Dummy && place.lifetime == Some(Lifetime::Dummy);
             is_same_variable
                 && mention.steps.len() >= place.steps.len()
@@ -86,7 +86,7 @@ impl<'d, 's> Candidates<'d, 's> {
                 continue;
             }
             let is_inside = |inner: &UnitOutline, host: &UnitOutline| {
-                is_host(host) && inner.file == host.file && is_within(&inner.path, &host.path)
+                is_host(host) && inner.file == host.file && host.path.encloses(&inner.path)
             };
             let family =
                 || pairs.iter().filter(|pair| is_inside(pair[New], units[New]) || std::ptr::eq(pair[New], units[New]));
@@ -118,7 +118,7 @@ impl<'d, 's> Candidates<'d, 's> {
             runs.filter(|(old, new)| old.len() == new.len()).flat_map(|(old, new)| old.iter().zip(new))
         {
             let find = |side: Side, name: &str| {
-                versions.units[side].variables.iter().find(|variable| variable.last().unqualified_name() == name)
+                versions.units[side].variables.iter().find(|variable| variable.last().name() == name)
             };
             if let (Some(old_dummy), Some(new_dummy)) = (find(Old, before), find(New, after))
                 && (before == after || !new.contains(before) && !old.contains(after))
@@ -143,8 +143,7 @@ impl<'d, 's> Candidates<'d, 's> {
 
     /// Aligns the statements by their shapes and by the names that both versions have, and compares their operands.
     fn add_votes(&mut self, versions: &UnitVersions<'s>) {
-        let name =
-            |designator: &'s Designator| designator.extent.is_none().then(|| designator.last().unqualified_name());
+        let name = |designator: &'s Designator| designator.extent.is_none().then(|| designator.last().name());
         let names = versions.units.map(|unit| FxHashSet::from_iter(unit.mentions.iter().filter_map(name)));
         let [old, new] = [Old, New].map(|side| {
             let unit = versions.units[side];
@@ -163,8 +162,7 @@ impl<'d, 's> Candidates<'d, 's> {
                 versions.units.into_iter().zip([run.old_range(), run.new_range()]).zip(&mut self.redefined)
             {
                 let assignments = unit.statements[range].iter().filter(|statement| statement.is_assignment);
-                redefined
-                    .extend(assignments.map(|statement| unit.mentions[statement.operands[0]].last().name.as_str()));
+                redefined.extend(assignments.map(|statement| &unit.mentions[statement.operands[0]].last().id));
             }
         }
 
@@ -220,8 +218,8 @@ impl<'d, 's> Candidates<'d, 's> {
         {
             self.sizes.insert(SizeArgument {
                 side,
-                dummy: step.name.clone(),
-                array: array.steps[0].name.clone(),
+                dummy: step.id.clone(),
+                array: array.steps[0].id.clone(),
                 dimension,
             });
         }
@@ -236,7 +234,7 @@ impl<'d, 's> Candidates<'d, 's> {
     ) {
         for mut places in differing_places(designators) {
             for place in &mut places {
-                place.steps[0].name = self.declarations.blocks.first_name(&place.steps[0].name).to_owned();
+                place.steps[0].id = self.declarations.blocks.first_name(&place.steps[0].id).clone();
             }
             if let Some(contest) = self.contest(versions, &places) {
                 record(self.contests.entry(contest).or_default().entry(places).or_default());
@@ -260,19 +258,18 @@ impl<'d, 's> Candidates<'d, 's> {
         let mut variables = unit_variables
             .chain(self.declarations.globals[side.other()].iter().copied())
             .map(|variable| &variable.steps[0]);
-        let Some(namesake) = variables.find(|step| step.unqualified_name() == place.steps[0].unqualified_name()) else {
+        let Some(namesake) = variables.find(|step| step.name() == place.steps[0].name()) else {
             return true;
         };
         let mut moved = place.clone();
-        moved.steps[0].name.clone_from(&namesake.name);
+        moved.steps[0].id.clone_from(&namesake.id);
         self.declarations.is_one_sided(side, &moved)
     }
 
     /// Returns the contest in which two places take part, unless they cannot be a pair.
     fn contest(&mut self, versions: Option<&UnitVersions<'s>>, places @ [old, new]: &[Place; 2]) -> Option<Contest> {
         use Lifetime::{Constant, Dummy, Global, Local};
-        let blocks =
-            [old, new].map(|place| Some(qualifier(&place.steps[0].name)).filter(|block| block.starts_with('/')));
+        let blocks = [old, new].map(Place::common_block);
         // Within one block, the members correspond by their places in storage.
         if old == new || old.last().type_ != new.last().type_ || blocks[Old].is_some() && blocks[Old] == blocks[New] {
             return None;
@@ -300,7 +297,7 @@ impl<'d, 's> Candidates<'d, 's> {
             _ if is_gone && is_added => Some(None),
             // This unit has `use grid` in place of `common /grid/ dx`, but another still uses the block.
             (Some(Global), Some(Global)) if is_added && blocks[Old].is_some() && is_replaced(Old) => {
-                if old.last().unqualified_name() == new.last().unqualified_name() {
+                if old.last().name() == new.last().name() {
                     self.half_moved.insert(places.clone());
                 }
                 None
@@ -314,20 +311,16 @@ impl<'d, 's> Candidates<'d, 's> {
 fn namesakes<'s>(designators: [impl Iterator<Item = &'s Designator>; 2]) -> Vec<[&'s Designator; 2]> {
     let [old, new] = designators.map(BTreeSet::from_iter);
     let mut by_name: FxHashMap<&str, Vec<&Designator>> = FxHashMap::default();
-    new.iter()
-        .for_each(|&designator| by_name.entry(designator.last().unqualified_name()).or_default().push(designator));
-    let pairs = old
-        .iter()
-        .flat_map(|&old| by_name.get(old.last().unqualified_name()).into_iter().flatten().map(move |&new| [old, new]));
+    new.iter().for_each(|&designator| by_name.entry(designator.last().name()).or_default().push(designator));
+    let pairs =
+        old.iter().flat_map(|&old| by_name.get(old.last().name()).into_iter().flatten().map(move |&new| [old, new]));
     pairs.filter(|pair| !new.contains(pair[Old]) || !old.contains(pair[New])).collect()
 }
 
 /// Returns the parts in which two designators differ: the variables, if only their owners differ, and the steps between
 /// the common beginning and the common end.
 fn differing_places(designators @ [old, new]: [&Designator; 2]) -> Vec<[Place; 2]> {
-    let is_alike = |old: &Step, new: &Step| {
-        (old.unqualified_name(), old.rank, &old.type_) == (new.unqualified_name(), new.rank, &new.type_)
-    };
+    let is_alike = |old: &Step, new: &Step| (old.name(), old.rank, &old.type_) == (new.name(), new.rank, &new.type_);
     let start = old.steps.iter().zip(&new.steps).take_while(|(old, new)| is_alike(old, new)).count();
     let mut rests = designators.map(|designator| &designator.steps[start..]);
     while let [[.., old_parent, old], [.., new_parent, new]] = rests

@@ -3,28 +3,31 @@
 use std::collections::BTreeMap;
 
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::{EntityId, EntityPath, UnitPath};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::snapshot::Provenance;
 use crate::snapshot::outline::{CommonMember, UnitOutline};
-use crate::snapshot::{Provenance, qualifier};
 
 /// A declaration of a COMMON variable that other units have replaced by a module variable.
 #[derive(Clone, Debug)]
 pub(crate) struct StaleMember {
-    /// The qualified names of the member and of its replacement.
-    pub names: [String; 2],
-    pub unit: String,
+    pub member: EntityId,
+    /// The name of the member, or of its component that was replaced.
+    pub name: String,
+    pub replacement: EntityPath,
+    pub unit: UnitPath,
     pub provenance: Provenance,
 }
 
 /// The COMMON blocks of both versions.
 pub(super) struct CommonBlocks<'s> {
     /// The first name that the old version has for the storage of a member, if that is another one.
-    first_names: FxHashMap<&'s str, &'s str>,
+    first_names: FxHashMap<&'s EntityId, &'s EntityId>,
     /// For each version, the blocks in which a name has several places, or two members overlap in part.
     irregular: [FxHashSet<&'s str>; 2],
     /// For each version and first name, the units that use the member.
-    users: [BTreeMap<&'s str, Vec<(&'s UnitOutline, &'s CommonMember)>>; 2],
+    users: [FxHashMap<&'s EntityId, Vec<(&'s UnitOutline, &'s CommonMember)>>; 2],
 }
 
 impl<'s> CommonBlocks<'s> {
@@ -37,7 +40,7 @@ impl<'s> CommonBlocks<'s> {
             CommonBlocks { first_names, irregular: [old_irregular, new_irregular], users: Default::default() };
         for side in [Old, New] {
             for (unit, member) in members(side).filter(|(_, member)| member.is_used) {
-                let name = blocks.first_names.get(member.name.as_str()).copied().unwrap_or(&member.name);
+                let name = blocks.first_names.get(&member.id).copied().unwrap_or(&member.id);
                 blocks.users[side].entry(name).or_default().push((unit, member));
             }
         }
@@ -45,27 +48,27 @@ impl<'s> CommonBlocks<'s> {
     }
 
     /// Returns the name that stands for all names of a member's storage. Any other name is returned as it is.
-    pub(super) fn first_name<'n>(&'n self, name: &'n str) -> &'n str {
+    pub(super) fn first_name<'n>(&'n self, name: &'n EntityId) -> &'n EntityId {
         self.first_names.get(name).copied().unwrap_or(name)
     }
 
     /// Returns the other names of a member that has its first name.
-    pub(super) fn other_names(&self, name: &str) -> impl Iterator<Item = &'s str> {
+    pub(super) fn other_names(&self, name: &EntityId) -> impl Iterator<Item = &'s EntityId> {
         self.first_names.iter().filter(move |(_, first)| **first == name).map(|(other, _)| *other)
     }
 
     /// Returns whether all units of one version divide a member's block alike.
-    pub(super) fn is_regular(&self, side: Side, member: &str) -> bool {
-        !self.irregular[side].contains(qualifier(member))
+    pub(super) fn is_regular(&self, side: Side, member: &EntityId) -> bool {
+        member.common_block().is_none_or(|block| !self.irregular[side].contains(block))
     }
 
     /// Returns the units of one version that use a member, each with its declaration.
-    pub(super) fn users(&self, side: Side, member: &str) -> &[(&'s UnitOutline, &'s CommonMember)] {
+    pub(super) fn users(&self, side: Side, member: &EntityId) -> &[(&'s UnitOutline, &'s CommonMember)] {
         self.users[side].get(self.first_name(member)).map_or(&[], Vec::as_slice)
     }
 
     /// Returns the first names of the members that one version uses.
-    pub(super) fn used_members(&self, side: Side) -> impl Iterator<Item = &'s str> {
+    pub(super) fn used_members(&self, side: Side) -> impl Iterator<Item = &'s EntityId> {
         self.users[side].keys().copied()
     }
 }
@@ -74,20 +77,20 @@ impl<'s> CommonBlocks<'s> {
 /// of these keep their names.
 fn name_places<'s>(
     members: impl Iterator<Item = &'s CommonMember>,
-) -> (FxHashMap<&'s str, &'s str>, FxHashSet<&'s str>) {
+) -> (FxHashMap<&'s EntityId, &'s EntityId>, FxHashSet<&'s str>) {
     let mut places = FxHashMap::default();
     let mut names = BTreeMap::new();
     let mut irregular = FxHashSet::default();
     let mut first_names = FxHashMap::default();
-    for CommonMember { name, bytes, .. } in members {
+    for CommonMember { id: name, bytes, .. } in members {
         let Some(bytes) = bytes else { continue };
         let first_place = *places.entry(name).or_insert(bytes);
         if first_place != bytes {
-            irregular.insert(qualifier(name));
+            irregular.insert(name.owner_name());
         }
-        let first = *names.entry((qualifier(name), bytes.start, bytes.end)).or_insert(name.as_str());
+        let first = *names.entry((name.owner_name(), bytes.start, bytes.end)).or_insert(name);
         if first != name {
-            first_names.insert(name.as_str(), first);
+            first_names.insert(name, first);
         }
     }
 
@@ -97,6 +100,6 @@ fn name_places<'s>(
             irregular.insert(block);
         }
     }
-    first_names.retain(|name, _| !irregular.contains(qualifier(name)));
+    first_names.retain(|name, _| !irregular.contains(name.owner_name()));
     (first_names, irregular)
 }

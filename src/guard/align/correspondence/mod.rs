@@ -19,14 +19,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use camfort_project::workspace::Side::{self, New, Old};
-use rustc_hash::FxHashMap;
+use camfort_semantics::identity::{EntityId, EntityPath, UnitPath};
+use rustc_hash::{FxHashMap, FxHashSet};
 
 pub(crate) use self::common::StaleMember;
 use self::declarations::Declarations;
 pub use self::report::PairRecord;
 pub use self::units::{UnitPair, Unpaired};
+use super::types::MovedTypes;
 use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline, path_of, text_of};
-use crate::snapshot::{Snapshot, UnitSnapshot, is_within, plain_name, unqualified_name};
+use crate::snapshot::{Snapshot, UnitSnapshot};
 
 /// A variable with some of its components, or some components of every object of a type.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -38,8 +40,13 @@ pub struct Place {
 
 impl Place {
     /// See [`path_of`].
-    pub(crate) fn path(&self) -> String {
+    pub(crate) fn path(&self) -> EntityPath {
         path_of(&self.steps)
+    }
+
+    /// Returns the name of the variable's COMMON block.
+    pub fn common_block(&self) -> Option<&str> {
+        self.steps[0].id.common_block()
     }
 
     /// Returns the variable or the innermost component.
@@ -58,18 +65,18 @@ impl Place {
 pub struct VariablePair {
     pub places: [Place; 2],
     /// The name by which both versions know the variable.
-    pub identity: String,
+    pub identity: EntityPath,
     /// The old and the new path of the only procedure in which the pair holds, because an argument has replaced
     /// another variable there. It is `None` if the pair holds everywhere.
-    pub scope: Option<[String; 2]>,
+    pub scope: Option<[UnitPath; 2]>,
     /// Whether either variable can stand for the other in a run. Otherwise the pair only helps to compare layouts.
     pub is_equivalent: bool,
 }
 
 impl VariablePair {
     /// Returns whether the pair holds in a unit of one version.
-    pub fn holds_in(&self, side: Side, unit: &str) -> bool {
-        self.is_equivalent && self.scope.as_ref().is_none_or(|scope| is_within(unit, &scope[side]))
+    pub fn holds_in(&self, side: Side, unit: &UnitPath) -> bool {
+        self.is_equivalent && self.scope.as_ref().is_none_or(|scope| scope[side].encloses(unit))
     }
 }
 
@@ -83,7 +90,7 @@ pub struct SharedName {
 /// A unit of the new version that mentions a procedure.
 #[derive(Clone, Debug)]
 pub struct Caller {
-    pub path: String,
+    pub path: UnitPath,
     pub file: String,
 }
 
@@ -91,9 +98,9 @@ pub struct Caller {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct SizeArgument {
     side: Side,
-    /// The qualified names of the dummy argument, and of the array in the other version.
-    dummy: String,
-    array: String,
+    dummy: EntityId,
+    /// The array in the other version.
+    array: EntityId,
     /// The dimension from 0.
     dimension: usize,
 }
@@ -106,12 +113,13 @@ pub struct Correspondence {
     unpaired: [Vec<Unpaired>; 2],
     pub(crate) variables: Vec<VariablePair>,
     /// For each version, the positions in `variables` by the paths of their places.
-    by_path: [FxHashMap<String, Vec<usize>>; 2],
+    by_path: [FxHashMap<EntityPath, Vec<usize>>; 2],
+    pub(crate) moved_types: MovedTypes,
     sizes: Vec<SizeArgument>,
     /// A clause for each variable without a partner that may have one, by its own name.
     doubts: BTreeMap<String, String>,
-    /// For each version, the qualified names of the members of COMMON blocks that the other version does not use.
-    pub(crate) unshared_members: [BTreeSet<String>; 2],
+    /// For each version, the members of COMMON blocks that the other version does not use.
+    pub(crate) unshared_members: [FxHashSet<EntityId>; 2],
     /// The derived types in which a component now stands before one that it used to follow.
     reordered_types: BTreeSet<String>,
     pub(crate) stale_members: Vec<StaleMember>,
@@ -126,17 +134,17 @@ pub struct Correspondence {
 
 impl Correspondence {
     /// Pairs the units and variables in the changed files of two versions.
-    pub(crate) fn new(snapshots: [&Snapshot; 2]) -> Self {
+    pub(crate) fn new(snapshots: [&Snapshot; 2], moved_types: MovedTypes) -> Self {
         let outlines = snapshots.map(|snapshot| units::same_programs(&snapshot.outlines));
         let (pairs, unpaired) = units::pair_units(&outlines);
-        let mut correspondence = Correspondence { unpaired, ..Correspondence::default() };
+        let mut correspondence = Correspondence { unpaired, moved_types, ..Correspondence::default() };
         correspondence.pair_variables(&pairs, &Declarations::new(&outlines));
 
         for units in &pairs {
             correspondence.reordered_types.extend(correspondence.find_reordered_types(*units));
             let pair = UnitPair::new(*units, correspondence.new_names(units[Old]));
             if pair.has_other_arguments {
-                let name = plain_name(&units[New].path);
+                let name = units[New].path.name();
                 let callers = outlines[New].iter().filter(|unit| unit.callees.contains(name));
                 let callers = callers.map(|unit| Caller { path: unit.path.clone(), file: unit.file.clone() }).collect();
                 correspondence.callers.insert(name.to_owned(), callers);
@@ -154,7 +162,10 @@ impl Correspondence {
         correspondence
     }
 
-    fn add(&mut self, pair: VariablePair, further_paths: [Vec<String>; 2]) {
+    fn add(&mut self, pair: VariablePair, mut further_paths: [Vec<EntityPath>; 2]) {
+        let old = &pair.places[Old];
+        let old_roots = self.moved_types.old_identities(&old.steps[0].id);
+        further_paths[Old].extend(old_roots.map(|root| EntityPath { root, ..old.path() }));
         for (side, paths) in Side::enumerate(further_paths) {
             for path in paths.into_iter().chain([pair.places[side].path()]) {
                 self.by_path[side].entry(path).or_default().push(self.variables.len());
@@ -198,34 +209,40 @@ impl Correspondence {
         self.indirect_callees.contains(name)
     }
 
-    /// Returns whether the other version does not use a member of a COMMON block, given its qualified name.
-    pub fn is_unshared_member(&self, side: Side, member: &str) -> bool {
+    /// Returns whether the other version does not use a member of a COMMON block.
+    pub fn is_unshared_member(&self, side: Side, member: &EntityId) -> bool {
         self.unshared_members[side].contains(member)
     }
 
     /// Returns the name of the only dummy argument of `side` that the other version replaces by the extent of an array.
-    /// `array` is a qualified name, and `dimension` counts from 0.
-    pub fn size_argument(&self, side: Side, array: &str, dimension: usize) -> Option<&str> {
+    /// `dimension` counts from 0.
+    pub fn size_argument(&self, side: Side, array: &EntityId, dimension: usize) -> Option<&str> {
         let mut sizes =
-            self.sizes.iter().filter(|size| size.side == side && size.dimension == dimension && size.array == array);
+            self.sizes.iter().filter(|size| size.side == side && size.dimension == dimension && size.array == *array);
         let (Some(size), None) = (sizes.next(), sizes.next()) else { return None };
-        Some(unqualified_name(&size.dummy))
+        Some(size.dummy.name())
     }
 
     /// Returns the pair of a [variable or component](path_of) in a unit of one version. One that holds only there comes
     /// first.
-    pub fn pair(&self, side: Side, unit: &str, path: &str) -> Option<&VariablePair> {
+    pub fn pair(&self, side: Side, unit: &UnitPath, path: &EntityPath) -> Option<&VariablePair> {
         let pairs = self.by_path[side].get(path)?.iter().map(|&position| &self.variables[position]);
         pairs.filter(|pair| pair.holds_in(side, unit)).max_by_key(|pair| pair.scope.is_some())
     }
 
+    /// Returns the pair of a variable or component that holds in all units.
+    fn global_pair(&self, side: Side, path: &EntityPath) -> Option<&VariablePair> {
+        let mut pairs = self.by_path[side].get(path)?.iter().map(|&position| &self.variables[position]);
+        pairs.rfind(|pair| pair.is_equivalent && pair.scope.is_none())
+    }
+
     /// Returns each path of one version that has a pair in a unit, with that pair.
-    pub fn pairs_in(&self, side: Side, unit: &str) -> impl Iterator<Item = (&str, &VariablePair)> {
-        self.by_path[side].keys().filter_map(move |path| Some((path.as_str(), self.pair(side, unit, path)?)))
+    pub fn pairs_in(&self, side: Side, unit: &UnitPath) -> impl Iterator<Item = (&EntityPath, &VariablePair)> {
+        self.by_path[side].keys().filter_map(move |path| Some((path, self.pair(side, unit, path)?)))
     }
 
     /// Returns the name by which both versions know a designator in a unit, unless none of its steps has a pair.
-    pub fn identify(&self, side: Side, unit: &str, designator: &Designator) -> Option<SharedName> {
+    pub fn identify(&self, side: Side, unit: &UnitPath, designator: &Designator) -> Option<SharedName> {
         let steps = &designator.steps;
         let mut names = Vec::new();
         let mut start = 0;
@@ -235,12 +252,12 @@ impl Correspondence {
             let pair = |end: usize| Some((self.pair(side, unit, &path_of(&steps[start..end]))?, end));
             match (start + 1..=steps.len()).rev().find_map(pair) {
                 Some((pair, end)) => {
-                    names.push(pair.identity.as_str());
+                    names.push(pair.identity.to_string());
                     paired = Some(paired.map_or(start, |range| range.start)..end);
                     start = end;
                 }
                 None => {
-                    names.push(steps[start].unqualified_name());
+                    names.push(steps[start].name().to_owned());
                     start += 1;
                 }
             }
@@ -249,27 +266,26 @@ impl Correspondence {
     }
 
     /// Returns the paths that the pair at a position has in one version. A member of a COMMON block may have several.
-    pub fn paths_of(&self, side: Side, position: usize) -> impl Iterator<Item = &str> {
-        self.by_path[side].iter().filter(move |(_, pairs)| pairs.contains(&position)).map(|(path, _)| path.as_str())
+    pub fn paths_of(&self, side: Side, position: usize) -> impl Iterator<Item = &EntityPath> {
+        self.by_path[side].iter().filter(move |(_, pairs)| pairs.contains(&position)).map(|(path, _)| path)
     }
 
     /// Withdraws the pair at a position among the [variables](Self::variables). `reason` is a clause.
     pub fn withdraw(&mut self, position: usize, reason: &str) {
         let pair = &mut self.variables[position];
         pair.is_equivalent = false;
-        self.doubts
-            .extend(pair.places.iter().map(|place| (place.last().unqualified_name().to_owned(), reason.to_owned())));
+        self.doubts.extend(pair.places.iter().map(|place| (place.last().name().to_owned(), reason.to_owned())));
     }
 
     fn find_reordered_types(&self, [old, new]: [&UnitOutline; 2]) -> Vec<String> {
         let new_position = |component: &Step| {
-            let renamed = self.pair(Old, "", &component.name).map(|pair| &pair.places[New].steps[0]);
-            new.components.iter().position(|candidate| candidate.name == renamed.unwrap_or(component).name)
+            let renamed = self.global_pair(Old, &component.id.clone().into()).map(|pair| &pair.places[New].steps[0]);
+            new.components.iter().position(|candidate| candidate.id == renamed.unwrap_or(component).id)
         };
-        let types = old.components.chunk_by(|one, next| one.owner() == next.owner());
+        let types = old.components.chunk_by(|one, next| one.id.owner() == next.id.owner());
         types
             .filter(|components| !components.iter().filter_map(new_position).is_sorted())
-            .map(|components| components[0].owner().to_owned())
+            .map(|components| components[0].id.owner_name().to_owned())
             .collect()
     }
 
@@ -277,24 +293,24 @@ impl Correspondence {
     fn new_names(&self, unit: &UnitOutline) -> BTreeMap<String, String> {
         let rename = |designator: &Designator| {
             let [variable] = &designator.steps[..] else { return None };
-            let new = text_of(&self.pair(Old, &unit.path, &variable.name)?.places[New].steps);
-            (new != variable.unqualified_name()).then(|| (variable.unqualified_name().to_owned(), new))
+            let new = text_of(&self.pair(Old, &unit.path, &variable.id.clone().into())?.places[New].steps);
+            (new != variable.name()).then(|| (variable.name().to_owned(), new))
         };
         unit.mentions.iter().chain(&unit.variables).filter_map(rename).collect()
     }
 
     /// Returns the pair of a unit in a file of one version. A namesake in another file, such as a copy of its module,
     /// is another unit.
-    pub fn unit(&self, side: Side, path: &str, file: &str) -> Option<&UnitPair> {
-        self.units.iter().find(|pair| pair.paths[side] == path && pair.files[side] == file)
+    pub fn unit(&self, side: Side, path: &UnitPath, file: &str) -> Option<&UnitPair> {
+        self.units.iter().find(|pair| pair.paths[side] == *path && pair.files[side] == file)
     }
 
-    /// Returns the old and the new qualified name of each array that has a pair outside the arguments.
-    pub(crate) fn renamed_arrays(&self) -> impl Iterator<Item = (String, String)> {
+    /// Returns the old and the new identity of each array that has a pair outside the arguments.
+    pub(crate) fn renamed_arrays(&self) -> impl Iterator<Item = (EntityId, EntityId)> {
         let pairs = self.variables.iter().filter(|pair| pair.scope.is_none());
         let arrays =
             pairs.map(|pair| pair.places.each_ref().map(Place::last)).filter(|[old, new]| old.rank > 0 && new.rank > 0);
-        arrays.map(|[old, new]| (old.name.clone(), new.name.clone()))
+        arrays.map(|[old, new]| (old.id.clone(), new.id.clone()))
     }
 }
 

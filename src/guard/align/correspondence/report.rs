@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::counts::counted;
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::UnitPath;
 use serde::Serialize;
 
 use super::{Correspondence, Place, VariablePair};
 use crate::snapshot::outline::{Lifetime, text_of};
-use crate::snapshot::plain_name;
 
 /// The maximum number of pairs in one line of the summary.
 const MAX_LISTED: usize = 8;
@@ -27,62 +27,63 @@ pub struct PairRecord {
 
 impl Correspondence {
     /// Returns the old and the new path of each procedure that was renamed, or that has moved without its host.
-    fn moved_units(&self) -> impl Iterator<Item = &[String; 2]> {
+    fn moved_units(&self) -> impl Iterator<Item = &[UnitPath; 2]> {
         let paths = self.units.iter().map(|pair| &pair.paths);
-        paths.filter(|[old, new]| old != new && !self.has_moved_with_owner([old, new]))
+        paths
+            .filter(|[old, new]| old != new && !(old.name() == new.name() && self.are_paired([old.host(), new.host()])))
     }
 
-    /// Returns whether two qualified names differ only because their owner was renamed.
-    fn has_moved_with_owner(&self, [old, new]: [&str; 2]) -> bool {
-        old.rsplit_once("::")
-            .zip(new.rsplit_once("::"))
-            .is_some_and(|(old, new)| old.1 == new.1 && self.units.iter().any(|pair| pair.paths == [old.0, new.0]))
+    /// Returns whether two owners are the old and the new version of one unit.
+    fn are_paired(&self, owners: [Option<&UnitPath>; 2]) -> bool {
+        self.units.iter().any(|pair| pair.paths.each_ref().map(Some) == owners)
     }
 
     fn moved_variables(&self) -> impl Iterator<Item = &VariablePair> {
         self.variables.iter().filter(|pair| {
             let [old, new] = pair.places.each_ref().map(Place::path);
             let ranks = |side: Side| pair.places[side].steps.iter().map(|step| step.rank);
-            let is_same_name = old == new || self.has_moved_with_owner([&old, &new]);
+            let has_same_owner =
+                old.root.owner() == new.root.owner() || self.are_paired([old.root.unit(), new.root.unit()]);
+            let is_same_name = has_same_owner && old.root.name() == new.root.name() && old.components == new.components;
             pair.is_equivalent && !(is_same_name && (ranks(Old).eq(ranks(New)) || ranks(Old).len() == 1))
         })
     }
 
     /// Returns a record for each procedure and variable that was renamed or has moved.
     pub fn records(&self) -> Vec<PairRecord> {
-        let units = self.moved_units().map(|paths| ("procedure", paths.clone()));
-        let variables = self.moved_variables().map(|pair| ("variable", pair.places.each_ref().map(Place::path)));
+        let units = self.moved_units().map(|paths| ("procedure", paths.each_ref().map(UnitPath::to_string)));
+        let variables = self
+            .moved_variables()
+            .map(|pair| ("variable", pair.places.each_ref().map(|place| place.path().to_string())));
         let records = units.chain(variables).map(|(kind, [old, new])| PairRecord { kind, old, new });
         BTreeSet::from_iter(records).into_iter().collect()
     }
 
     /// Returns the lines that list these pairs, with one line for each unit, COMMON block or type.
     pub fn summary(&self) -> Vec<String> {
-        let mut groups: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
-        let mut moves: BTreeMap<[&str; 2], Vec<&str>> = BTreeMap::new();
+        let mut groups: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+        let mut moves: BTreeMap<[String; 2], Vec<&str>> = BTreeMap::new();
         for [old, new] in self.moved_units() {
-            let host = |path: &'_ str| path.len() - plain_name(path).len();
-            let (old, new) = if old[..host(old)] == new[..host(new)] {
-                (plain_name(old), plain_name(new))
-            } else {
-                (&**old, &**new)
-            };
-            groups.entry("").or_default().insert(format!("'{old}' is now '{new}'"));
+            let has_same_host = old.host() == new.host();
+            let [old, new] =
+                [old, new].map(|unit| if has_same_host { unit.name().to_owned() } else { unit.to_string() });
+            groups.entry(String::new()).or_default().insert(format!("'{old}' is now '{new}'"));
         }
 
         for VariablePair { places, scope, .. } in self.moved_variables() {
-            let owners = places.each_ref().map(|place| place.steps[0].owner());
+            let owners = places.each_ref().map(|place| place.steps[0].id.owner().to_string());
             let [old, new] = places.each_ref().map(written);
             let clause = match (old == new, places.each_ref().map(|place| place.lifetime == Some(Lifetime::Dummy))) {
                 (true, [false, true]) => format!("'{}' is now the argument '{new}'", places[Old].path()),
                 (true, [true, false]) => format!("the argument '{old}' is now '{}'", places[New].path()),
                 (true, _) => {
-                    moves.entry(owners).or_default().push(places[New].last().unqualified_name());
+                    moves.entry(owners).or_default().push(places[New].last().name());
                     continue;
                 }
                 (false, _) => format!("'{old}' is now '{new}'"),
             };
-            groups.entry(scope.as_ref().map_or(owners[New], |scope| &scope[New])).or_default().insert(clause);
+            let [_, owner] = owners;
+            groups.entry(scope.as_ref().map_or(owner, |scope| scope[New].to_string())).or_default().insert(clause);
         }
 
         for ([old, new], names) in moves {
@@ -94,7 +95,7 @@ impl Correspondence {
             groups.entry(new).or_default().insert(format!("{subject} moved here from '{old}'"));
         }
 
-        let line = |(owner, clauses): (&str, BTreeSet<String>)| {
+        let line = |(owner, clauses): (String, BTreeSet<String>)| {
             let place = if owner.is_empty() { String::new() } else { format!(" in '{owner}'") };
             let more = (clauses.len() > MAX_LISTED)
                 .then(|| format!("and {} more (`--format json` lists them)", clauses.len() - MAX_LISTED));
@@ -110,8 +111,8 @@ fn written(place: &Place) -> String {
         return text_of(&place.steps);
     }
     let parts = place.steps.iter().map(|step| match step.rank {
-        0 => step.unqualified_name().to_owned(),
-        rank => format!("{}({})", step.unqualified_name(), vec![":"; rank.into()].join(",")),
+        0 => step.name().to_owned(),
+        rank => format!("{}({})", step.name(), vec![":"; rank.into()].join(",")),
     });
     Vec::from_iter(parts).join("%")
 }

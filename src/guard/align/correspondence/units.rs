@@ -5,12 +5,12 @@ use std::hash::BuildHasher;
 use std::path::Path;
 
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::UnitPath;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::take_best_pairs;
 use crate::snapshot::outline::UnitOutline;
-use crate::snapshot::{host_name, plain_name};
 
 /// The share of their features, in thousandths, that two procedures must have in common to be paired.
 const MIN_SIMILARITY: usize = 500;
@@ -18,8 +18,8 @@ const MIN_SIMILARITY: usize = 500;
 /// The old and the new version of a unit.
 #[derive(Clone, Debug)]
 pub struct UnitPair {
-    /// The names, qualified by the hosts: `module::procedure`.
-    pub paths: [String; 2],
+    /// The old and the new identity.
+    pub paths: [UnitPath; 2],
     pub files: [String; 2],
     /// The new text of each name in the old version that has changed, such as `grid%dx` for `dx`.
     pub(crate) new_names: BTreeMap<String, String>,
@@ -44,7 +44,7 @@ impl UnitPair {
 
     /// Returns the names without the hosts.
     pub fn names(&self) -> [&str; 2] {
-        self.paths.each_ref().map(|path| plain_name(path))
+        self.paths.each_ref().map(UnitPath::name)
     }
 }
 
@@ -63,10 +63,10 @@ pub(super) fn same_programs(outlines: &[UnitOutline]) -> Vec<&UnitOutline> {
 /// A procedure that only one version has.
 #[derive(Clone, Debug)]
 pub struct Unpaired {
-    pub path: String,
+    pub path: UnitPath,
     pub file: String,
     /// The paths of the procedures of the other version that it may be.
-    pub candidates: Vec<String>,
+    pub candidates: Vec<UnitPath>,
 }
 
 /// Pairs the units of the changed files, and returns the procedures that remain.
@@ -75,10 +75,10 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Vec<[&'s 
         |unit: &UnitOutline| !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule | UnitKind::BlockData);
     let changed =
         outlines.each_ref().map(|units| Vec::from_iter(units.iter().copied().filter(|unit| unit.is_in_changed_file)));
-    let procedures = changed.each_ref().map(|units| {
-        FxHashSet::from_iter(units.iter().filter(|unit| is_procedure(unit)).map(|unit| unit.path.as_str()))
-    });
-    let host = |side: Side, unit: &'s UnitOutline| procedures[side].get(host_name(&unit.path)).copied();
+    let procedures = changed
+        .each_ref()
+        .map(|units| FxHashSet::from_iter(units.iter().filter(|unit| is_procedure(unit)).map(|unit| &unit.path)));
+    let host = |side: Side, unit: &'s UnitOutline| procedures[side].get(unit.path.host()?).copied();
     let part = |is_internal: bool| {
         [Old, New].map(|side| {
             Vec::from_iter(changed[side].iter().copied().filter(|unit| host(side, unit).is_some() == is_internal))
@@ -86,9 +86,9 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Vec<[&'s 
     };
 
     let mut outer = Pairing { left: part(false), pairs: Vec::new() };
-    outer.pair_by_key(|unit| (unit.path.as_str(), unit.file.as_str()));
-    outer.pair_by_key(|unit| (unit.path.as_str(), ""));
-    outer.pair_by_key(|unit| (plain_name(&unit.path), ""));
+    outer.pair_by_key(|unit| (&unit.path, unit.file.as_str()));
+    outer.pair_by_key(|unit| &unit.path);
+    outer.pair_by_key(|unit| unit.path.name());
     outer.left.iter_mut().for_each(|units| units.retain(|unit| is_procedure(unit)));
     let ties = outer.pair_by_similarity();
 
@@ -108,7 +108,7 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Vec<[&'s 
         };
         let left = [Old, New].map(|side| internal[side].iter().copied().filter(|unit| is_inside(side, unit)).collect());
         let mut inner = Pairing { left, pairs: Vec::new() };
-        inner.pair_by_key(|unit| (plain_name(&unit.path), ""));
+        inner.pair_by_key(|unit| unit.path.name());
         inner.pair_by_similarity();
         pairs.append(&mut inner.pairs);
     }
@@ -123,7 +123,7 @@ struct Pairing<'s> {
 
 impl<'s> Pairing<'s> {
     /// Pairs the units of the same kind whose key no other unit has.
-    fn pair_by_key(&mut self, key: impl Fn(&'s UnitOutline) -> (&'s str, &'s str)) {
+    fn pair_by_key<K: Ord>(&mut self, key: impl Fn(&'s UnitOutline) -> K) {
         let mut groups: BTreeMap<_, [Vec<usize>; 2]> = BTreeMap::new();
         for (side, units) in Side::enumerate(&self.left) {
             for (position, &unit) in units.iter().enumerate() {
@@ -173,9 +173,7 @@ impl<'s> Pairing<'s> {
 fn features(unit: &UnitOutline) -> FxHashMap<u64, usize> {
     let mut counts = FxHashMap::from_iter([(FxBuildHasher.hash_one(&unit.dummies), 1)]);
     for statement in &unit.statements {
-        let names = BTreeSet::from_iter(
-            statement.operands.iter().map(|&operand| unit.mentions[operand].last().unqualified_name()),
-        );
+        let names = BTreeSet::from_iter(statement.operands.iter().map(|&operand| unit.mentions[operand].last().name()));
         let subscripts = (statement.index_shape, statement.operands.len());
         for feature in [statement.shape, FxBuildHasher.hash_one(subscripts), FxBuildHasher.hash_one(names)] {
             *counts.entry(feature).or_default() += 1;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::{EntityId, EntityPath, UnitPath};
 use camfort_source::join_with_and;
 
 use super::candidates::{Candidates, Evidence};
@@ -10,7 +11,6 @@ use super::common::{CommonBlocks, StaleMember};
 use super::declarations::Declarations;
 use super::{Correspondence, Place, VariablePair, take_best_pairs};
 use crate::snapshot::outline::{Lifetime, UnitOutline, text_of};
-use crate::snapshot::qualifier;
 
 impl Correspondence {
     pub(super) fn pair_variables(&mut self, units: &[[&UnitOutline; 2]], declarations: &Declarations<'_>) {
@@ -20,11 +20,11 @@ impl Correspondence {
         // The contest for the whole program comes first, and so gives its names to the others.
         for (contest, mut scores) in contests {
             let is_taken = |(side, place): (Side, &Place)| {
-                place.lifetime == Some(Lifetime::Dummy) && self.pair(side, "", &place.path()).is_some()
+                place.lifetime == Some(Lifetime::Dummy) && self.global_pair(side, &place.path()).is_some()
             };
             // A variable that gets other values, such as a reciprocal, may still stand at the same places.
             let has_other_values = |(side, place): (Side, &Place)| {
-                place.lifetime != Some(Lifetime::Local) && redefined[side].contains(place.last().name.as_str())
+                place.lifetime != Some(Lifetime::Local) && redefined[side].contains(&place.last().id)
             };
             scores.retain(|places, evidence| match contest {
                 None => evidence.is_strong() || !Side::enumerate(places).any(has_other_values),
@@ -46,16 +46,18 @@ impl Correspondence {
 
     /// Records the units that still use a member of a COMMON block, which others have replaced by a module variable.
     fn add_stale_members(&mut self, [member, variable]: [Place; 2], blocks: &CommonBlocks<'_>) {
-        let names = [member.path(), variable.path()];
-        let users = blocks.users(New, &member.steps[0].name);
+        let paths = [member.path(), variable.path()];
+        let users = blocks.users(New, &member.steps[0].id);
         // A unit that has both may copy one to the other.
         if users.iter().all(|(unit, _)| unit.mentions.iter().all(|mention| mention.steps != variable.steps)) {
             let users_text = join_with_and(users.iter().take(3).map(|(unit, _)| format!("'{}'", unit.path)).collect());
             let doubt =
-                format!("'{}' has moved to '{}', but COMMON still has it in {users_text}", names[Old], names[New]);
-            self.doubts.insert(member.last().unqualified_name().to_owned(), doubt);
+                format!("'{}' has moved to '{}', but COMMON still has it in {users_text}", paths[Old], paths[New]);
+            self.doubts.insert(member.last().name().to_owned(), doubt);
             self.stale_members.extend(users.iter().map(|(unit, declaration)| StaleMember {
-                names: names.clone(),
+                member: member.steps[0].id.clone(),
+                name: member.last().name().to_owned(),
+                replacement: variable.path(),
                 unit: unit.path.clone(),
                 provenance: declaration.provenance.clone(),
             }));
@@ -64,8 +66,8 @@ impl Correspondence {
 
     /// Asks for all files that may declare the COMMON blocks in some pairs, and for the main programs.
     fn want_blocks<'p>(&mut self, pairs: impl Iterator<Item = &'p [Place; 2]>) {
-        for name in pairs.flatten().map(|place| &place.steps[0].name).filter(|name| name.starts_with('/')) {
-            self.wanted_words.extend([block_word(name), "program"].map(str::to_owned));
+        for block in pairs.flatten().filter_map(Place::common_block) {
+            self.wanted_words.extend([block_word(block), "program"].map(str::to_owned));
         }
     }
 
@@ -98,30 +100,32 @@ impl Correspondence {
             // The runs need no partner for a local variable, such as a work array that is split into scalars.
             let mut candidates = scores.keys().filter(|places| places[side] == *place).flatten();
             if rivals.len() > 1 && !candidates.all(is_local) {
-                self.doubts.insert(place.last().unqualified_name().to_owned(), doubt);
+                self.doubts.insert(place.last().name().to_owned(), doubt);
             }
         }
         pairs
     }
 
-    fn add_places(&mut self, places: [Place; 2], scope: Option<[String; 2]>, blocks: &CommonBlocks<'_>) {
+    fn add_places(&mut self, places: [Place; 2], scope: Option<[UnitPath; 2]>, blocks: &CommonBlocks<'_>) {
         // An argument takes the name of the variable that it stands for.
         let is_argument = |place: &Place| place.lifetime == Some(Lifetime::Dummy);
         let side = if is_argument(&places[Old]) && !is_argument(&places[New]) { New } else { Old };
         let path = places[side].path();
-        let identity = self.pair(side, "", &path).map_or(path, |pair| pair.identity.clone());
+        let identity = self.global_pair(side, &path).map_or(path, |pair| pair.identity.clone());
         let is_local = |place: &Place| place.lifetime == Some(Lifetime::Local);
         let is_equivalent = is_local(&places[Old]) == is_local(&places[New]);
         let other_paths = places.each_ref().map(|place| {
-            let components = &place.path()[place.steps[0].name.len()..];
-            blocks.other_names(&place.steps[0].name).map(|name| format!("{name}{components}")).collect()
+            blocks
+                .other_names(&place.steps[0].id)
+                .map(|root| EntityPath { root: root.clone(), ..place.path() })
+                .collect()
         });
 
-        let irregular = [Old, New].into_iter().find(|&side| !blocks.is_regular(side, &places[side].steps[0].name));
+        let irregular = [Old, New].into_iter().find(|&side| !blocks.is_regular(side, &places[side].steps[0].id));
         let doubt = irregular.map(|side| {
             format!(
                 "the procedures do not agree on the members of the COMMON block {}",
-                qualifier(&places[side].steps[0].name)
+                places[side].steps[0].id.owner()
             )
         });
         self.add(VariablePair { places, identity, scope, is_equivalent }, other_paths);
@@ -135,35 +139,32 @@ impl Correspondence {
     fn keep_remaining_members(&mut self, declarations: &Declarations<'_>) {
         let blocks = &declarations.blocks;
         let places = self.variables.iter().filter(|pair| pair.scope.is_none()).flat_map(|pair| &pair.places);
-        let names = places.map(|place| &place.steps[0].name).filter(|name| name.starts_with('/'));
-        let changed = BTreeSet::from_iter(names.map(|name| qualifier(name).to_owned()));
+        let changed = BTreeSet::from_iter(places.filter_map(Place::common_block).map(str::to_owned));
+        let is_in_changed_block =
+            |member: &EntityId| member.common_block().is_some_and(|block| changed.contains(block));
         for side in [Old, New] {
             // All files that mention a wanted block are recorded, so a member without users is really unused.
-            let members = blocks
-                .used_members(side)
-                .filter(|member| self.wanted_words.contains(block_word(member)) || changed.contains(qualifier(member)));
+            let members = blocks.used_members(side).filter(|member| {
+                self.wanted_words.contains(block_word(member.owner_name())) || is_in_changed_block(member)
+            });
             let unshared = members.filter(|member| blocks.users(side.other(), member).is_empty());
             self.unshared_members[side] =
-                unshared.flat_map(|member| blocks.other_names(member).chain([member])).map(str::to_owned).collect();
+                unshared.flat_map(|member| blocks.other_names(member).chain([member])).cloned().collect();
         }
 
         let remaining = declarations.globals[New].iter().filter(|global| {
-            let name = &global.last().name;
+            let name = &global.last().id;
             // Procedures may give one member several names. The first stands for all, so it is paired once.
-            changed.contains(qualifier(name)) && blocks.first_name(name) == name && !blocks.users(Old, name).is_empty()
+            is_in_changed_block(name) && blocks.first_name(name) == name && !blocks.users(Old, name).is_empty()
         });
-        for global in BTreeSet::from_iter(remaining.filter(|global| !blocks.users(New, &global.last().name).is_empty()))
-        {
+        for global in BTreeSet::from_iter(remaining.filter(|global| !blocks.users(New, &global.last().id).is_empty())) {
             let place = Place { steps: global.steps.clone(), lifetime: Some(global.lifetime) };
             self.add_places([place.clone(), place], None, blocks);
         }
     }
 }
 
-/// Returns a word that is in every declaration of a member's block. Blank COMMON has only its keyword: `common x, y`.
-fn block_word(member: &str) -> &str {
-    match qualifier(member).trim_matches('/') {
-        "" => "common",
-        name => name,
-    }
+/// Returns a word that is in every declaration of a block. Blank COMMON has only its keyword: `common x, y`.
+fn block_word(block: &str) -> &str {
+    if block.is_empty() { "common" } else { block }
 }

@@ -26,8 +26,8 @@ impl<'t> StepRecorder<'_, 't> {
             let DummyArgument::Name(dummy) = dummy else { continue };
             let Some(symbol) = file.resolved.symbol_at(id, dummy.name) else { continue };
             let keyword = file.texts.intern(file.text(dummy.name));
-            let variable = file.texts.intern(file.array_name(symbol));
-            let passed = Node::Passed(Arc::clone(&variable));
+            let variable = file.identity(symbol);
+            let passed = Node::Passed(variable.clone());
             let assigned = Node::Variable(variable);
 
             let step = self.add_step(digest(&(index, &keyword)), dummy.span, None);

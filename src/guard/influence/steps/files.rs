@@ -3,8 +3,6 @@
 //! Any two units may be connected to the same file. But appended records cannot be read until their unit is
 //! repositioned, flushed or closed, so a log does not usually influence the input.
 
-use std::sync::Arc;
-
 use camfort_semantics::names::TypeCategory;
 use camfort_syntax::{ExpressionKind, InputOutput, IoOperation, StatementId};
 
@@ -21,7 +19,7 @@ impl StepRecorder<'_, '_> {
     pub(super) fn add_transfer(&mut self, id: StatementId, transfer: &InputOutput, step: &Step) {
         use IoOperation::{Inquire, Open, Print, Read, Write};
         let value = || Node::Value(step.id);
-        self.connect(Node::Labels(Arc::clone(&self.path)), value());
+        self.connect(Node::Labels(self.path.clone()), value());
         let context = self.file.context(id);
         let specifier = |keyword| transfer.specifier(&context.tree.names, keyword);
         let unit = specifier("unit").filter(|unit| !matches!(unit.kind, ExpressionKind::Star));

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use camfort_project::workspace::{FileView, Side, digest};
 use camfort_semantics::flow::{is_executable, may_jump, own_statements};
+use camfort_semantics::identity::UnitPath;
 use camfort_source::Span;
 use camfort_syntax::visit::{Access, walk_expressions};
 use camfort_syntax::*;
@@ -22,7 +23,7 @@ use crate::record::collect::{UseCollector, has_defined_operator};
 use crate::record::footprints::IndexValue;
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::sum_of;
-use crate::snapshot::{ArrayUse, MentionKind, plain_name};
+use crate::snapshot::{ArrayUse, MentionKind};
 
 /// Adds the steps of one configuration of a file. `tree` distinguishes them from all other steps.
 pub(super) fn add_steps(
@@ -36,14 +37,14 @@ pub(super) fn add_steps(
     let file = &FileRecorder::new(view.tree(), view.names());
     let mut next_id = StepId { tree, number: 0 };
     for (unit, statements) in own_statements(file.tree).into_iter_enumerated() {
-        let path = file.texts.intern(file.tree.unit_path(unit));
-        let procedure = file.texts.intern(plain_name(&path));
+        let path = file.units[unit].clone();
+        let procedure = file.texts.intern(path.name());
         if file.tree.units[unit].kind == UnitKind::InterfaceBody {
             graph.indirect_procedures.insert(procedure);
             continue;
         }
 
-        let key = (Arc::clone(&path), view.configuration().into());
+        let key = (path.clone(), view.configuration().into());
         let (steps, headers) = Default::default();
         let mut recorder =
             StepRecorder { file, side, subject, layouts, graph, path, procedure, next_id, steps, headers };
@@ -75,7 +76,7 @@ struct StepRecorder<'r, 't> {
     subject: Subject,
     layouts: &'r Layouts<'r>,
     graph: &'r mut DependenceGraph,
-    path: Arc<str>,
+    path: UnitPath,
     /// The name of the unit without its hosts.
     procedure: Arc<str>,
     next_id: StepId,
@@ -91,7 +92,7 @@ impl<'t> StepRecorder<'_, 't> {
 
     /// Returns the nodes that decide whether the lasting effects of the unit occur.
     fn timing(&self) -> [Node; 2] {
-        [Node::Calls(Arc::clone(&self.procedure)), Node::Returns(Arc::clone(&self.path))]
+        [Node::Calls(Arc::clone(&self.procedure)), Node::Returns(self.path.clone())]
     }
 
     /// Connects a value to the variable that it defines.
@@ -99,7 +100,7 @@ impl<'t> StepRecorder<'_, 't> {
         for target in &variable.targets {
             self.connect(value.clone(), target.clone());
             if !variable.is_local && !matches!(variable.access, Access::Declared | Access::Initialized) {
-                self.connect(Node::Returns(Arc::clone(&self.path)), target.clone());
+                self.connect(Node::Returns(self.path.clone()), target.clone());
             }
         }
     }
@@ -110,7 +111,7 @@ impl<'t> StepRecorder<'_, 't> {
             // A local array may hold weights: `w(1)*f(i) + w(2)*f(i+1)`.
             let symbol = self.file.resolved.symbol_at(id, occurrence.name.name);
             return occurrence.is_local
-                && symbol.is_none_or(|symbol| self.layouts.get(&self.file.array_name(symbol)).is_none());
+                && symbol.is_none_or(|symbol| self.layouts.get(&self.file.identity(symbol)).is_none());
         }
         // A DO statement does not depend on the earlier value of its variable.
         !matches!(occurrence.access, Access::DoVariable | Access::Index)
@@ -123,7 +124,7 @@ impl<'t> StepRecorder<'_, 't> {
         let control = self.control(id);
         if let Some(label) = statement.label {
             let step = self.add_step(digest(&label), statement.span, control.as_ref());
-            self.connect(Node::Text(step.id), Node::Labels(Arc::clone(&self.path)));
+            self.connect(Node::Text(step.id), Node::Labels(self.path.clone()));
         }
 
         match &statement.kind {
@@ -160,7 +161,7 @@ impl<'t> StepRecorder<'_, 't> {
         let UseCollector { uses, mentions, layout_spans, .. } = UseCollector::collect(file, id, &evaluate);
         if !matches!(kind, StatementKind::Use { .. }) {
             let procedures = mentions.into_iter().filter(|mention| mention.kind == MentionKind::Procedure);
-            self.graph.indirect_procedures.extend(procedures.map(|mention| mention.name));
+            self.graph.indirect_procedures.extend(procedures.filter_map(|mention| mention.name.plain()));
         }
 
         if self.side == Side::New {
@@ -239,7 +240,7 @@ impl<'t> StepRecorder<'_, 't> {
             self.connect(Node::Bounds, value());
         }
         if is_executable(file.tree, file.resolved, parts.id) {
-            self.connect(Node::Paths(Arc::clone(&self.path)), value());
+            self.connect(Node::Paths(self.path.clone()), value());
         }
 
         if self.side == Side::New {
@@ -275,7 +276,7 @@ impl<'t> StepRecorder<'_, 't> {
                 continue;
             }
             // The comparison has already paired a changed array with its old version, wherever that was.
-            let origin = self.file.array_name(symbol);
+            let origin = self.file.identity(symbol);
             if self.layouts.get(&origin).is_none() {
                 origins.push((origin, occurrence.call.as_ref().map(|(procedure, _)| procedure)));
             }
@@ -323,7 +324,7 @@ impl<'t> StepRecorder<'_, 't> {
         }
         if varies {
             sources.extend(control.map(|control| Node::Value(control.id)));
-            sources.push(Node::Paths(Arc::clone(&self.path)));
+            sources.push(Node::Paths(self.path.clone()));
         }
         sources
     }
@@ -366,8 +367,8 @@ impl<'t> StepRecorder<'_, 't> {
             self.connect(Node::UnknownOutput, value());
         }
         if may_change_paths(tree, parts.id) {
-            self.connect(Node::Labels(Arc::clone(&self.path)), value());
-            self.connect(value(), Node::Paths(Arc::clone(&self.path)));
+            self.connect(Node::Labels(self.path.clone()), value());
+            self.connect(value(), Node::Paths(self.path.clone()));
         }
 
         match &action.kind {
@@ -377,13 +378,13 @@ impl<'t> StepRecorder<'_, 't> {
                 self.graph.edges.extend(header.map(|header| (value(), Node::Value(header.id))));
             }
             StatementKind::Return(alternative) => {
-                self.connect(value(), Node::Returns(Arc::clone(&self.path)));
+                self.connect(value(), Node::Returns(self.path.clone()));
                 if alternative.is_some() {
                     self.connect(value(), Node::Result(Arc::clone(&self.procedure)));
                 }
             }
             StatementKind::InputOutput(transfer) => self.add_transfer(parts.id, transfer, &step),
-            StatementKind::Format(_) => self.connect(value(), Node::Labels(Arc::clone(&self.path))),
+            StatementKind::Format(_) => self.connect(value(), Node::Labels(self.path.clone())),
             StatementKind::Entry { name, dummies, .. } => {
                 self.add_entry(parts.id, &self.file.texts.intern(self.file.text(name.name)), dummies);
             }

@@ -167,7 +167,7 @@ impl<'s> Case<'_, 's> {
         let [old, new] = self.meeting.sites.map(|site| site.array_use);
         // `call clear(a, n+2)` may be meant to include the new halo.
         let has_same_sizes = old.has_same_integer_arguments(new);
-        let uses = || callee.uses().filter(|array_use| *array_use.array == *dummy.array);
+        let uses = || callee.uses().filter(|array_use| array_use.array == dummy.array);
         match dummy.bounds.get(dimension) {
             Some(SymbolicSubscript::Section(Some(_), ..) | SymbolicSubscript::Star(Some(_))) => true,
             Some(SymbolicSubscript::Star(None)) => has_same_sizes,

@@ -27,7 +27,7 @@ use super::shape::{AxisChange, ShapeChange};
 use super::subscripts::LoopChange;
 use crate::message::Message;
 use crate::snapshot::footprints::substituted;
-use crate::snapshot::{Provenance, Snapshot, unqualified_name};
+use crate::snapshot::{Provenance, Snapshot};
 
 /// The result of comparing two arrays that meet.
 pub(super) enum Agreement {
@@ -66,7 +66,7 @@ impl<'s> Party<'s> {
         for AxisChange { bounds, .. } in &mut axes {
             bounds.shift = substituted(&bounds.shift, &|name| in_terms_of_caller(name, callee, calls[New]));
         }
-        Party { name: unqualified_name(&dummy.array).to_owned(), shapes, axes, dummy: Some(dummies[New]) }
+        Party { name: dummy.array.name().to_owned(), shapes, axes, dummy: Some(dummies[New]) }
     }
 
     /// Returns the old and the new shape for each origin. If origins came or went, any two may belong together.

@@ -1,6 +1,7 @@
 //! Finds the shapes that a whole array or a section may have at a statement, in one version of a program.
 
 use camfort_semantics::expression::Form;
+use camfort_semantics::identity::EntityId;
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
@@ -152,9 +153,9 @@ fn selected_elements(subscript: &SymbolicSubscript, lower: &SymbolicSum, upper: 
 /// The places that give each array of a program its bounds.
 #[derive(Default)]
 pub(super) struct Shapes<'s> {
-    declarations: FxHashMap<&'s str, Vec<(&'s UnitSnapshot, &'s ArrayDeclaration)>>,
+    declarations: FxHashMap<&'s EntityId, Vec<(&'s UnitSnapshot, &'s ArrayDeclaration)>>,
     /// The allocations, and the statements in which an array takes the bounds of another, in source order.
-    statements: FxHashMap<&'s str, Vec<Site<'s, 's>>>,
+    statements: FxHashMap<&'s EntityId, Vec<Site<'s, 's>>>,
     procedures: Procedures<'s>,
 }
 
@@ -192,7 +193,7 @@ impl<'s> Shapes<'s> {
 
     fn origins(&self, site: Site<'s, '_>, depth: usize) -> Vec<Origin<'s>> {
         // Each unit declares an array in COMMON for itself, and each preprocessor branch may do so too.
-        let mut declarations = self.declarations.get(&*site.array_use.array).cloned().unwrap_or_default();
+        let mut declarations = self.declarations.get(&site.array_use.array).cloned().unwrap_or_default();
         prefer(&mut declarations, |(unit, _)| std::ptr::eq(*unit, site.unit));
         prefer(&mut declarations, |(_, declaration)| declaration.written_bounds.branch == site.statement().branch);
 
@@ -217,7 +218,7 @@ impl<'s> Shapes<'s> {
 
     /// Returns the statements that may have given an allocatable array or a pointer the bounds that it has at a use.
     fn reaching_statements(&self, site: Site<'s, '_>) -> Vec<Site<'s, 's>> {
-        let mut statements = self.statements.get(&*site.array_use.array).cloned().unwrap_or_default();
+        let mut statements = self.statements.get(&site.array_use.array).cloned().unwrap_or_default();
         // `old = new` is usually a copy into an array that already has its shape.
         prefer(&mut statements, |Site { array_use, .. }| {
             array_use.role == UseKind::Allocate || array_use.operands.is_association
@@ -274,8 +275,9 @@ impl<'s> Shapes<'s> {
 
         if let Some(bounds) = &target.subscripts {
             // After `allocate(g%t(g%n))`, the bound of `grid%t` is `grid%n`.
-            let parents = target.name.rsplit_once('%').zip(site.array_use.name.rsplit_once('%'));
-            let renaming = parents.map(|((there, _), (here, _))| [there, here].map(Atom::variable));
+            let [there, here] =
+                [target, site.array_use].map(|array| Atom::variable(&array.name).parts().first().cloned());
+            let renaming = there.zip(here).map(<[Atom; 2]>::from);
             let rename = |bound: &SymbolicSum| replace_references(bound, renaming.as_slice());
             return vec![origin(bounds.iter().map(|bounds| bounds.map(&rename)).collect())];
         }

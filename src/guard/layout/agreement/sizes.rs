@@ -4,14 +4,17 @@
 //! order of the statements is ignored, and module variables and components are known by their names alone.
 
 use std::cell::RefCell;
+use std::sync::Arc;
 
 use camfort_math::symbolic::Affine;
+use camfort_semantics::identity::UnitPath;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::layout::calls::{find_callee, procedures_by_name};
-use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, component_name, is_never_negative, is_zero};
-use crate::snapshot::{IntegerDefinition, Snapshot, Target, UnitSnapshot, host_name};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_never_negative, is_zero};
+use crate::snapshot::designators::{PartName, last_part};
+use crate::snapshot::{IntegerDefinition, Snapshot, Target, UnitSnapshot};
 
 /// The maximum number of definitions and calls through which a value is followed.
 const MAX_DEPTH: usize = 24;
@@ -75,12 +78,12 @@ impl SizeContext<'_> {
     }
 }
 
-/// A variable, or a component as `%name`.
+/// A variable or a component.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Variable<'s> {
-    /// The procedure that declares the variable, or an empty string if it is global.
-    owner: &'s str,
-    name: String,
+    /// The procedure that declares the variable, unless it is global.
+    owner: Option<&'s UnitPath>,
+    name: PartName,
 }
 
 /// The source of a value that cannot be replaced by a sum of others.
@@ -113,7 +116,7 @@ impl<'s> Value<'s> {
 
 /// The definitions of the integers in one version of a program.
 pub(crate) struct Sizes<'s> {
-    modules: FxHashSet<&'s str>,
+    modules: FxHashSet<&'s UnitPath>,
     /// The definitions of each variable, each with the unit that contains it.
     definitions: FxHashMap<Variable<'s>, Vec<(&'s UnitSnapshot, &'s IntegerDefinition)>>,
     dummies: FxHashSet<Variable<'s>>,
@@ -127,7 +130,7 @@ pub(crate) struct Sizes<'s> {
 impl<'s> Sizes<'s> {
     pub(super) fn new(program: &'s Snapshot) -> Self {
         let mut sizes = Sizes {
-            modules: program.modules().map(|module| module.name.as_str()).collect(),
+            modules: program.modules().map(|module| &module.path).collect(),
             definitions: FxHashMap::default(),
             dummies: FxHashSet::default(),
             passed_to: FxHashMap::default(),
@@ -137,7 +140,9 @@ impl<'s> Sizes<'s> {
 
         let procedures = procedures_by_name(program);
         for unit in &program.units {
-            sizes.dummies.extend(unit.dummies.iter().map(|name| Variable { owner: &unit.name, name: name.clone() }));
+            for name in &unit.dummies {
+                sizes.dummies.insert(sizes.variable(Some(&unit.path), name.as_str()));
+            }
             for definition in &unit.definitions {
                 let mut variable = sizes.assigned_variable(unit, &definition.target);
                 if let Target::Argument(procedure, position, actual) = &definition.target {
@@ -147,7 +152,7 @@ impl<'s> Sizes<'s> {
                     if dummy.is_none_or(|(callee, dummy)| callee.defines(dummy)) {
                         sizes.outputs.extend(actual.clone());
                     }
-                    variable = dummy.map(|(callee, dummy)| sizes.variable(&callee.name, dummy));
+                    variable = dummy.map(|(callee, dummy)| sizes.variable(Some(&callee.path), dummy.as_str()));
                     if let Some(actual) = actual {
                         sizes.passed_to.entry(actual).or_default().push(variable.clone());
                     }
@@ -191,7 +196,8 @@ impl<'s> Sizes<'s> {
         // Two widths in one scope are different things. But `nh` in one procedure may be `ng` in another.
         let unit = context.units[0];
         let is_in_scope = |name: &str| {
-            unit.has_dummy(name) || self.find(name, &context.units).is_some_and(|found| found.owner.is_empty())
+            unit.has_dummy(name)
+                || self.find(PartName::Plain(name), &context.units).is_some_and(|found| found.owner.is_none())
         };
         let has_two_widths =
             has_only_widths && difference.atoms().all(|atom| atom.as_variable().is_some_and(is_in_scope));
@@ -225,7 +231,7 @@ impl<'s> Sizes<'s> {
 
     /// Returns whether a name is a dummy argument of a unit that keeps its value throughout a call.
     pub(crate) fn is_fixed_argument(&self, unit: &'s UnitSnapshot, name: &str) -> bool {
-        let mut pending = vec![self.variable(&unit.name, name)];
+        let mut pending = vec![self.variable(Some(&unit.path), name)];
         let mut seen = FxHashSet::default();
         while let Some(variable) = pending.pop() {
             if !self.dummies.contains(&variable) || self.assignments(&variable).next().is_some() {
@@ -248,12 +254,12 @@ impl<'s> Sizes<'s> {
                 .map(|assignment| assignment.value.as_deref()),
         );
         let is_counter = values.iter().flatten().any(|value| {
-            value.atoms().any(|atom| atom.as_variable().is_some_and(|path| last_part(path) == variable.name))
+            value.atoms().any(|atom| atom.as_variable().is_some_and(|path| last_part(path) == variable.name.borrowed()))
         });
         // Several numbers are usually the choices of a set-up, such as the width of the halo for each scheme.
         let is_computed = values.iter().any(|value| value.and_then(SymbolicSum::as_constant).is_none());
         let count = values.len() + usize::from(self.dummies.contains(&variable));
-        is_counter || is_computed && count > 1 && !variable.owner.is_empty()
+        is_counter || is_computed && count > 1 && variable.owner.is_some()
     }
 
     /// Returns the definitions of a variable other than the arguments that callers pass for it.
@@ -268,24 +274,25 @@ impl<'s> Sizes<'s> {
         value.sum.as_constant().filter(|&number| number == 0 || !value.is_default)
     }
 
-    fn variable(&self, unit: &'s str, name: &str) -> Variable<'s> {
-        Variable { owner: if self.modules.contains(unit) { "" } else { unit }, name: name.to_owned() }
+    fn variable<'n>(&self, unit: Option<&'s UnitPath>, name: impl Into<PartName<&'n str>>) -> Variable<'s> {
+        Variable { owner: unit.filter(|unit| !self.modules.contains(unit)), name: name.into().map(Arc::from) }
     }
 
     fn assigned_variable(&self, unit: &'s UnitSnapshot, target: &Target) -> Option<Variable<'s>> {
         match target {
-            Target::Local(name) => Some(self.variable(&unit.name, name)),
-            Target::Host(name) => Some(self.variable(host_name(&unit.name), name)),
-            Target::Global(name) => Some(self.variable("", name)),
+            Target::Local(name) => Some(self.variable(Some(&unit.path), &**name)),
+            Target::Host(name) => Some(self.variable(unit.path.host(), &**name)),
+            Target::Global(name) => Some(self.variable(None, &**name)),
+            Target::Component(name) => Some(self.variable(None, PartName::Component(&**name))),
             Target::Argument(..) | Target::Tested(_) => None,
         }
     }
 
     /// Returns the variable that a name denotes in the first of some units that has one, or else the global one.
-    fn find(&self, name: &str, units: &[&'s UnitSnapshot]) -> Option<Variable<'s>> {
-        let scopes = units.iter().flat_map(|unit| [unit.name.as_str(), host_name(&unit.name)]);
-        let procedures = scopes.filter(|scope| !scope.is_empty() && !self.modules.contains(scope));
-        procedures.chain([""]).map(|scope| self.variable(scope, name)).find(|variable| {
+    fn find(&self, name: PartName<&str>, units: &[&'s UnitSnapshot]) -> Option<Variable<'s>> {
+        let scopes = units.iter().flat_map(|unit| unit.path.ancestors().take(2));
+        let procedures = scopes.filter(|scope| !self.modules.contains(scope));
+        procedures.map(Some).chain([None]).map(|scope| self.variable(scope, name)).find(|variable| {
             self.definitions.contains_key(variable)
                 || self.dummies.contains(variable)
                 || self.outputs.contains(variable)
@@ -308,16 +315,15 @@ impl<'s> Sizes<'s> {
         if let Some(&number) = units.iter().find_map(|unit| unit.constants.get(text)) {
             return Value::constant(number);
         }
-        let name = component_name(atom).unwrap_or(text);
-        if atom.as_variable().is_some()
+        if let Some(name) = atom.as_variable().map(last_part)
             && let Some(variable) = self.find(name, units)
         {
             let value = self.value_of(variable, depth);
             // `coarse%n` and `fine%n` have the same definitions, but are different variables.
-            if name == text || value.sum.as_constant().is_some() {
+            if !name.is_component() || value.sum.as_constant().is_some() {
                 return value;
             }
-            return Value::variable(Source::Computed, self.variable("", text));
+            return Value::variable(Source::Computed, self.variable(None, text));
         }
 
         // `halo(1)`, `grid%halo` and `max(halo, 1)` may vary although no definition of them was recorded.
@@ -325,7 +331,7 @@ impl<'s> Sizes<'s> {
         let mut variables = operands.iter().filter_map(Atom::leading_name);
         let is_variable =
             variables.any(|name| units.iter().any(|unit| unit.has_dummy(name) || unit.variables.contains(name)));
-        Value::variable(if is_variable { Source::Computed } else { Source::Unknown }, self.variable("", text))
+        Value::variable(if is_variable { Source::Computed } else { Source::Unknown }, self.variable(None, text))
     }
 
     fn value_of(&self, variable: Variable<'s>, depth: usize) -> Value<'s> {
@@ -365,13 +371,8 @@ impl<'s> Sizes<'s> {
         if values.iter().any(|other| *other != value) {
             return None;
         }
-        let may_be_replaced = variable.owner.is_empty() || self.outputs.contains(variable);
+        let may_be_replaced = variable.owner.is_none() || self.outputs.contains(variable);
         value.is_default |= may_be_replaced && value.sum.as_constant().is_some();
         Some(value)
     }
-}
-
-/// Returns the name under which a variable or a component is defined: `%nx` for `grid%nx`.
-fn last_part(name: &str) -> &str {
-    name.rfind('%').map_or(name, |start| &name[start..])
 }

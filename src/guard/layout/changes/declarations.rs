@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::{EntityId, Owner};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::written::SourceVersions;
@@ -16,9 +17,7 @@ use crate::snapshot::affine::{
 };
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
-use crate::snapshot::{
-    ArrayDeclaration, Provenance, Snapshot, Target, UnitSnapshot, qualifier, subscripts_text, unqualified_name,
-};
+use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, Target, UnitSnapshot, subscripts_text};
 
 /// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
 /// declaration per unit.
@@ -114,7 +113,7 @@ impl<'s> DeclarationPair<'s> {
     }
 
     /// Returns the current declarations and allocations of the array with this name.
-    pub(super) fn places(&self, array: &str) -> Vec<BoundsPlace<'s>> {
+    pub(super) fn places(&self, array: &EntityId) -> Vec<BoundsPlace<'s>> {
         let declared = self.new.declarations.iter().map(|declaration| BoundsPlace {
             bounds: &declaration.bounds,
             location: &declaration.provenance,
@@ -123,7 +122,7 @@ impl<'s> DeclarationPair<'s> {
         });
         let mut units = self.new.units.clone();
         units.dedup_by(|left, right| std::ptr::eq(*left, *right));
-        let allocations = units.into_iter().flat_map(allocations).filter(|(allocation, _)| *allocation.array == *array);
+        let allocations = units.into_iter().flat_map(allocations).filter(|(allocation, _)| allocation.array == *array);
         let allocated = allocations.map(|(allocation, bounds)| BoundsPlace {
             bounds,
             location: &allocation.provenance,
@@ -217,7 +216,7 @@ impl<'s> DeclarationPair<'s> {
         }
         let Some(changed) = self.changed_declaration() else { return Vec::new() };
 
-        let name = unqualified_name(&array.array);
+        let name = array.array.name();
         let class = if array.layout.moves_indices() { UseClass::Stale } else { UseClass::NotCompared };
         let report = |declaration: &ArrayDeclaration| {
             let [here, elsewhere] = [declaration, changed].map(|declaration| subscripts_text(&declaration.bounds));
@@ -236,7 +235,7 @@ impl<'s> DeclarationPair<'s> {
             ComparedUse {
                 branch: Some(declaration.written_bounds.branch),
                 repair: must_follow.then_some(Ok(repair)),
-                ..ComparedUse::new(class, &declaration.provenance, "", message)
+                ..ComparedUse::new(class, &declaration.provenance, None, message)
             }
         };
         self.stale_declarations().map(report).collect()
@@ -245,11 +244,11 @@ impl<'s> DeclarationPair<'s> {
 
 /// The names that occur in the old and in the new bounds of the arrays of each scope.
 #[derive(Default)]
-pub(super) struct BoundNames<'a>(FxHashMap<&'a str, [FxHashSet<&'a str>; 2]>);
+pub(super) struct BoundNames<'a>(FxHashMap<&'a Owner, [FxHashSet<&'a str>; 2]>);
 
 impl<'a> BoundNames<'a> {
-    pub(super) fn add(&mut self, array: &'a str, bounds: BoundsPair<'a>) {
-        for (names, bounds) in self.0.entry(qualifier(array)).or_default().iter_mut().zip(bounds) {
+    pub(super) fn add(&mut self, array: &'a EntityId, bounds: BoundsPair<'a>) {
+        for (names, bounds) in self.0.entry(array.owner()).or_default().iter_mut().zip(bounds) {
             for dimension in bounds {
                 if let SymbolicSubscript::Section(Some(lower), ..) = dimension {
                     names.extend(names_in_sum(lower));
@@ -260,9 +259,9 @@ impl<'a> BoundNames<'a> {
     }
 
     /// Returns whether two bounds differ only in variables that the whole scope has replaced by new ones.
-    pub(super) fn is_renaming(&self, array: &str, bounds: BoundsPair<'_>) -> bool {
-        let [old_names, new_names] = &self.0[qualifier(array)];
-        let [old, new] = bounds.map(subscripts_text);
+    pub(super) fn is_renaming(&self, array: &EntityId, bounds: BoundsPair<'_>) -> bool {
+        let [old_names, new_names] = &self.0[array.owner()];
+        let [old, new] = bounds.map(|bounds| subscripts_text(bounds).to_string());
         let is_renamed = |(old, new): (&str, &str)| {
             let is_replaced = old_names.contains(old) && !new_names.contains(old);
             old == new || is_replaced && new_names.contains(new) && !old_names.contains(new)
@@ -274,9 +273,9 @@ impl<'a> BoundNames<'a> {
 
 /// Adds the declarations of one program version, keyed by the current names of the arrays.
 pub(super) fn add_declarations<'s>(
-    declarations: &mut FxHashMap<String, DeclarationPair<'s>>,
+    declarations: &mut FxHashMap<EntityId, DeclarationPair<'s>>,
     program: &'s Snapshot,
-    name: &dyn Fn(&str) -> String,
+    name: &dyn Fn(&EntityId) -> EntityId,
     side: for<'d> fn(&'d mut DeclarationPair<'s>) -> &'d mut ProgramDeclarations<'s>,
 ) {
     for unit in &program.units {

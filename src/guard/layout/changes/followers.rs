@@ -1,6 +1,8 @@
 //! Reports the arrays that need new bounds to follow an array that they meet, each with its repair.
 
 use camfort_diagnostics::Location;
+use camfort_semantics::code::Code;
+use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
@@ -10,14 +12,14 @@ use crate::align::dimensions::LayoutChange;
 use crate::layout::array_report::{ArrayReport, Cause, ComparedUse, UseClass};
 use crate::layout::repair::{Replacement, bounds_text};
 use crate::message::{message, quoted};
-use crate::snapshot::{host_name, subscripts_text, unqualified_name};
+use crate::snapshot::subscripted;
 
 /// An array whose bounds were not edited, although it meets a changed array.
 pub(super) struct Follower<'s> {
     /// The change that it needs.
     pub layout: LayoutChange,
     /// One of the arrays that require that change.
-    pub leader: &'s str,
+    pub leader: &'s EntityId,
     /// The places where it meets these arrays.
     pub links: Vec<Link<'s>>,
     /// Whether the layout of the leader is more than a guess.
@@ -27,7 +29,7 @@ pub(super) struct Follower<'s> {
 impl ChangedArrays<'_> {
     /// Reports the declarations and allocations of the followers. Only a fault at a link shows that they are stale,
     /// because a call may have been adapted instead, or the old bounds may have the same values.
-    pub(crate) fn report_followers(&self, arrays: &mut FxHashMap<String, ArrayReport>) {
+    pub(crate) fn report_followers(&self, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
         let uses = arrays.values().flat_map(|array| &array.uses).filter(|report| report.class != UseClass::UpToDate);
         let faults = FxHashMap::from_iter(uses.map(|report| (report.location.location(), report.class)));
         let mut reports = Vec::new();
@@ -44,7 +46,7 @@ impl ChangedArrays<'_> {
             if let Some(&(UseClass::NotCompared, array)) = causes.get(&report.location.location())
                 && report.class == UseClass::NotCompared
             {
-                report.cause = Some(Cause::Bounds(array.to_owned()));
+                report.cause = Some(Cause::Bounds(array.clone()));
             }
         }
 
@@ -64,7 +66,7 @@ impl ChangedArrays<'_> {
 impl Follower<'_> {
     /// Returns the class of the stale bounds of this array, given the classes of the faulty uses. Returns `None` if new
     /// bounds are not the way to repair its links.
-    fn fault(&self, array: &str, faults: &FxHashMap<Location, UseClass>) -> Option<UseClass> {
+    fn fault(&self, array: &EntityId, faults: &FxHashMap<Location, UseClass>) -> Option<UseClass> {
         let fault_at = |link: &Link<'_>| {
             let class = *link.uses().filter_map(|array_use| faults.get(&array_use.provenance.location())).min()?;
             match (class, link.second) {
@@ -86,19 +88,19 @@ impl Follower<'_> {
     }
 
     /// Reports one declaration or allocation, unless it needs no edit.
-    fn report(&self, array: &str, place: &BoundsPlace<'_>, class: UseClass) -> Option<ComparedUse> {
+    fn report(&self, array: &EntityId, place: &BoundsPlace<'_>, class: UseClass) -> Option<ComparedUse> {
         let required = self.layout.moved_bounds(place.bounds, place.is_deferred).filter(|new| new != place.bounds)?;
-        let name = unqualified_name(array);
+        let name = array.name();
         let texts = Vec::from_iter(self.layout.old_dimensions.iter().zip(&required).map(|(old, new)| match old {
             Some(old) => bounds_text([&place.bounds[*old], new]),
-            None => new.to_string(),
+            None => Code::new(new),
         }));
         let message = message!(
-            quoted(&format!("{name}{}", subscripts_text(place.bounds))),
+            quoted(&subscripted(name, place.bounds)),
             " was not updated: it must match ",
-            quoted(&unqualified_name(self.leader)),
+            quoted(self.leader.name()),
             if class == UseClass::NotCompared { ", which may now require " } else { ", which now requires " },
-            quoted(&format!("{name}({})", texts.join(",")))
+            quoted(&subscripted(name, &texts))
         );
 
         let repair = if !self.is_certain {
@@ -110,8 +112,8 @@ impl Follower<'_> {
         };
         Some(ComparedUse {
             repair: Some(repair),
-            cause: Some(Cause::Bounds(array.to_owned())),
-            ..ComparedUse::new(class, place.location, host_name(array), message)
+            cause: Some(Cause::Bounds(array.clone())),
+            ..ComparedUse::new(class, place.location, array.unit(), message)
         })
     }
 }

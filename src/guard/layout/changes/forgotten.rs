@@ -3,10 +3,11 @@
 //! If most subscripts have moved and the bounds have not, the bounds are stale. But uses may also move together because
 //! they were all wrong, or to other elements. So a swap must not fit the bounds better, and a shift must leave them.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::identity::EntityId;
+use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
 use crate::align::AlignedVersions;
@@ -17,7 +18,7 @@ use crate::layout::ranges::{clearances, range_in_loops};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, is_zero, minus, names_in_list};
 use crate::snapshot::footprints::range_ends;
-use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind, subscripts_text, unqualified_name};
+use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind, subscripted};
 
 /// A use with subscripts that both versions have.
 struct Witness<'s> {
@@ -62,7 +63,7 @@ impl Witness<'_> {
 pub(super) fn layouts_of_uses<'s>(
     versions: &AlignedVersions<'s>,
     changes: &ChangedArrays<'s>,
-) -> Vec<(&'s str, LayoutChange)> {
+) -> Vec<(&'s EntityId, LayoutChange)> {
     // Few arrays have several uses that moved. Only these are looked up in the units that did not change.
     let mut suspects =
         witnesses(versions, changes, &|is_in_edited_unit, array| is_in_edited_unit && !changes.is_changed(array));
@@ -81,9 +82,9 @@ pub(super) fn layouts_of_uses<'s>(
 fn witnesses<'s>(
     versions: &AlignedVersions<'s>,
     changes: &ChangedArrays<'s>,
-    is_wanted: &dyn Fn(bool, &str) -> bool,
-) -> BTreeMap<&'s str, Vec<Witness<'s>>> {
-    let mut witnesses: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    is_wanted: &dyn Fn(bool, &EntityId) -> bool,
+) -> FxHashMap<&'s EntityId, Vec<Witness<'s>>> {
+    let mut witnesses: FxHashMap<_, Vec<_>> = FxHashMap::default();
     for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
         let Some((old_unit, _)) = pairs else { continue };
         let is_edited = !Arc::ptr_eq(&unit.statements, &old_unit.statements);
@@ -105,7 +106,7 @@ fn witnesses<'s>(
                 let values = [old_values, new_values];
                 let ranges = [Old, New]
                     .map(|side| values[side].iter().map(|value| range_in_loops(value, loops(side))).collect());
-                witnesses.entry(&*new.array).or_default().push(Witness { unit, index, uses, ranges });
+                witnesses.entry(&new.array).or_default().push(Witness { unit, index, uses, ranges });
             }
         }
     }
@@ -113,7 +114,7 @@ fn witnesses<'s>(
 }
 
 /// Returns the layout that most uses of an array follow, if its bounds should have followed too.
-fn layout_of_uses(changes: &ChangedArrays<'_>, array: &str, witnesses: &[Witness<'_>]) -> Option<LayoutChange> {
+fn layout_of_uses(changes: &ChangedArrays<'_>, array: &EntityId, witnesses: &[Witness<'_>]) -> Option<LayoutChange> {
     let (moved_uses, other_uses): (Vec<_>, Vec<_>) =
         witnesses.iter().partition(|witness| witness.ranges[Old] != witness.ranges[New]);
     let [first, .., last] = moved_uses[..] else { return None };
@@ -181,20 +182,15 @@ fn telling_clearances(range: &SymbolicSubscript, bounds: &SymbolicSubscript) -> 
 }
 
 /// Reports the forgotten bounds of an array. Only a follower gets a repair.
-pub(super) fn report(changes: &ChangedArrays<'_>, array: &str) -> Option<ComparedUse> {
+pub(super) fn report(changes: &ChangedArrays<'_>, array: &EntityId) -> Option<ComparedUse> {
     let layout = changes.layouts.get(array)?;
     let [_, bounds] = changes.bounds(array)?;
-    let name = unqualified_name(array);
-    let [old, new] = [bounds, &layout.moved_bounds(bounds, false)?].map(subscripts_text);
-    let message = message!(
-        "The bounds ",
-        quoted(&format!("{name}{old}")),
-        " were not updated: the uses of the array now require ",
-        quoted(&format!("{name}{new}"))
-    );
+    let [old, new] = [bounds, &layout.moved_bounds(bounds, false)?].map(|bounds| subscripted(array.name(), bounds));
+    let message =
+        message!("The bounds ", quoted(&old), " were not updated: the uses of the array now require ", quoted(&new));
 
     Some(ComparedUse {
-        cause: Some(Cause::Bounds(array.to_owned())),
-        ..ComparedUse::new(UseClass::Stale, changes.declarations[array].location_of_bounds()?, "", message)
+        cause: Some(Cause::Bounds(array.clone())),
+        ..ComparedUse::new(UseClass::Stale, changes.declarations[array].location_of_bounds()?, None, message)
     })
 }

@@ -9,6 +9,7 @@
 use std::collections::VecDeque;
 
 use camfort_project::workspace::Side::{New, Old};
+use camfort_semantics::identity::{EntityId, UnitPath};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ChangedArrays;
@@ -23,7 +24,7 @@ use crate::layout::shape::ShapeChange;
 use crate::layout::subscripts::{LoopChange, UsePair};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_zero, names_in_sum, renamed_sum, variable_of};
 use crate::snapshot::footprints::substituted;
-use crate::snapshot::{ArrayUse, DeclarationKind, UnitSnapshot, UseKind, host_name, is_within};
+use crate::snapshot::{ArrayUse, DeclarationKind, UnitSnapshot, UseKind};
 
 /// The kinds of dummy arrays that serve actual arguments of several layouts.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -66,13 +67,13 @@ impl<'s> ChangedArrays<'s> {
     }
 
     /// Returns whether an array has a new layout that its extents or another array determine.
-    fn has_certain_layout(&self, array: &str) -> bool {
+    fn has_certain_layout(&self, array: &EntityId) -> bool {
         let has_extents = self.bounds(array).is_some_and(|[_, new]| new.iter().any(|bounds| bounds.upper().is_some()));
         self.inherited.contains(array) || has_extents && self.is_changed(array) && self.is_implied_by_bounds(array)
     }
 
     /// Returns the kind of helper that a dummy array belongs to, if it gets a changed array and does not follow it.
-    pub(crate) fn helper(&self, dummy: &str) -> Option<Helper> {
+    pub(crate) fn helper(&self, dummy: &EntityId) -> Option<Helper> {
         self.helpers.get(dummy).copied()
     }
 
@@ -118,7 +119,7 @@ impl<'s> ChangedArrays<'s> {
         if self.has_certain_layout(leader.array()) {
             self.inherited.insert(array);
         }
-        self.layouts.insert(array.to_owned(), layout);
+        self.layouts.insert(array.clone(), layout);
         true
     }
 
@@ -137,7 +138,7 @@ impl<'s> ChangedArrays<'s> {
     }
 
     /// Returns the new layout that an array already has, if that differs from `layout`.
-    fn rival_layout(&self, array: &str, layout: &LayoutChange) -> Option<&LayoutChange> {
+    fn rival_layout(&self, array: &EntityId, layout: &LayoutChange) -> Option<&LayoutChange> {
         self.layouts.get(array).filter(|&rival| !rival.is_identity() && rival != layout)
     }
 
@@ -233,7 +234,7 @@ impl<'s> ChangedArrays<'s> {
         (links.has_all_calls(dummy) && changes.all(|other| other.as_ref() == Some(&first))).then_some(first)
     }
 
-    fn has_changed_as_its_arguments(&self, links: &Links<'s>, array: &str) -> bool {
+    fn has_changed_as_its_arguments(&self, links: &Links<'s>, array: &EntityId) -> bool {
         let Some(End::Dummy(dummy)) = links.calls(array).next().map(|link| link.second) else { return false };
         let growth = |layout: &LayoutChange| Vec::from_iter(layout.bounds.iter().map(|change| change.growth.clone()));
         self.change_of_arguments(links, dummy).zip(self.layouts.get(array)).is_some_and(|(arguments, layout)| {
@@ -253,8 +254,8 @@ impl<'s> ChangedArrays<'s> {
             return Some(helper);
         }
         if dummy.kind == DeclarationKind::AssumedShape {
-            let units = versions.new.units.iter().filter(|unit| is_within(&unit.name, &callee.name));
-            let uses = Vec::from_iter(units.flat_map(UnitSnapshot::uses).filter(|used| *used.array == *dummy.array));
+            let units = versions.new.units.iter().filter(|unit| callee.path.encloses(&unit.path));
+            let uses = Vec::from_iter(units.flat_map(UnitSnapshot::uses).filter(|used| used.array == dummy.array));
             let is_whole = |array_use: &&ArrayUse| {
                 array_use
                     .subscripts
@@ -278,8 +279,8 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns whether one caller passed arrays with unlike extents to a dummy array, such as `a(n,m)` and `b(m,n)`.
     /// The names in the bounds of different callers cannot be compared.
-    fn had_several_shapes(&self, links: &Links<'s>, dummy: &str) -> bool {
-        let mut first_extents: FxHashMap<(&str, usize), SymbolicSum> = FxHashMap::default();
+    fn had_several_shapes(&self, links: &Links<'s>, dummy: &EntityId) -> bool {
+        let mut first_extents: FxHashMap<(&UnitPath, usize), SymbolicSum> = FxHashMap::default();
         for Link { unit, first: [old, new], .. } in links.calls(dummy) {
             let Some([bounds, _]) = self.bounds(&new.array) else { continue };
             for (position, dimension) in (0..bounds.len()).filter(|&dimension| old.spans(dimension)).enumerate() {
@@ -288,7 +289,7 @@ impl<'s> ChangedArrays<'s> {
                 }
                 let Some(extent) = extent(&bounds[dimension]) else { continue };
                 if !first_extents
-                    .entry((&unit.name, position))
+                    .entry((&unit.path, position))
                     .or_insert_with(|| extent.clone())
                     .has_same_terms(&extent)
                 {
@@ -339,7 +340,7 @@ fn needs_old_extents(links: &Links<'_>, (procedure, dummy): Dummy<'_>, layout: &
         return true;
     }
 
-    procedure.uses().filter(|array_use| *array_use.array == *dummy.array).any(|array_use| {
+    procedure.uses().filter(|array_use| array_use.array == dummy.array).any(|array_use| {
         // `x(2:)` has other elements after a change of size, but `x(2:n)` does not.
         let has_open_end = |&dimension: &usize| {
             let subscript = array_use.subscripts.as_deref().and_then(|subscripts| subscripts.get(dimension));
@@ -400,7 +401,7 @@ fn in_terms_of_callee(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSna
                 callee.dummies.iter().find(|dummy| call.first[New].actual_argument(callee, dummy) == Some(&value));
             // An internal procedure sees the variables of its host.
             let is_hidden =
-                callee.has_local(name) || call.unit.has_local(name) && host_name(&callee.name) != call.unit.name;
+                callee.has_local(name) || call.unit.has_local(name) && callee.path.host() != Some(&call.unit.path);
             match dummy {
                 Some(dummy) => _ = names.insert(name.to_owned(), dummy.clone()),
                 None if is_hidden => return None,

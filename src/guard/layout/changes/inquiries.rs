@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use camfort_semantics::identity::EntityId;
+
 use super::ChangedArrays;
 use super::votes::count_votes;
 use crate::align::dimensions::{LayoutChange, deduce_layout};
@@ -39,13 +41,13 @@ impl<'s> ChangedArrays<'s> {
             let required_votes = votes(&self.layout(array, new.len())) + usize::from(!inquiries.stored.is_empty());
             if !layout.is_resized() && votes(&layout) >= required_votes {
                 self.inherited.insert(array);
-                self.layouts.insert(array.to_owned(), layout);
+                self.layouts.insert(array.clone(), layout);
                 self.following_inquiries.extend(inquiries.uses.iter().map(|inquiry| &inquiry.provenance));
             }
         }
     }
 
-    fn sized_arrays(&self, versions: &AlignedVersions<'s>) -> BTreeMap<&'s str, Inquiries<'s>> {
+    fn sized_arrays(&self, versions: &AlignedVersions<'s>) -> BTreeMap<&'s EntityId, Inquiries<'s>> {
         let mut sized_arrays = BTreeMap::new();
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
             let Some(old) = pairs else { continue };
@@ -87,9 +89,10 @@ impl<'s> ChangedArrays<'s> {
                     && pairs.old_index(index).is_some_and(|old| old_unit.statements[old].uses == statement.uses)
                 {
                     inquiries.uses.push(inquiry);
-                    inquiries
-                        .stored
-                        .insert(name, SymbolicSum::atom(inquiry_atom(function, &inquiry.name, *number as usize - 1)));
+                    inquiries.stored.insert(
+                        name,
+                        SymbolicSum::atom(inquiry_atom(function.text(), &inquiry.name, *number as usize - 1)),
+                    );
                 }
             }
         }

@@ -1,15 +1,16 @@
 //! Finds the places where two arrays meet in both versions: as an actual and a dummy argument, as a pointer and its
 //! target, or as operands.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use camfort_project::workspace::Side::{New, Old};
+use camfort_semantics::identity::EntityId;
 use camfort_syntax::UnitKind;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::AlignedVersions;
 use crate::layout::calls::{Dummy, Procedures, dummy_declaration, procedures_by_name};
-use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind, plain_name};
+use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind};
 
 /// One of two arrays that meet.
 #[derive(Clone, Copy)]
@@ -20,7 +21,7 @@ pub(super) enum End<'s> {
 }
 
 impl<'s> End<'s> {
-    pub(super) fn array(self) -> &'s str {
+    pub(super) fn array(self) -> &'s EntityId {
         match self {
             End::Use([_, new]) => &new.array,
             End::Dummy((_, declaration)) => &declaration.array,
@@ -48,7 +49,7 @@ pub(super) struct Link<'s> {
 
 impl<'s> Link<'s> {
     /// Returns the end that has an array, and then the other end.
-    pub(super) fn ends_from(self, array: &str) -> [End<'s>; 2] {
+    pub(super) fn ends_from(self, array: &EntityId) -> [End<'s>; 2] {
         let first = End::Use(self.first);
         if first.array() == array { [first, self.second] } else { [self.second, first] }
     }
@@ -77,9 +78,9 @@ impl<'s> Link<'s> {
 /// All links of a program.
 #[derive(Default)]
 pub(super) struct Links<'s> {
-    by_array: BTreeMap<&'s str, Vec<Link<'s>>>,
+    by_array: FxHashMap<&'s EntityId, Vec<Link<'s>>>,
     /// The dummy arrays with an actual argument that the old version did not pass to them.
-    newly_passed: FxHashSet<&'s str>,
+    newly_passed: FxHashSet<&'s EntityId>,
     /// The plain names of the procedures that are passed on or have a generic name.
     indirect_procedures: FxHashSet<&'s str>,
 }
@@ -134,34 +135,34 @@ impl<'s> Links<'s> {
     }
 
     fn add(&mut self, link: Link<'s>) {
-        let arrays = [&*link.first[New].array, link.second.array()];
+        let arrays = [&link.first[New].array, link.second.array()];
         if arrays[0] != arrays[1] {
             arrays.into_iter().for_each(|array| self.by_array.entry(array).or_default().push(link));
         }
     }
 
-    /// Returns the names of the arrays that have links, in alphabetical order.
-    pub(super) fn arrays(&self) -> impl Iterator<Item = &'s str> {
-        self.by_array.keys().copied()
+    /// Returns the arrays that have links, in alphabetical order.
+    pub(super) fn arrays(&self) -> impl Iterator<Item = &'s EntityId> {
+        BTreeSet::from_iter(self.by_array.keys().copied()).into_iter()
     }
 
-    pub(super) fn of(&self, array: &str) -> impl Iterator<Item = Link<'s>> {
+    pub(super) fn of(&self, array: &EntityId) -> impl Iterator<Item = Link<'s>> {
         self.by_array.get(array).into_iter().flatten().copied()
     }
 
     /// Returns the links of a dummy array with its actual arguments.
-    pub(super) fn calls(&self, dummy: &str) -> impl Iterator<Item = Link<'s>> {
+    pub(super) fn calls(&self, dummy: &EntityId) -> impl Iterator<Item = Link<'s>> {
         self.of(dummy).filter(move |link| matches!(link.second, End::Dummy(_)) && link.second.array() == dummy)
     }
 
     /// Returns whether a dummy array may get actual arguments through calls that are not known.
     pub(super) fn has_unknown_callers(&self, (procedure, _): Dummy<'_>) -> bool {
-        self.indirect_procedures.contains(plain_name(&procedure.name)) || procedure.kind == UnitKind::InterfaceBody
+        self.indirect_procedures.contains(procedure.path.name()) || procedure.kind == UnitKind::InterfaceBody
     }
 
     /// Returns whether each actual argument of a dummy array has a link with it.
     pub(super) fn has_all_calls(&self, dummy: Dummy<'_>) -> bool {
-        !self.has_unknown_callers(dummy) && !self.newly_passed.contains(dummy.1.array.as_str())
+        !self.has_unknown_callers(dummy) && !self.newly_passed.contains(&dummy.1.array)
     }
 }
 

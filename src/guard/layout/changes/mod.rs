@@ -18,6 +18,7 @@ mod written;
 use std::collections::BTreeMap;
 
 use camfort_project::workspace::Side::{New, Old};
+use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::declarations::{BoundNames, DeclarationPair, add_declarations};
@@ -31,37 +32,38 @@ use super::array_report::ArrayReport;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, Renamings};
 use crate::snapshot::affine::{is_zero, names_in_list};
-use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot, unqualified_name};
+use crate::snapshot::designators::last_name;
+use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
 
 /// The maximum number of times that layouts are passed on through all links and bounds.
 const MAX_PASSES: usize = 16;
 
 /// The arrays whose declarations or allocations differ between the two program versions.
 pub(crate) struct ChangedArrays<'s> {
-    declarations: FxHashMap<String, DeclarationPair<'s>>,
-    layouts: FxHashMap<String, LayoutChange>,
+    declarations: FxHashMap<EntityId, DeclarationPair<'s>>,
+    layouts: FxHashMap<EntityId, LayoutChange>,
     /// The arrays that need new bounds to follow an array that they meet.
-    followers: BTreeMap<&'s str, Follower<'s>>,
+    followers: BTreeMap<&'s EntityId, Follower<'s>>,
     /// The dummy arrays of general helpers, which do not follow their actual arguments.
-    helpers: FxHashMap<&'s str, Helper>,
+    helpers: FxHashMap<&'s EntityId, Helper>,
     /// The dummy arrays that have changed as all their actual arguments have.
-    confirmed_dummies: FxHashSet<&'s str>,
+    confirmed_dummies: FxHashSet<&'s EntityId>,
     /// The arrays that take their layout from others: from actual arguments, targets or the arrays in their bounds.
-    inherited: FxHashSet<&'s str>,
+    inherited: FxHashSet<&'s EntityId>,
     /// The inquiries in bounds such as `w(size(q,1),size(q,2))`, through which an array follows a swap.
     following_inquiries: Vec<&'s Provenance>,
     /// The arrays whose uses have a new layout, but whose bounds do not.
-    forgotten: FxHashSet<&'s str>,
+    forgotten: FxHashSet<&'s EntityId>,
     /// The new names of the units and arrays that were renamed.
     pub renamings: Renamings,
 }
 
 impl<'s> ChangedArrays<'s> {
     pub(crate) fn new(versions: &AlignedVersions<'s>) -> Self {
-        let mut declarations: FxHashMap<String, DeclarationPair<'s>> = FxHashMap::default();
-        let old_name = |array: &str| versions.renamings.current_name(array);
+        let mut declarations: FxHashMap<EntityId, DeclarationPair<'s>> = FxHashMap::default();
+        let old_name = |array: &EntityId| versions.renamings.current_name(array);
         add_declarations(&mut declarations, versions.old, &old_name, |pair| &mut pair.old);
-        add_declarations(&mut declarations, versions.new, &str::to_owned, |pair| &mut pair.new);
+        add_declarations(&mut declarations, versions.new, &EntityId::clone, |pair| &mut pair.new);
 
         let sources = SourceVersions::new([&versions.old.source, &versions.new.source]);
         for pair in declarations.values_mut().filter(|pair| pair.differs_only_by_configuration(&sources)) {
@@ -84,7 +86,7 @@ impl<'s> ChangedArrays<'s> {
 
         for (array, layout) in forgotten::layouts_of_uses(versions, &changes) {
             changes.forgotten.insert(array);
-            changes.layouts.insert(array.to_owned(), layout);
+            changes.layouts.insert(array.clone(), layout);
         }
         if !changes.forgotten.is_empty() {
             changes.spread_layouts(versions);
@@ -109,7 +111,7 @@ impl<'s> ChangedArrays<'s> {
     }
 
     /// Returns whether the bounds of an array were forgotten when its uses got a new layout.
-    pub(crate) fn has_forgotten_bounds(&self, array: &str) -> bool {
+    pub(crate) fn has_forgotten_bounds(&self, array: &EntityId) -> bool {
         self.forgotten.contains(array)
     }
 
@@ -119,23 +121,23 @@ impl<'s> ChangedArrays<'s> {
     }
 
     /// Returns whether all declarations and allocations of an array now give it the same bounds.
-    pub(crate) fn has_unique_bounds(&self, array: &str) -> bool {
+    pub(crate) fn has_unique_bounds(&self, array: &EntityId) -> bool {
         self.declarations.get(array).is_some_and(|DeclarationPair { new, .. }| {
             new.allocations.len() <= 1 && new.declarations.windows(2).all(|pair| pair[0].bounds == pair[1].bounds)
         })
     }
 
     /// Returns whether either version allocates an array with explicit bounds.
-    pub(crate) fn is_allocated(&self, array: &str) -> bool {
+    pub(crate) fn is_allocated(&self, array: &EntityId) -> bool {
         self.declarations
             .get(array)
             .is_some_and(|pair| !pair.old.allocations.is_empty() || !pair.new.allocations.is_empty())
     }
 
     /// Returns the arrays that changed.
-    pub(crate) fn changed_arrays(&self) -> impl Iterator<Item = (&str, &LayoutChange)> {
+    pub(crate) fn changed_arrays(&self) -> impl Iterator<Item = (&EntityId, &LayoutChange)> {
         let layouts = self.layouts.iter().filter(|(_, layout)| !layout.is_identity());
-        layouts.map(|(array, layout)| (array.as_str(), layout))
+        layouts.map(|(array, layout)| (array, layout))
     }
 
     /// Returns whether an old and a new declaration are those of one array.
@@ -144,17 +146,17 @@ impl<'s> ChangedArrays<'s> {
     }
 
     /// Returns whether the subscripts of an array have to change.
-    pub(crate) fn moves_indices(&self, array: &str) -> bool {
+    pub(crate) fn moves_indices(&self, array: &EntityId) -> bool {
         self.layouts.get(array).is_some_and(LayoutChange::moves_indices)
     }
 
     /// Returns whether the bounds of an array differ only because the versions were read in other configurations.
-    pub(crate) fn is_reconfigured(&self, array: &str) -> bool {
+    pub(crate) fn is_reconfigured(&self, array: &EntityId) -> bool {
         self.declarations.get(array).is_some_and(|pair| pair.is_reconfigured)
     }
 
     /// Returns whether the indices of an array are higher or lower than before.
-    pub(crate) fn shifts_indices(&self, array: &str) -> bool {
+    pub(crate) fn shifts_indices(&self, array: &EntityId) -> bool {
         self.layouts.get(array).is_some_and(LayoutChange::shifts_indices)
     }
 
@@ -162,21 +164,21 @@ impl<'s> ChangedArrays<'s> {
     pub(super) fn sizes_of_shifted_arrays(&self) -> FxHashSet<String> {
         let shifted_arrays = self.layouts.keys().filter(|array| self.shifts_indices(array));
         let bounds = shifted_arrays.filter_map(|array| self.bounds(array)).flatten();
-        bounds.flat_map(names_in_list).map(|name| unqualified_name(name).to_owned()).collect()
+        bounds.flat_map(names_in_list).map(|name| last_name(name).to_owned()).collect()
     }
 
     /// Returns the bounds of an array's declaration or allocation in both versions.
-    pub(crate) fn bounds(&self, array: &str) -> Option<BoundsPair<'s>> {
+    pub(crate) fn bounds(&self, array: &EntityId) -> Option<BoundsPair<'s>> {
         self.declarations.get(array)?.bounds()
     }
 
     /// Returns the current units that declare or allocate an array.
-    pub(super) fn units_with_bounds(&self, array: &str) -> impl Iterator<Item = &'s UnitSnapshot> {
+    pub(super) fn units_with_bounds(&self, array: &EntityId) -> impl Iterator<Item = &'s UnitSnapshot> {
         self.declarations.get(array).into_iter().flat_map(|pair| pair.new.units.iter().copied())
     }
 
     /// Returns the current declaration of an array, preferably one that the old version lacks.
-    pub(super) fn declaration(&self, array: &str) -> Option<&'s ArrayDeclaration> {
+    pub(super) fn declaration(&self, array: &EntityId) -> Option<&'s ArrayDeclaration> {
         self.declarations.get(array)?.changed_declaration()
     }
 
@@ -188,35 +190,35 @@ impl<'s> ChangedArrays<'s> {
     }
 
     /// Returns whether an array is allocatable or a pointer, so that its bounds are passed with it.
-    pub(crate) fn has_deferred_shape(&self, array: &str) -> bool {
+    pub(crate) fn has_deferred_shape(&self, array: &EntityId) -> bool {
         self.declaration(array).is_some_and(ArrayDeclaration::has_deferred_shape)
     }
 
     /// Returns the preprocessor branch of each declaration of a changed array that still has the old bounds.
-    pub(crate) fn stale_branches(&self, array: &str) -> Vec<u64> {
+    pub(crate) fn stale_branches(&self, array: &EntityId) -> Vec<u64> {
         let declarations = self.declarations.get(array).into_iter().flat_map(DeclarationPair::stale_declarations);
         declarations.map(|declaration| declaration.written_bounds.branch).collect()
     }
 
     /// Returns the change of dimensions for each array whose subscripts change in a known way.
-    pub(crate) fn changed_layouts(&self) -> FxHashMap<String, LayoutChange> {
+    pub(crate) fn changed_layouts(&self) -> FxHashMap<EntityId, LayoutChange> {
         let changes = self.layouts.iter().filter(|(_, layout)| layout.is_known && layout.moves_indices());
         changes.map(|(array, layout)| (array.clone(), layout.clone())).collect()
     }
 
     /// Returns whether the dimensions of an array changed.
-    pub(crate) fn is_changed(&self, array: &str) -> bool {
+    pub(crate) fn is_changed(&self, array: &EntityId) -> bool {
         self.layouts.get(array).is_some_and(|layout| !layout.is_identity())
     }
 
     /// Returns the mapping from an array's old dimensions to its new dimensions. `rank` is the rank to assume if the
     /// array did not change.
-    pub(crate) fn layout(&self, array: &str, rank: usize) -> LayoutChange {
+    pub(crate) fn layout(&self, array: &EntityId, rank: usize) -> LayoutChange {
         self.layouts.get(array).cloned().unwrap_or_else(|| LayoutChange::identity(rank))
     }
 
     /// Returns whether an array inherits its layout or has bounds that imply it, whatever its uses say.
-    pub(crate) fn is_implied_by_bounds(&self, array: &str) -> bool {
+    pub(crate) fn is_implied_by_bounds(&self, array: &EntityId) -> bool {
         if self.inherited.contains(array) {
             return true;
         }
@@ -234,9 +236,8 @@ impl<'s> ChangedArrays<'s> {
     }
 
     /// Returns a report for each array whose declaration changed.
-    pub(crate) fn reports(&self, program: &Snapshot) -> FxHashMap<String, ArrayReport> {
-        let dummies =
-            program.units.iter().flat_map(|unit| unit.dummies.iter().map(|name| format!("{}::{name}", unit.name)));
+    pub(crate) fn reports(&self, program: &Snapshot) -> FxHashMap<EntityId, ArrayReport> {
+        let dummies = program.units.iter().flat_map(|unit| unit.dummies.iter().map(|name| unit.path.entity(name)));
         let dummies = FxHashSet::from_iter(dummies);
 
         let mut arrays = FxHashMap::default();
@@ -257,9 +258,9 @@ impl<'s> ChangedArrays<'s> {
                     && !layout.is_identity()
                     && !self.has_forgotten_bounds(name)
                     && (!dummies.contains(name)
-                        || self.confirmed_dummies.contains(name.as_str())
+                        || self.confirmed_dummies.contains(name)
                         || !layout.is_resized() && self.is_implied_by_bounds(name)),
-                is_inherited: self.inherited.contains(name.as_str())
+                is_inherited: self.inherited.contains(name)
                     && declarations.bounds().is_some_and(|[old, new]| old == new),
                 has_table: false,
                 layout,
@@ -277,8 +278,8 @@ impl<'s> ChangedArrays<'s> {
 /// Deduces the layout of each array whose bounds or subscripts changed, from these alone.
 fn deduce_layouts(
     versions: &AlignedVersions<'_>,
-    declarations: &FxHashMap<String, DeclarationPair<'_>>,
-) -> FxHashMap<String, LayoutChange> {
+    declarations: &FxHashMap<EntityId, DeclarationPair<'_>>,
+) -> FxHashMap<EntityId, LayoutChange> {
     // `a(n,n)` looks the same after a swap, so an array whose subscripts changed is a candidate too.
     let moved_arrays = versions.arrays_with_changed_subscripts();
     let mut bounds = FxHashMap::default();
@@ -286,8 +287,8 @@ fn deduce_layouts(
     for (array, pair) in declarations {
         let Some([old, new]) = pair.bounds() else { continue };
         bound_names.add(array, [old, new]);
-        if old != new || moved_arrays.contains(array.as_str()) {
-            bounds.insert(array.as_str(), [old, new]);
+        if old != new || moved_arrays.contains(array) {
+            bounds.insert(array, [old, new]);
         }
     }
 
@@ -302,7 +303,7 @@ fn deduce_layouts(
         declarations[array].account_for_edited_width(&mut layout);
         layout.is_known &= !layout.moves_indices() || declarations[array].has_one_layout(&layout);
         declarations[array].account_for_single_elements(&mut layout);
-        layouts.insert(array.to_owned(), layout);
+        layouts.insert(array.clone(), layout);
     }
     withdraw_lone_swaps(&mut layouts, &uses, &|array| bounds[array][Old] == bounds[array][New]);
     layouts

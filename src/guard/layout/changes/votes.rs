@@ -1,5 +1,6 @@
 //! The uses of an array as evidence for its layout.
 
+use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::MatchedUse;
@@ -54,14 +55,14 @@ pub(super) fn following_statements<'s>(layout: &LayoutChange, uses: &[MatchedUse
 /// Withdraws the swaps for which one formula is the only evidence, because `b(i,j) = a(j,i)` may be a deliberate
 /// transposition. They stay if that formula follows the swap of another array too.
 pub(super) fn withdraw_lone_swaps(
-    layouts: &mut FxHashMap<String, LayoutChange>,
-    uses: &FxHashMap<&str, Vec<MatchedUse<'_>>>,
-    has_same_bounds: &dyn Fn(&str) -> bool,
+    layouts: &mut FxHashMap<EntityId, LayoutChange>,
+    uses: &FxHashMap<&EntityId, Vec<MatchedUse<'_>>>,
+    has_same_bounds: &dyn Fn(&EntityId) -> bool,
 ) {
     let mut lone_swaps = Vec::new();
     let mut moved_arrays = FxHashSet::default();
     for (array, layout) in layouts.iter().filter(|(_, layout)| layout.moves_dimensions()) {
-        let uses = uses.get(array.as_str()).map(Vec::as_slice).unwrap_or_default();
+        let uses = uses.get(array).map(Vec::as_slice).unwrap_or_default();
         if has_same_bounds(array)
             && let [statement] = following_statements(layout, uses)[..]
         {
@@ -72,7 +73,7 @@ pub(super) fn withdraw_lone_swaps(
     }
 
     for (array, statement) in lone_swaps {
-        if !statement.uses.iter().any(|array_use| moved_arrays.contains(&*array_use.array)) {
+        if !statement.uses.iter().any(|array_use| moved_arrays.contains(&array_use.array)) {
             layouts.remove(&array);
         }
     }

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use camfort_semantics::identity::{EntityId, UnitPath};
 use rustc_hash::FxHashSet;
 
 use super::ChangedArrays;
 use crate::align::AlignedVersions;
 use crate::layout::calls::{dummy_declaration, procedures_by_name};
-use crate::snapshot::{StatementSnapshot, UseKind, host_name, plain_name, unqualified_name};
+use crate::snapshot::{StatementSnapshot, UseKind};
 
 impl ChangedArrays<'_> {
     /// Returns the names of the changed arrays and the followers that other files may use, and of the procedures that
@@ -18,15 +19,14 @@ impl ChangedArrays<'_> {
             if let UseKind::Argument(procedure, Some(_)) = &array_use.role
                 && self.is_changed(&array_use.array)
             {
-                words.insert(procedure.trim_start_matches('%').to_owned());
+                words.insert(procedure.text().to_owned());
             }
         }
 
-        let modules = FxHashSet::from_iter(versions.new.modules().map(|module| module.name.as_str()));
+        let modules = FxHashSet::from_iter(versions.new.modules().map(|module| &module.path));
         for array in self.changed_arrays().map(|(array, _)| array).chain(self.followers.keys().copied()) {
-            let owner = host_name(array);
-            let is_shared = owner.is_empty() || modules.contains(owner);
-            words.insert(if is_shared { unqualified_name(array) } else { plain_name(owner) }.to_owned());
+            let procedure = array.unit().filter(|owner| !modules.contains(owner));
+            words.insert(procedure.map_or(array.name(), UnitPath::name).to_owned());
         }
         words
     }
@@ -39,7 +39,7 @@ impl ChangedArrays<'_> {
         }
 
         let procedures = procedures_by_name(versions.new);
-        let lacks_bounds = |array: &str| {
+        let lacks_bounds = |array: &EntityId| {
             !self.declarations.contains_key(array) || self.has_deferred_shape(array) && !self.is_allocated(array)
         };
         for unit in &versions.new.units {
@@ -48,10 +48,10 @@ impl ChangedArrays<'_> {
                     uses.iter().filter(|partner| partner.spanned_dimensions != 0 && lacks_bounds(&partner.array))
                 {
                     let operands =
-                        uses.iter().filter(|other| partner.is_combined_with(other)).map(|other| &*other.array);
-                    let dummy = dummy_declaration(&procedures, unit, partner).map(|(_, dummy)| dummy.array.as_str());
+                        uses.iter().filter(|other| partner.is_combined_with(other)).map(|other| &other.array);
+                    let dummy = dummy_declaration(&procedures, unit, partner).map(|(_, dummy)| &dummy.array);
                     if operands.chain(dummy).any(|array| self.is_changed(array)) && !unit.declares(&partner.array) {
-                        names.insert(unqualified_name(&partner.array).to_owned());
+                        names.insert(partner.array.name().to_owned());
                     }
                 }
             }

@@ -4,6 +4,7 @@ use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashSet;
 
 use crate::snapshot::affine::names_in;
+use crate::snapshot::designators::parts;
 use crate::snapshot::written::{UnexpandedSource, WrittenBounds};
 
 /// The unexpanded source text of the old and the new version.
@@ -49,5 +50,5 @@ impl<'s> SourceVersions<'s> {
 }
 
 fn mentions_any(text: &str, names: &FxHashSet<&str>) -> bool {
-    names_in(text).flat_map(|path| path.split('%')).any(|name| names.contains(name))
+    names_in(text).flat_map(parts).any(|name| names.contains(name.text()))
 }

@@ -3,6 +3,7 @@
 //! Their dimensions must correspond, which the layouts show, and their extents must still agree.
 
 use camfort_project::workspace::Side::New;
+use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use super::{ComparedStatement, UseContext};
@@ -16,9 +17,7 @@ use crate::layout::subscripts::UseVerdict;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, is_zero};
 use crate::snapshot::footprints::substituted_subscript;
-use crate::snapshot::{
-    ArrayDeclaration, ArrayUse, DeclarationKind, UseKind, plain_name, subscripts_text, unqualified_name,
-};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, UseKind, subscripted};
 
 /// A use that was a whole array or a section.
 pub(super) struct Operand {
@@ -58,7 +57,7 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Returns the fault of two operands. For example, `a = b` no longer conforms if only `a` has gained a halo.
     fn conformity(&self, operands @ [first, second]: [&Operand; 2], context: &UseContext<'s>) -> Option<UseVerdict> {
         let uses = operands.map(|operand| &self.statement().uses[operand.position]);
-        let arrays = uses.map(|array_use| &*array_use.array);
+        let arrays = uses.map(|array_use| &array_use.array);
         let sites = [self.sites([&first.old, uses[0]], context), self.sites([&second.old, uses[1]], context)];
         let parties = [self.shapes.party(sites[0], &first.shape), self.shapes.party(sites[1], &second.shape)];
         let meeting = &self.meeting(sites[0], parties, arrays, context);
@@ -143,7 +142,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let verdict = match old_dummy.filter(|(_, dummy)| dummy.bounds.len() == shape.old_rank).zip(new_dummy) {
             Some(dummies) => self.dummy_verdict(uses, dummies.into(), shape, context),
             None if selects_other_callee || self.may_affect_callee(new, shape, declaration) => {
-                let procedure = quoted(procedure.trim_start_matches('%'));
+                let procedure = quoted(procedure.text());
                 let message =
                     message!(quoted(&new.text()), " is passed to ", procedure, ", which may depend on the old layout");
                 UseVerdict::not_compared(Doubt::Callee, message)
@@ -167,7 +166,7 @@ impl<'s> ComparedStatement<'_, 's> {
         context: &UseContext<'s>,
     ) -> UseVerdict {
         let (callee, dummy) = dummies[New];
-        let arrays = [&*uses[New].array, &dummy.array];
+        let arrays = [&uses[New].array, &dummy.array];
         let dummy_shape = &ShapeChange::of_array(&self.changes.layout(&dummy.array, dummy.bounds.len()));
         let sites = self.sites(uses, context);
         let parties = [self.shapes.party(sites, shape), Party::dummy(dummies, sites, dummy_shape)];
@@ -215,7 +214,7 @@ impl<'s> ComparedStatement<'_, 's> {
         &self,
         sites: [Site<'s, 'm>; 2],
         parties: [Party<'s>; 2],
-        arrays: [&str; 2],
+        arrays: [&EntityId; 2],
         context: &'m UseContext<'s>,
     ) -> Meeting<'m, 's> {
         let has_changed_layout = arrays.iter().any(|array| self.changes.is_changed(array));
@@ -224,7 +223,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Compares the extents of two arrays. Forgotten bounds are reported once, and not wherever their array meets
     /// another.
-    fn agreement(&self, meeting: &Meeting<'_, 's>, arrays: [&str; 2]) -> Agreement {
+    fn agreement(&self, meeting: &Meeting<'_, 's>, arrays: [&EntityId; 2]) -> Agreement {
         if arrays.iter().any(|array| self.changes.has_forgotten_bounds(array)) {
             return Agreement::Kept;
         }
@@ -236,15 +235,15 @@ impl<'s> ComparedStatement<'_, 's> {
         self.shapes.change_of_fit(meeting).is_gt()
     }
 
-    fn may_have_other_dimensions(&self, arrays: [&str; 2]) -> bool {
+    fn may_have_other_dimensions(&self, arrays: [&EntityId; 2]) -> bool {
         arrays.iter().any(|array| self.changes.layout(array, 0).may_have_other_dimensions())
     }
 
     /// Blames the array that has kept its layout, if the other has not.
-    fn odd_one_out(&self, arrays: [&str; 2]) -> Option<Cause> {
+    fn odd_one_out(&self, arrays: [&EntityId; 2]) -> Option<Cause> {
         let unchanged = Vec::from_iter(arrays.into_iter().filter(|array| !self.changes.is_changed(array)));
         let [array] = unchanged[..] else { return None };
-        Some(Cause::Bounds(array.to_owned()))
+        Some(Cause::Bounds(array.clone()))
     }
 
     /// Returns whether a dummy array that takes a sequence of elements gets the same ones at the same places, although
@@ -299,8 +298,8 @@ struct ArgumentFault<'s> {
 
 impl<'s> ArgumentFault<'s> {
     fn new(actual: &ArrayUse, (callee, declaration): Dummy<'s>, cause: Option<Cause>) -> Self {
-        let procedure = quoted(plain_name(&callee.name));
-        let dummy = format!("{}{}", unqualified_name(&declaration.array), subscripts_text(&declaration.bounds));
+        let procedure = quoted(callee.path.name());
+        let dummy = subscripted(declaration.array.name(), &declaration.bounds);
         let dummy = message!("the dummy argument ", quoted(&dummy), " of ", procedure);
         ArgumentFault { declaration, procedure, actual: quoted(&actual.text()), dummy, cause }
     }

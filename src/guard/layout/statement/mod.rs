@@ -11,6 +11,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use camfort_project::workspace::Side::New;
+use camfort_semantics::identity::EntityId;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -30,7 +31,8 @@ use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, is_zero, names_in_list, renamed_sum, replace_references};
-use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind, unqualified_name};
+use crate::snapshot::designators::last_name;
+use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
 const MAX_NESTED_USES: usize = 32;
@@ -90,7 +92,7 @@ impl<'s> ComparedStatement<'_, 's> {
     }
 
     /// Classifies every array use in the statement. A use of an unchanged array is reported unless it is up to date.
-    pub(crate) fn classify_uses(self, arrays: &mut FxHashMap<String, ArrayReport>) {
+    pub(crate) fn classify_uses(self, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
         let statement = self.statement();
         let context = self.context();
         let verdicts = match &context {
@@ -107,7 +109,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Reports the shapes that an edit of the statement has broken, although no layout concerns it. In
     /// `call f(a, 1-h, n+h)`, the declaration of `a` may be the edit that was forgotten.
-    pub(crate) fn report_broken_shapes(self, arrays: &mut FxHashMap<String, ArrayReport>) {
+    pub(crate) fn report_broken_shapes(self, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
         let uses = &self.statement().uses;
         let Some((old_unit, old_index)) = self.loops.old_version(self.index) else { return };
         if uses.iter().all(|array_use| array_use.spanned_dimensions == 0)
@@ -128,7 +130,7 @@ impl<'s> ComparedStatement<'_, 's> {
         array_use: &ArrayUse,
         verdict: UseVerdict,
         context: Option<&UseContext<'_>>,
-        arrays: &mut FxHashMap<String, ArrayReport>,
+        arrays: &mut FxHashMap<EntityId, ArrayReport>,
     ) {
         let repair = context.and_then(|context| self.repair(array_use, &verdict, context));
         let UseVerdict { class, message, wrong_subscripts, cause, disagreement, repair: _ } = verdict;
@@ -142,7 +144,7 @@ impl<'s> ComparedStatement<'_, 's> {
             repair,
             statement_location: self.statement().provenance.clone(),
             branch: array_use.subscripts.is_some().then_some(self.statement().branch),
-            ..ComparedUse::new(class, &array_use.provenance, &self.unit.name, message.into_message())
+            ..ComparedUse::new(class, &array_use.provenance, &self.unit.path, message.into_message())
         });
     }
 
@@ -215,7 +217,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Returns the class that a use would have with a given old version, unless that is a use of another array.
     fn class_if_paired(&self, old: &ArrayUse, new: &ArrayUse, context: &UseContext<'s>) -> Option<UseClass> {
-        if self.changes.renamings.current_name(&old.array) != *new.array {
+        if self.changes.renamings.current_name(&old.array) != new.array {
             return None;
         }
         let layout = self.changes.layout_of_use(new);
@@ -386,9 +388,7 @@ impl<'s> ComparedStatement<'_, 's> {
             ..array_use.clone()
         });
         let names = || names_in_list(new.subscripts.as_deref().unwrap_or_default());
-        let is_changed = |name: &str| {
-            self.changes.changed_arrays().any(|(array, _)| unqualified_name(array) == unqualified_name(name))
-        };
+        let is_changed = |name: &str| self.changes.changed_arrays().any(|(array, _)| array.name() == last_name(name));
         old.inlined_values.as_ref().or(new.inlined_values.as_ref()).is_some()
             && UsePair { old, new, ..pair }.verdict().class == UseClass::UpToDate
             && !names().any(is_changed)

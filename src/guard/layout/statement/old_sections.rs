@@ -1,6 +1,8 @@
 //! Repairs a use with the section that has its old elements, after its array has gained a halo or dimensions of one
 //! element: `a` becomes `a(1:n,:)` or `a(1,:,:)`. The arrays that it meets can then stay as they are.
 
+use camfort_semantics::code::Code;
+use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashSet;
 
 use super::{ComparedStatement, UseContext};
@@ -89,15 +91,14 @@ impl ComparedStatement<'_, '_> {
             let is_valid = new != old && (!has_old_ends || self.accepts_section(array_use, &new));
             return is_valid.then(|| Replacement::of_subscripts(layout, [old, &new]));
         }
-        let items =
-            new.iter().map(|subscript| NewSubscript { stale_position: None, text: Some(subscript.to_string()) });
+        let items = new.iter().map(|subscript| NewSubscript { stale_position: None, text: Some(Code::new(subscript)) });
         let is_valid = (has_old_ends || layout.rank() > layout.old_rank) && self.accepts_section(array_use, &new);
         is_valid.then(|| Replacement::Subscripts(items.collect()))
     }
 
     /// Returns the old lower (0) or upper (1) bound of a current dimension, if that has only gained elements. The bound
     /// is written with LBOUND or UBOUND unless its own names are known to have their old values.
-    fn old_end(&self, array: &str, layout: &LayoutChange, dimension: usize, end: usize) -> Option<SymbolicSum> {
+    fn old_end(&self, array: &EntityId, layout: &LayoutChange, dimension: usize, end: usize) -> Option<SymbolicSum> {
         let gain = &layout.bounds[dimension].growth[end];
         if !is_never_negative(gain) || !self.changes.has_unique_bounds(array) {
             return None;
@@ -115,7 +116,7 @@ impl ComparedStatement<'_, '_> {
             && self
                 .unit
                 .uses()
-                .any(|other| *other.array == *array && other.may_take_shape() && other.operands.shares_bounds);
+                .any(|other| other.array == *array && other.may_take_shape() && other.operands.shares_bounds);
         bound.filter(|bound| is_known(bound) && !may_be_reallocated).or_else(by_inquiry)
     }
 
@@ -132,7 +133,7 @@ impl ComparedStatement<'_, '_> {
                 !(is_whole && array_use.operands.shares_bounds)
             }
             UseKind::Inquiry(name, _) | UseKind::Argument(name, None) => {
-                !BOUND_INQUIRIES.contains(&&**name) && !matches!(&**name, "loc" | "c_loc" | "is_contiguous")
+                !BOUND_INQUIRIES.contains(&name.text()) && !matches!(name.text(), "loc" | "c_loc" | "is_contiguous")
             }
             UseKind::Argument(procedure, Some(_)) => {
                 // A compiler may pass a copy of the section, which no other name and no library must rely on.

@@ -1,6 +1,7 @@
 //! Decides whether new subscripts restore the meaning of a stale use.
 
 use camfort_project::workspace::Side::New;
+use camfort_semantics::identity::EntityId;
 
 use super::{ComparedStatement, UseContext};
 use crate::layout::repair::UseRepair;
@@ -32,7 +33,7 @@ impl ComparedStatement<'_, '_> {
 
     /// Returns whether a name in the bounds of an array still has the value that it had there. That holds for a
     /// constant, and for an argument of the declaring procedure that nothing assigns.
-    pub(super) fn keeps_value_of_bound(&self, array: &str, name: &str) -> bool {
+    pub(super) fn keeps_value_of_bound(&self, array: &EntityId, name: &str) -> bool {
         if self.unit.declares(array) {
             return self.unit.constants.contains_key(name) || self.shapes.sizes(New).is_fixed_argument(self.unit, name);
         }
@@ -75,7 +76,7 @@ impl ComparedStatement<'_, '_> {
             UseKind::Allocate | UseKind::Inquiry(..) => true,
             // A sum would be rounded in another way.
             UseKind::Argument(ref name, None) => {
-                matches!(&**name, "size" | "maxval" | "minval" | "any" | "all" | "count")
+                matches!(name.text(), "size" | "maxval" | "minval" | "any" | "all" | "count")
             }
             // The dummy argument is compared once this use is up to date.
             _ => self.calls.passes_elements(self.unit, array_use),

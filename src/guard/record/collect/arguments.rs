@@ -11,11 +11,12 @@ use camfort_syntax::{Argument, Part, Reference, StatementId};
 use super::{UseCollector, last_list};
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::{Atom, SymbolicSum, sum_of};
+use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArgumentPosition, CallArgument, MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
     /// Visits the arguments of a procedure that is not intrinsic.
-    pub(super) fn collect_call(&mut self, procedure: &Arc<str>, symbol: Option<SymbolId>, call: &'t Reference) {
+    pub(super) fn collect_call(&mut self, procedure: &PartName, symbol: Option<SymbolId>, call: &'t Reference) {
         let Some(part) = call.parts.last() else { return };
         let recorder = self.recorder;
         let names = &self.recorder.tree.names;
@@ -31,7 +32,7 @@ impl<'t> UseCollector<'_, 't> {
         let array_result =
             interface.and_then(|interface| interface.result.as_ref()).filter(|result| result.shape.is_some());
         if let Some(result) = array_result {
-            self.mention(MentionKind::FunctionResult, &format!("{procedure}::{}", result.name), part.name.span);
+            self.mention(MentionKind::FunctionResult(procedure.clone()), &*result.name, part.name.span);
         }
         // A function without an explicit interface returns a scalar.
         let is_external =
@@ -54,7 +55,7 @@ impl<'t> UseCollector<'_, 't> {
             let kind = if is_scalar {
                 UseKind::Sequence
             } else {
-                UseKind::Argument(Arc::clone(procedure), Some(argument_position(recorder, index, argument)))
+                UseKind::Argument(procedure.clone(), Some(argument_position(recorder, index, argument)))
             };
             self.consume(kind, |collector| {
                 collector.operands().may_pass_descriptor = may_pass_descriptor;
@@ -100,7 +101,7 @@ impl<'t> UseCollector<'_, 't> {
         for array_use in arrays {
             array_use.call_arguments = Some(Arc::clone(&arguments));
             if let (Some(specific), UseKind::Argument(procedure, Some(position))) = (&specific, &mut array_use.role) {
-                *procedure = Arc::clone(&specific.name);
+                *procedure = PartName::Plain(Arc::clone(&specific.name));
                 specific.use_keyword(position);
             }
         }
@@ -132,7 +133,7 @@ impl<'t> UseCollector<'_, 't> {
     /// the recorded use includes that dimension.
     pub(super) fn collect_intrinsic(&mut self, function: &'static Intrinsic, call: &'t Reference) {
         let recorder = self.recorder;
-        let name = self.recorder.texts.intern(function.name);
+        let name = PartName::Plain(self.recorder.texts.intern(function.name));
         let Some(list) = last_list(call) else { return };
         if function.depends_on_element_order() {
             let arrays = list.items.iter().filter_map(Argument::expression);
@@ -252,13 +253,13 @@ pub(crate) fn only_specific(file: &FileRecorder<'_>, id: StatementId, call: &Ref
 }
 
 /// Returns the name of the procedure that a reference may call, unless it is intrinsic. A type-bound procedure, whose
-/// target depends on the type, starts with `%`.
+/// target depends on the type, counts as a component.
 pub(crate) fn callee_name(
     file: &FileRecorder<'_>,
     id: StatementId,
     reference: &Reference,
     access: Access,
-) -> Option<Arc<str>> {
+) -> Option<PartName> {
     let (last, parents) = reference.parts.split_last().filter(|(last, _)| !last.lists.is_empty())?;
     let symbol = if parents.is_empty() { file.symbol(id, last.name.name) } else { None };
     let is_call = match access {
@@ -268,8 +269,7 @@ pub(crate) fn callee_name(
             Some(PartClass::Function | PartClass::StatementFunction | PartClass::Unknown)
         ),
     };
-    let prefix = if parents.is_empty() { "" } else { "%" };
-    is_call.then(|| file.texts.intern(format!("{prefix}{}", file.text(last.name.name))))
+    is_call.then(|| PartName::new(file.texts.intern(file.text(last.name.name)), !parents.is_empty()))
 }
 
 /// Returns the keyword of an actual argument, or else its index.

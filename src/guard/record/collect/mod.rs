@@ -9,8 +9,10 @@ mod statements;
 pub(crate) use arguments::{argument_position, callee_name, only_specific};
 
 use std::cell::Cell;
+use std::sync::Arc;
 
 use camfort_semantics::flow::{canonical_symbol, names_in_text, selector_of};
+use camfort_semantics::identity::{DerivedTypeId, EntityId, Owner};
 use camfort_semantics::names::{PartClass, SymbolId, SymbolType};
 use camfort_source::Span;
 use camfort_syntax::intrinsics;
@@ -21,9 +23,8 @@ use super::footprints::IndexValue;
 use super::outline::is_procedure;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, sum_of};
-use crate::snapshot::{
-    ArrayUse, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact, unqualified_name,
-};
+use crate::snapshot::designators::PartName;
+use crate::snapshot::{ArrayUse, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact};
 
 /// A function that returns the value of an index.
 pub(crate) type IndexEvaluator<'e> = &'e dyn Fn(&Expression) -> IndexValue;
@@ -72,7 +73,7 @@ impl<'t> StatementVisitor<'t> for UseCollector<'_, 't> {
         let span = tree.statements[self.id].span;
         for name in names_in_text(tree, &tree.statements[self.id]) {
             self.record_whole_use(Identifier { name, span }, UseKind::Unparsed);
-            self.mention(MentionKind::Unresolved, &format!("%{}", tree.names.text(name)), span);
+            self.mention(MentionKind::Unresolved, PartName::Component(tree.names.text(name)), span);
         }
     }
 }
@@ -217,10 +218,10 @@ impl<'r, 't> UseCollector<'r, 't> {
         self.consume(kind, |collector| collector.expression(value, Access::Read));
     }
 
-    fn mention(&mut self, kind: MentionKind, name: &str, span: Span) {
+    fn mention<'n>(&mut self, kind: MentionKind, name: impl Into<PartName<&'n str>>, span: Span) {
         self.mentions.push(Mention {
             kind,
-            name: self.recorder.texts.intern(name),
+            name: name.into().map(|name| self.recorder.texts.intern(name)),
             list: None,
             provenance: self.recorder.provenance(span),
         });
@@ -246,8 +247,8 @@ impl<'r, 't> UseCollector<'r, 't> {
         }
 
         let array = match (recorder.defined_type(self.id), symbol) {
-            (Some(type_name), _) => format!("{type_name}%{text}"),
-            (None, Some(symbol)) if recorder.resolved.symbol(symbol).shape.is_some() => recorder.array_name(symbol),
+            (Some(owner), _) => owner.component(text),
+            (None, Some(symbol)) if recorder.resolved.symbol(symbol).shape.is_some() => recorder.identity(symbol),
             (None, _) => return,
         };
         self.consume(role.clone(), |collector| collector.record_use(role, array, (text, name.span), None, u16::MAX));
@@ -256,8 +257,8 @@ impl<'r, 't> UseCollector<'r, 't> {
     fn mention_reallocation(&mut self, array: &Reference) {
         let Some((last, parents)) = array.parts.split_last() else { return };
         let name = match self.recorder.resolved.symbol_at(self.id, last.name.name) {
-            Some(symbol) if parents.is_empty() => unqualified_name(&self.array_of(symbol)).to_owned(),
-            _ => format!("%{}", self.recorder.text(last.name.name)),
+            Some(symbol) if parents.is_empty() => PartName::Plain(Arc::from(self.array_of(symbol).name())),
+            _ => PartName::Component(Arc::from(self.recorder.text(last.name.name))),
         };
         self.mention(MentionKind::Reallocation, &name, array.span());
     }
@@ -265,7 +266,7 @@ impl<'r, 't> UseCollector<'r, 't> {
     fn mention_structure(&mut self, kind: MentionKind, type_: Option<SymbolType>, span: Span) {
         let resolved = self.recorder.resolved;
         for id in type_.into_iter().flat_map(|type_| resolved.contained_types(type_)) {
-            resolved.ancestors(id).for_each(|table| self.mention(kind, &table.name, span));
+            resolved.ancestors(id).for_each(|table| self.mention(kind.clone(), &*table.name, span));
         }
     }
 
@@ -285,7 +286,6 @@ impl<'r, 't> UseCollector<'r, 't> {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let classes = resolved.classify(tree, self.id, reference);
         let callee = callee_name(self.recorder, self.id, reference, access);
-        let mut path = String::new();
         let mut type_ = None::<SymbolType>;
         for (part_index, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
             let name = tree.names.text(part.name.name);
@@ -296,13 +296,11 @@ impl<'r, 't> UseCollector<'r, 't> {
                 Some((component, _)) => component.type_,
                 None => symbol.and_then(|symbol| resolved.symbol(symbol).type_),
             };
-            let part_name = if part_index == 0 { name.to_owned() } else { format!("%{name}") };
-            path += &part_name;
             let span = Span::new(reference.parts[0].name.span.start, part.end());
 
             let is_doubtful = symbol.is_some_and(|symbol| resolved.symbol(symbol).is_doubtful);
             if (*class == PartClass::Unknown || is_doubtful) && !(is_last && access == Access::Called) {
-                self.mention(MentionKind::Unresolved, &part_name, span);
+                self.mention(MentionKind::Unresolved, PartName::new(name, part_index > 0), span);
                 self.operands().has_unknown_shape |= is_last && part.lists.is_empty();
             }
 
@@ -311,8 +309,9 @@ impl<'r, 't> UseCollector<'r, 't> {
             } else if let PartClass::Array { rank } = *class {
                 let array = match (symbol, component) {
                     (Some(symbol), _) => self.array_of(symbol),
-                    (None, Some((_, owner))) => format!("{}%{name}", owner.name),
-                    (None, None) => part_name,
+                    (None, Some((_, owner))) => self.recorder.component(owner, name),
+                    (None, None) if part_index == 0 => EntityId::new(Owner::Unknown, name),
+                    (None, None) => DerivedTypeId::default().component(name),
                 };
                 let list = part.lists.first();
                 let is_bounds = is_last && role == UseKind::Allocate;
@@ -325,6 +324,7 @@ impl<'r, 't> UseCollector<'r, 't> {
                     _ if spanned_dimensions != 0 || is_last && !self.consumer.is_operand => role.clone(),
                     _ => UseKind::Read,
                 };
+                let path = self.recorder.path(&reference.parts[..=part_index]);
                 self.record_use(role, array, (&path, span), list, spanned_dimensions);
                 self.collect_indices(part);
             } else if is_last
@@ -361,14 +361,14 @@ impl<'r, 't> UseCollector<'r, 't> {
         (0..16).filter(is_spanned).map(|dimension| 1 << dimension).sum()
     }
 
-    /// Returns the qualified name of an array. An associate name for a whole array or component is an alias of it.
-    fn array_of(&self, symbol: SymbolId) -> String {
+    /// Returns the identity of an array. An associate name for a whole array or component is an alias of it.
+    fn array_of(&self, symbol: SymbolId) -> EntityId {
         let symbol = canonical_symbol(self.recorder.resolved, symbol);
-        self.associated_component(symbol).unwrap_or_else(|| self.recorder.array_name(symbol))
+        self.associated_component(symbol).unwrap_or_else(|| self.recorder.identity(symbol))
     }
 
-    /// Returns the qualified name of the array component that a name denotes, as `t` does in `associate (t => grid%t)`.
-    fn associated_component(&self, symbol: SymbolId) -> Option<String> {
+    /// Returns the identity of the array component that a name denotes, as `t` does in `associate (t => grid%t)`.
+    fn associated_component(&self, symbol: SymbolId) -> Option<EntityId> {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let (statement, selector) = selector_of(tree, resolved, symbol)?;
         let ExpressionKind::Reference(reference) = &selector.kind else { return None };
@@ -377,13 +377,13 @@ impl<'r, 't> UseCollector<'r, 't> {
         let name = tree.names.text(last.name.name);
         let (component, owner) =
             resolved.component_with_owner(resolved.type_of(tree, statement, &parent)?.derived()?, name)?;
-        component.shape.as_ref().map(|_| format!("{}%{name}", owner.name))
+        component.shape.as_ref().map(|_| self.recorder.component(owner, name))
     }
 
     fn record_use(
         &mut self,
         role: UseKind,
-        array: String,
+        array: EntityId,
         (path, span): (&str, Span),
         list: Option<&'t ArgumentList>,
         spanned_dimensions: u16,
@@ -421,7 +421,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         self.uses.push(ArrayUse {
             written_bounds,
             role,
-            array: recorder.texts.intern(array),
+            array,
             name: recorder.texts.intern(path),
             values,
             inlined_values,
@@ -446,7 +446,7 @@ pub(crate) fn has_defined_operator(kind: &ExpressionKind) -> bool {
 /// Returns whether a use of a structure depends on the order of the elements of its components.
 fn depends_on_storage(role: &UseKind) -> bool {
     matches!(role, UseKind::InputOutput | UseKind::Equivalence)
-        || matches!(role, UseKind::Argument(name, None) if &**name == "transfer")
+        || matches!(role, UseKind::Argument(name, None) if name.text() == "transfer")
 }
 
 fn last_list(reference: &Reference) -> Option<&ArgumentList> {

@@ -8,7 +8,7 @@ use thin_vec::ThinVec;
 
 use super::{UseCollector, last_list};
 use crate::snapshot::affine::{SymbolicSubscript, sum_of};
-use crate::snapshot::{ArrayUse, LoopBounds, MentionKind, UseKind, plain_name};
+use crate::snapshot::{ArrayUse, LoopBounds, MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement depends on the order of elements")]
@@ -17,8 +17,8 @@ impl<'t> UseCollector<'_, 't> {
             StatementKind::Assignment { target, value } => self.collect_assignment(target, value),
             // The procedure may get its arguments through the entry, whose calls are not compared.
             StatementKind::Entry { name, .. } => {
-                let unit = self.recorder.tree.unit_of[self.id].map(|unit| self.recorder.tree.unit_path(unit));
-                self.mention(MentionKind::Procedure, plain_name(&unit.unwrap_or_default()), name.span);
+                let unit = self.recorder.tree.unit_of[self.id].map(|unit| self.recorder.tree.unit_label(unit));
+                self.mention(MentionKind::Procedure, unit.unwrap_or_default(), name.span);
             }
             StatementKind::PointerAssignment { target, value } => self.collect_pointer_assignment(target, value),
             StatementKind::Allocate { type_spec, objects, options } => {

@@ -15,6 +15,7 @@ use std::ops::RangeInclusive;
 use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_semantics::values::ArrayKey;
@@ -33,7 +34,7 @@ use super::collect::argument_position;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
 use crate::snapshot::footprints::{ActualArgument, ConfigurationId, Footprint, FootprintKind, UnitFootprints};
-use crate::snapshot::{Provenance, UnitSnapshot, unqualified_name};
+use crate::snapshot::{Provenance, UnitSnapshot};
 
 /// An array of a file: the symbol of its first name, and all its names.
 type FileArray = (Option<SymbolId>, String);
@@ -41,7 +42,7 @@ type FileArray = (Option<SymbolId>, String);
 /// Adds the footprints of a file to its units. A statement has one for each meaning that the
 /// configurations of the preprocessor give it.
 pub(crate) fn record_footprints(view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]) {
-    let mut by_name: FxHashMap<String, UnitFootprints> = FxHashMap::default();
+    let mut by_name: FxHashMap<UnitPath, UnitFootprints> = FxHashMap::default();
     for view in configuration_views(view) {
         let configuration = view.configuration().into();
         let file = FileRecorder::new(view.tree(), view.names());
@@ -56,7 +57,7 @@ pub(crate) fn record_footprints(view: &FileView<'_>, library: &dyn SummaryLibrar
             unit.bounds = footprints.bounds.into_iter().chain(std::mem::take(&mut unit.bounds)).collect();
         }
     }
-    units.iter_mut().for_each(|unit| unit.footprints = by_name.remove(&unit.name).map(Box::new));
+    units.iter_mut().for_each(|unit| unit.footprints = by_name.remove(&unit.path).map(Box::new));
 }
 
 /// Adds the footprints that a unit has in one configuration to those that it has in the earlier ones.
@@ -85,7 +86,7 @@ pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
     let names: FxHashSet<&str> =
         declared_bounds.chain(loops).chain(sections).flat_map(SymbolicSubscript::names).collect();
 
-    let is_array = |dummy: &str| unit.arrays.iter().any(|array| unqualified_name(&array.array) == dummy);
+    let is_array = |dummy: &str| unit.arrays.iter().any(|array| array.array.name() == dummy);
     unit.dummies.iter().filter(|dummy| names.contains(dummy.as_str()) && !is_array(dummy)).cloned().collect()
 }
 
@@ -94,7 +95,7 @@ fn configuration_footprints(
     file: &FileRecorder<'_>,
     configuration: ConfigurationId,
     library: &dyn SummaryLibrary,
-) -> Vec<(String, UnitFootprints)> {
+) -> Vec<(UnitPath, UnitFootprints)> {
     let mut shapes = FxHashMap::default();
     let mut units = Vec::new();
     let specifications = specified_arrays(file.tree);
@@ -135,7 +136,7 @@ fn configuration_footprints(
             }
         }
     }
-    units.into_iter().map(|(unit, _, footprints)| (file.tree.unit_path(unit), footprints)).collect()
+    units.into_iter().map(|(unit, _, footprints)| (file.units[unit].clone(), footprints)).collect()
 }
 
 struct UnitRecorder<'v, 't> {

@@ -1,0 +1,88 @@
+//! The names in a designator such as `grid%nx`, for the analyses that match names without resolving them.
+
+use std::sync::Arc;
+
+use camfort_semantics::identity::EntityId;
+
+/// The lower-case name of one part of a designator. A component is unrelated to a variable with the same name.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) enum PartName<S = Arc<str>> {
+    /// A name that follows no `%`.
+    Plain(S),
+    /// A component or a binding of any type.
+    Component(S),
+}
+
+impl<S> PartName<S> {
+    pub(crate) fn new(text: S, is_component: bool) -> Self {
+        if is_component { PartName::Component(text) } else { PartName::Plain(text) }
+    }
+
+    pub(crate) fn is_component(&self) -> bool {
+        matches!(self, PartName::Component(_))
+    }
+
+    /// Returns the name, unless it is that of a component.
+    pub(crate) fn plain(self) -> Option<S> {
+        if let PartName::Plain(text) = self { Some(text) } else { None }
+    }
+
+    pub(crate) fn map<T>(self, convert: impl FnOnce(S) -> T) -> PartName<T> {
+        match self {
+            PartName::Plain(text) => PartName::Plain(convert(text)),
+            PartName::Component(text) => PartName::Component(convert(text)),
+        }
+    }
+}
+
+impl PartName {
+    pub(crate) fn text(&self) -> &str {
+        let (PartName::Plain(text) | PartName::Component(text)) = self;
+        text
+    }
+
+    pub(crate) fn borrowed(&self) -> PartName<&str> {
+        PartName::new(self.text(), self.is_component())
+    }
+}
+
+impl<'n> PartName<&'n str> {
+    pub(crate) fn text(self) -> &'n str {
+        let (PartName::Plain(text) | PartName::Component(text)) = self;
+        text
+    }
+}
+
+impl<'n> From<&'n str> for PartName<&'n str> {
+    fn from(name: &'n str) -> Self {
+        PartName::Plain(name)
+    }
+}
+
+impl<'n> From<&'n PartName> for PartName<&'n str> {
+    fn from(name: &'n PartName) -> Self {
+        name.borrowed()
+    }
+}
+
+impl<'n> From<&'n EntityId> for PartName<&'n str> {
+    fn from(entity: &'n EntityId) -> Self {
+        PartName::new(entity.name(), entity.is_component())
+    }
+}
+
+/// Returns the names in the text of a designator. The text may start after a subscript, as `%nx` does in `tile(k)%nx`.
+pub(crate) fn parts(designator: &str) -> impl Iterator<Item = PartName<&str>> {
+    let names = designator.split('%').enumerate().filter(|(_, name)| !name.is_empty());
+    names.map(|(position, name)| PartName::new(name, position > 0))
+}
+
+/// Returns the component `nx` for `grid%nx`, and the variable `n` for itself.
+pub(crate) fn last_part(designator: &str) -> PartName<&str> {
+    parts(designator).last().unwrap_or(PartName::Plain(designator))
+}
+
+/// Returns the last name in the text of a designator: `dx` for `g%dx`.
+pub fn last_name(designator: &str) -> &str {
+    last_part(designator).text()
+}
