@@ -563,7 +563,7 @@ fn blank_common_loses_members_like_a_named_block() {
         let before = format!("subroutine put(r)\ncommon {block} x, y\nx = r\ny = 0\nend\n{reader}");
         let after = format!("module m\nreal :: x\nend\nsubroutine put(r)\nuse m\nx = r\nend\n{reader}");
         let [lost, _] = compare_sources(&before, &after).correspondence.unshared_members;
-        assert_eq!(Vec::from_iter(lost), [format!("{block}y")]);
+        assert_eq!(Vec::from_iter(lost.iter().map(ToString::to_string)), [format!("{block}y")]);
     }
 }
 
