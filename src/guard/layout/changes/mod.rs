@@ -136,8 +136,7 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns the arrays that changed.
     pub(crate) fn changed_arrays(&self) -> impl Iterator<Item = (&EntityId, &LayoutChange)> {
-        let layouts = self.layouts.iter().filter(|(_, layout)| !layout.is_identity());
-        layouts.map(|(array, layout)| (array, layout))
+        self.layouts.iter().filter(|(_, layout)| !layout.is_identity())
     }
 
     /// Returns whether an old and a new declaration are those of one array.
