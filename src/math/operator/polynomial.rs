@@ -126,7 +126,14 @@ impl Polynomial {
             return None;
         }
         budget.spend(self.0.len() * other.0.len()).ok()?;
-        let mut terms = Vec::new();
+        // A number changes neither the monomials nor their order.
+        if let [(monomial, number)] = &self.0[..]
+            && *monomial == Monomial::default()
+        {
+            return other.clone().scaled(*number);
+        }
+
+        let mut terms = Vec::with_capacity(self.0.len() * other.0.len());
         for (left, left_coefficient) in &self.0 {
             for (right, coefficient) in
                 other.0.iter().filter(|(right, _)| right.infinitesimal.and(left.infinitesimal).is_none())

@@ -139,6 +139,10 @@ fn subtract(
     budget: &mut Budget,
     visit: &mut dyn FnMut(IndexScheme) -> bool,
 ) -> Result<(), BudgetExhausted> {
+    if covering_schemes.iter().any(|cover| scheme.is_subset(cover)) {
+        return budget.spend(covering_schemes.len() + 1);
+    }
+
     let mut pending: Vec<(IndexScheme, Rc<[&IndexScheme]>)> = vec![(scheme.clone(), covering_schemes.iter().collect())];
     while let Some((part, covering_schemes)) = pending.pop() {
         budget.spend(covering_schemes.len() + 1)?;

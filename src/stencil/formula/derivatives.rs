@@ -344,7 +344,8 @@ impl<'f> Evaluation<'_, 'f> {
         if exponent < 0 && base.finite_count() != 1 {
             base = self.as_monomial(base.leading_part()?, id)?;
         }
-        product.times(&base.power(exponent, self.budget)?, self.budget)
+        let power = if exponent == 1 { base } else { base.power(exponent, self.budget)? };
+        product.times(&power, self.budget)
     }
 
     /// Returns a denominator as a number times one symbol. The number is 1 if a term has that coefficient, as in

@@ -341,14 +341,14 @@ impl SpecificationParser {
     ) -> Parse<'a, ()> {
         let (start, ()) = blanks(input)?;
         let allowed_attributes = attributes.possible(form, !context.in_access);
-        let expected = join_items(allowed_attributes.iter().copied().map(RegionAttribute::text), "or");
-        let (rest, name) = expect(word, &expected, start)?;
+        let expected = || join_items(allowed_attributes.iter().copied().map(RegionAttribute::text), "or");
+        let Ok((rest, name)) = word(start) else { return fail(start, &expected()) };
         let attribute = match RegionAttribute::from_word(name) {
             Some(attribute) if allowed_attributes.contains(&attribute) => attribute,
             Some(attribute) if context.in_access && attribute.is_stencil_only() => {
                 return fail(start, "an attribute that an 'access' can have");
             }
-            _ => return fail(start, &expected),
+            _ => return fail(start, &expected()),
         };
         attributes.present.insert(attribute);
         if name.eq_ignore_ascii_case(b"irreflexive") {
