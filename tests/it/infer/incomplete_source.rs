@@ -135,3 +135,22 @@ fn a_comment_that_is_wrong_whatever_is_missing_is_updated() {
     assert_eq!(folder.run(&["infer", "--update"]).status, 0);
     assert!(!folder.text("a.F90").contains(DIFFERENCE) && folder.run(&["check"]).status == 0);
 }
+
+#[test]
+fn an_unparsed_allocation_in_another_procedure_deletes_nothing() {
+    for array in ["a", "g%a"] {
+        let text = format!(
+            "module m\ntype grid\nreal, pointer :: a(:)\nend type\ntype(grid) :: g\nreal, allocatable :: a(:)\n\
+             contains\nsubroutine start\nallocate?({array}(3))\nend subroutine\nsubroutine copy(b)\nreal :: b(4)\n\
+             != stencil value(dim=1, at=-1) :: {array}\nb(2:4) = {array}\nend subroutine\nend module\n"
+        );
+        assert_all_kept(&Folder::with(&[("a.F90", &text)]), "line 9 of");
+    }
+}
+
+#[test]
+fn an_unparsed_statement_that_stops_the_analysis_deletes_nothing() {
+    let text = "subroutine s(k)\ntype node\nreal :: y, z\nend type\ntype(node) :: p(99)\ninteger, intent(in) :: k\n\
+        do i = 9, 90\np?(k)%y = 0\n!= stencil value(dim=1, at=1) :: p%z\np(i)%z = p(i+1)%z + k\nend do\nend\n";
+    assert_all_kept(&Folder::with(&[("a.F90", text)]), "line 8 of");
+}

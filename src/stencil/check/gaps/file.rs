@@ -82,10 +82,15 @@ impl<'p> IndexedFile<'p> {
         let nest_end = *self.nest_of(statement).end();
         self.unread_text(statement, |placed| {
             let is_too_late = is_executed && placed.unit == tree.unit_of[statement] && placed.statement > nest_end;
-            matches!(placed.gap, Gap::Statement(_))
-                && !is_too_late
-                && names_in_text(tree, &tree.statements[placed.statement]).any(|mentioned| mentioned == name)
+            !is_too_late && self.mentions(placed, name)
         })
+    }
+
+    /// Returns whether a gap is an unparsed statement that has a name in its text.
+    pub(super) fn mentions(&self, placed: &PlacedGap, name: Name) -> bool {
+        let tree = self.view.tree();
+        matches!(placed.gap, Gap::Statement(_))
+            && names_in_text(tree, &tree.statements[placed.statement]).any(|mentioned| mentioned == name)
     }
 
     /// Returns the header of the loop around a statement that has a symbol as its variable.

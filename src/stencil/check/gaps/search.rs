@@ -66,6 +66,15 @@ impl<'p> GapSearch<'p> {
         if let Some(gap) = self.below_comment(&attachment.text, attachment.statement) {
             return Some(gap);
         }
+        // The analysis itself may have stopped at a gap.
+        if let Some(Err(undescribed)) = claim.map(|claim| claim.array.access)
+            && let Some(gap) = self.checked_file().unread_text(attachment.statement, |placed| match placed.gap {
+                Gap::Include(_) => undescribed.reason == Reason::MissingInclude,
+                Gap::Modules(_) | Gap::Statement(_) => placed.span.encloses(undescribed.span),
+            })
+        {
+            return Some(gap);
+        }
         let array = variable.key();
         let mut slice = Slice {
             search: self,
@@ -271,6 +280,7 @@ impl<'p> Slice<'_, 'p> {
         if resolved.unit_of_scope(symbol.scope) != tree.unit_of[statement] {
             stop_at(file.unparsed_mention(statement, symbol.name))?;
         }
+        stop_at(unread_allocation(file, reference, symbol))?;
 
         if !matches!(symbol.kind, SymbolKind::Variable) || self.needs_definitions(symbol, name, reference) {
             return self.visit_symbol(file, statement, id, interest);
@@ -395,6 +405,16 @@ fn unread_definition(file: &IndexedFile<'_>, user: StatementId, id: SymbolId) ->
     };
     let (start, end) = (*file.nest_of(first).start(), *file.nest_of(user).end());
     file.unread_text(user, |placed| start < placed.statement && placed.statement <= end)
+}
+
+/// Returns an unparsed statement in any procedure of a file that may give a section or a whole array its lower bounds.
+fn unread_allocation(file: &IndexedFile<'_>, reference: &Reference, symbol: &Symbol) -> Option<Gap> {
+    let is_deferred = symbol.shape.iter().flat_map(|shape| &shape.bounds).any(|bounds| bounds.lower.is_none());
+    if is_element(reference) || reference.parts.len() == 1 && (symbol.is_dummy || !is_deferred) {
+        return None;
+    }
+    let name = reference.parts.last()?.name.name;
+    file.gaps.iter().find(|placed| file.mentions(placed, name)).map(|placed| placed.gap.clone())
 }
 
 fn stop_at(gap: Option<Gap>) -> ControlFlow<Gap> {
