@@ -8,22 +8,27 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::correspondence::{Correspondence, StaleMember};
+use crate::align::twins::TwinIndex;
 use crate::align::{AlignedVersions, disambiguate, matching, types};
 use crate::footprint::{self, FootprintChange};
 use crate::layout::agreement::ShapeComparer;
 use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use crate::layout::callee_allocations::{inline_allocations, report_indirect_allocations};
 use crate::layout::calls::ProceduresByName;
+use crate::layout::contiguity::Contiguity;
 use crate::layout::edited_values::EditedValues;
 use crate::layout::elements::ElementMaps;
 use crate::layout::halo_widths::substitute_widths;
 use crate::layout::headers::blame_headers;
 use crate::layout::loops::UnitLoops;
 use crate::layout::mentions::report_mentions;
+use crate::layout::namesakes::{has_new_namesake, report_redirected_uses, report_twin_callees};
 use crate::layout::new_dimensions::NewDimensions;
+use crate::layout::removed_dimensions::report_overwritten_slices;
 use crate::layout::removed_uses::RemovedUses;
-use crate::layout::scalars::FormerScalars;
+use crate::layout::scalars::{FormerScalars, report_former_arrays};
 use crate::layout::statement::ComparedStatement;
+use crate::layout::storage::report_storage_accesses;
 use crate::layout::{ChangedArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, names_in_sum};
@@ -69,6 +74,11 @@ impl ProgramComparison {
         self.arrays.iter().filter(|array| array.is_changed()).map(|array| (&array.array, array.is_inherited))
     }
 
+    /// Returns whether the comparison needs the users of further names than those that were recorded.
+    pub(crate) fn needs_words_beyond(&self, recorded_words: &BTreeSet<String>) -> bool {
+        !self.wanted_words.is_subset(recorded_words)
+    }
+
     /// Returns whether the uses of some array have to change.
     pub fn has_changed_layout(&self) -> bool {
         self.arrays.iter().any(ArrayReport::is_changed)
@@ -102,29 +112,32 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparis
     let edits = EditedValues::new(&versions, &changes, &calls);
     let scalars = FormerScalars::new(&versions, &changes);
     let removed_uses = RemovedUses::new(&versions, &changes);
-    let other_edits = report_uses(&versions, &changes, &calls, &edits, &scalars, &removed_uses, &mut arrays);
+    let (other_edits, followed_names) =
+        report_uses(&versions, &changes, &calls, &edits, &scalars, &removed_uses, &mut arrays);
 
     report_indirect_allocations(&indirect_allocations, &versions.renamings, &mut arrays);
     changes.report_followers(&mut arrays);
     report_stale_members(&correspondence.stale_members, &mut arrays);
-    report_mentions(&versions, &changes, &mut arrays);
+    report_mentions(&versions, &changes, &scalars, &mut arrays);
+    report_storage_accesses(new, &changes, &scalars, &mut arrays);
+    report_former_arrays(&versions, &changes, &calls, &mut arrays);
+    report_redirected_uses(&versions, &mut arrays);
+    report_twin_callees(new, &changes, &calls, &mut arrays);
+    scalars.complete_reports(new, &calls, &mut arrays);
     report_redefined_bounds(&versions, &changes, &edits, &mut arrays);
     arrays.values_mut().for_each(|array| array.removed_uses = removed_uses.of(&array.array).len());
 
-    let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
-    arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
-    for array in &mut arrays {
-        array.omit_unchanged_branches(&changes.stale_branches(&array.array));
-        merge_meanings(array);
-    }
-    withhold_shared_repairs(new, &mut arrays);
+    let arrays = sorted_reports(new, &changes, arrays);
+    let mut wanted_words = changes.wanted_words(&versions, scalars.layouts().map(|(array, _)| array));
+    wanted_words.extend(followed_names.into_iter().chain(correspondence.wanted_words.iter().cloned()));
+    wanted_words.extend(names_needed_by_twins(new, &arrays));
 
     ProgramComparison {
         may_concern_users: !arrays.is_empty()
-            || !scalars.is_empty()
             || has_lost_global_bounds(old, new)
+            || has_new_namesake(old, new)
             || edits.redefines_global(new),
-        wanted_words: &changes.wanted_words(&versions) | &correspondence.wanted_words,
+        wanted_words,
         arrays,
         other_edits,
         unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
@@ -133,8 +146,34 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparis
     }
 }
 
+/// Returns the reports that are worth showing, in their final form.
+fn sorted_reports(
+    new: &Snapshot,
+    changes: &ChangedArrays<'_>,
+    arrays: FxHashMap<EntityId, ArrayReport>,
+) -> Vec<ArrayReport> {
+    let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
+    arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
+    for array in &mut arrays {
+        array.omit_unchanged_branches(&changes.stale_branches(&array.array));
+        merge_meanings(array);
+    }
+    withhold_shared_repairs(new, &mut arrays);
+    arrays
+}
+
+/// Returns the names that must be recorded to find all files that may be built with a changed twin.
+fn names_needed_by_twins(new: &Snapshot, arrays: &[ArrayReport]) -> BTreeSet<String> {
+    let mut twins = TwinIndex::new(new);
+    let mut names = BTreeSet::new();
+    for ArrayReport { array, .. } in arrays.iter().filter(|report| report.is_changed()) {
+        names.extend(twins.declaring(array).missing_names(array).map(str::to_owned));
+    }
+    names
+}
+
 /// Classifies the uses that a changed layout concerns, and reports the stale interface bodies and loop terms.
-/// Returns the new and the edited uses in the other statements.
+/// Returns the new and the edited uses in the other statements, and the names that strided sections reach.
 fn report_uses<'s>(
     versions: &AlignedVersions<'s>,
     changes: &ChangedArrays<'s>,
@@ -143,8 +182,9 @@ fn report_uses<'s>(
     scalars: &FormerScalars<'s>,
     removed_uses: &RemovedUses<'s>,
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
-) -> Vec<Provenance> {
+) -> (Vec<Provenance>, BTreeSet<String>) {
     let mut other_edits = Vec::new();
+    let contiguity = &Contiguity::new(calls);
     let shapes = &ShapeComparer::new([versions.old, versions.new], edits);
     for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
         for (array, report) in calls.stale_interfaces(unit) {
@@ -163,8 +203,18 @@ fn report_uses<'s>(
         let loops = &UnitLoops::new(unit, pairs.as_ref(), changes);
         let new_dimensions = &NewDimensions::new(loops, changes);
         for (index, statement) in unit.statements.iter().enumerate() {
-            let compared =
-                ComparedStatement { changes, calls, edits, shapes, unit, loops, new_dimensions, removed_uses, index };
+            let compared = ComparedStatement {
+                changes,
+                calls,
+                contiguity,
+                edits,
+                shapes,
+                unit,
+                loops,
+                new_dimensions,
+                removed_uses,
+                index,
+            };
             if statement.uses.iter().any(is_concerned) || loops.is_in_shifted_loop(index) {
                 compared.classify_uses(arrays);
             } else {
@@ -174,9 +224,10 @@ fn report_uses<'s>(
         }
         loops.report_counter_terms(edits, arrays);
         blame_headers(loops, changes, arrays);
-        scalars.report_bare_uses(loops, calls, arrays);
+        report_overwritten_slices(loops, changes, arrays);
+        scalars.report_uses(loops, calls, arrays);
     }
-    other_edits
+    (other_edits, contiguity.take_wanted_words())
 }
 
 /// Reports the units that still use a variable in COMMON, although others have replaced it by a module variable.
@@ -248,7 +299,7 @@ fn report_redefined_bounds(
 const SHARED_TEXT: &str = "this code means something different in another configuration or procedure";
 
 /// Sorts the uses of an array. If configurations read one use differently, only its worst verdict is retained.
-fn merge_meanings(array: &mut ArrayReport) {
+pub(crate) fn merge_meanings(array: &mut ArrayReport) {
     array.uses.sort_by_cached_key(|array_use| (array_use.location.location(), array_use.class));
     array.uses.dedup_by(|other, worst| {
         let is_same_use = other.location.location() == worst.location.location();

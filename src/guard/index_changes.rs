@@ -162,7 +162,7 @@ impl IndexChanges {
             known_count = self.global_names.len();
             for unit in &program.units {
                 for definition in &unit.definitions {
-                    let Some(change) = self.redefinition(names_in(&definition.text)) else { continue };
+                    let Some(change) = self.redefinition(definition.names.iter().map(AsRef::as_ref)) else { continue };
                     match global_name(unit, &definition.target) {
                         Some(name) => self.add_name(name, &change),
                         None => units.push((unit, change)),
@@ -227,7 +227,7 @@ fn global_name<'t>(unit: &UnitSnapshot, target: &'t Target) -> Option<&'t str> {
     match target {
         Target::Global(name) | Target::Component(name) => Some(name),
         Target::Local(name) if unit.kind == UnitKind::Module => Some(name),
-        Target::Local(_) | Target::Host(_) | Target::Argument(..) | Target::Tested(_) => None,
+        Target::Local(_) | Target::Host(_) | Target::Argument(..) | Target::CommonBlock(..) | Target::Tested(_) => None,
     }
 }
 

@@ -22,13 +22,15 @@
 //! 5. `layout`: finds the changed arrays, and classifies and repairs their uses (G001 to G006).
 //! 6. `footprint`: compares the reads, ranges and formulas of assignments (G008 to G011).
 //! 7. `compare`: runs steps 4 to 6 on two snapshots.
-//! 8. `influence`: follows the author's other edits, and withholds the repairs that they make unsafe.
-//! 9. `comments`: finds and updates the specification comments that are out of date (G007).
-//! 10. `findings`: runs steps 7 to 9, and turns the results into findings.
-//! 11. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
-//! 12. `index_changes`: selects the code in which the command looks for new overruns.
-//! 13. [`pairing`]: exports the pairs of steps 4 and 5.
+//! 8. `account`: reports each occurrence of a changed array's name that the comparison has not covered.
+//! 9. `influence`: follows the author's other edits, and withholds the repairs that they make unsafe.
+//! 10. `comments`: finds and updates the specification comments that are out of date (G007).
+//! 11. `findings`: runs steps 7 to 10, and turns the results into findings.
+//! 12. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
+//! 13. `index_changes`: selects the code in which the command looks for new overruns.
+//! 14. [`pairing`]: exports the pairs of steps 4 and 5.
 
+mod account;
 mod align;
 mod base;
 mod comments;
@@ -45,7 +47,7 @@ mod rules;
 mod scope;
 mod snapshot;
 #[cfg(test)]
-mod tests;
+mod unit_tests;
 
 pub use base::open_base;
 pub use compare::ProgramComparison;

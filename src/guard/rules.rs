@@ -141,8 +141,8 @@ array. It also reports each place that may be a use but cannot be resolved.
 **Why it matters.** The change is not known to be finished until someone has reviewed the use.
 
 **Options.** Edit the use so that it can be compared, or review it and accept it with `--write-baseline`. The uses with
-one reason are merged for each array, or for each changed width; `--verbose` lists them all. With `--same-stencils`,
-this rule also reports an edited assignment or loop that no preprocessor configuration compiles.",
+one reason are merged for each array, changed width, or procedure without source; `--verbose` lists them all. With
+`--same-stencils`, this rule also reports an edited assignment or loop that no preprocessor configuration compiles.",
     bad_example: Example::Versions {
         before: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  write (*,*) temp\n"),
         after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)", "", "  write (*,*) temp\n"),
@@ -176,7 +176,8 @@ pub(crate) static ARGUMENT_SHAPE_DIFFERS: Rule = Rule {
     explanation: "\
 **What it does.** Reports an actual argument that used to have the shape of its dummy argument and no longer does.
 Only one of the two changed its layout, they changed in different ways, or the call passes the wrong bounds. If the
-other array can follow, its declaration is reported.
+other array can follow, its declaration is reported. Also reports a section that is no longer contiguous, although its
+address is used after the call, as by MPI_IRECV.
 
 **Why it matters.** The procedure accesses the wrong elements. Without an explicit interface, the compiler cannot
 detect this.

@@ -77,7 +77,7 @@ impl Scope {
     /// Extends the scope to the users of the changed files, if a comparison without them may concern them. Returns
     /// whether the versions must be compared again.
     pub fn widen(&mut self, comparison: &ProgramComparison) -> bool {
-        let has_new_words = !comparison.wanted_words.is_subset(&self.wanted_words);
+        let has_new_words = comparison.needs_words_beyond(&self.wanted_words);
         self.wanted_words.extend(comparison.wanted_words.iter().cloned());
         if !comparison.may_concern_users && !has_new_words {
             return false;

@@ -1,5 +1,7 @@
 //! The hashes from which values are invented.
 
+use camfort_semantics::identity::EntityPath;
+
 /// Combines two hashes. The result depends on their order.
 pub fn mix(first: u64, second: u64) -> u64 {
     let scramble = |value: u64| {
@@ -13,4 +15,12 @@ pub fn mix(first: u64, second: u64) -> u64 {
 /// Hashes a name or a string.
 pub fn hash_text(text: impl AsRef<[u8]>) -> u64 {
     camfort_project::workspace::digest(text.as_ref()) as u64
+}
+
+/// Hashes a variable or a part of it. The result is the same on all platforms, so that a run can be repeated.
+pub fn hash_entity(path: impl Into<EntityPath>) -> u64 {
+    let path = path.into();
+    // A type is printed without its unit.
+    let type_unit = path.root.owning_type().and_then(|type_| type_.unit.as_ref());
+    type_unit.into_iter().flat_map(|unit| unit.names()).map(hash_text).fold(hash_text(path.to_string()), mix)
 }

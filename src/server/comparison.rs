@@ -3,8 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Severity};
-use camfort_guard::{GuardOptions, ProgramRecorder, Reach, compare_layouts, open_base};
-use camfort_project::workspace::words::WordCache;
+use camfort_guard::{GuardOptions, compare_layouts, open_base};
 use camfort_project::workspace::{Driver, SourceOptions};
 
 use super::settings::GuardSettings;
@@ -34,16 +33,8 @@ impl ProjectComparison<'_> {
             open_base(self.base, self.roots, self.paths.to_vec(), None, (options, &|_| options.clone()), exclusions)?;
         versions.replace_fragments(self.driver, None);
         let guard_options = GuardOptions { rules: *rules, ..GuardOptions::default() };
-        let mut recorder = ProgramRecorder {
-            word_cache: &WordCache::default(),
-            driver: self.driver,
-            options: guard_options,
-            reach: Reach::Users,
-            wanted_words: &Default::default(),
-            progress: &mut |_, _, _| (),
-        };
         let mut findings = Vec::new();
-        for group in compare_layouts(&mut recorder.record_with_base(&versions)) {
+        for group in compare_layouts(self.driver, &versions, guard_options) {
             if !group.is_harmless {
                 findings.extend(group.heading);
             }

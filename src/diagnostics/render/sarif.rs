@@ -181,10 +181,12 @@ pub(super) fn result(
     finding: &Finding,
     fingerprint: String,
 ) -> String {
-    let related_locations = finding.marks.iter().enumerate().map(|(id, mark)| SarifLocation {
+    let marks = finding.marks.iter().map(|mark| (&mark.location, mark.label.as_str()));
+    let repeats = finding.repeats.iter().map(|repeat| (repeat, "the same applies here"));
+    let related_locations = marks.chain(repeats).enumerate().map(|(id, (place, label))| SarifLocation {
         id: Some(id),
-        message: Some(message(mark.label.clone())),
-        ..location(root, &mark.location)
+        message: Some(message(label.to_owned())),
+        ..location(root, place)
     });
     json::to_json(&SarifResult {
         rule_id: finding.rule.code,

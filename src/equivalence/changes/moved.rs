@@ -82,7 +82,7 @@ impl<'m> Normaliser<'_, 'm> {
                 }
                 Fate::Paired(old) if side == New => old.to_string(),
                 Fate::Paired(_) => position.to_string(),
-                _ => format!("{}{}", signature.identity(side, dummies[position]), self.mark(true)),
+                _ => format!("{}{}", dummies[position].map_or("*", Entity::name), self.mark(true)),
             };
             actuals.push((name, self.actual(argument)));
         }
@@ -129,7 +129,10 @@ impl<'m> Normaliser<'_, 'm> {
                 &self.meanings.path,
                 &designator,
             );
-            shared.map_or_else(|| path_of(&designator.steps) == *identity, |name| name.text == identity.to_string())
+            shared.map_or_else(
+                || path_of(&designator.steps) == *identity,
+                |name| name.paths == std::slice::from_ref(identity),
+            )
         })
     }
 
@@ -161,7 +164,10 @@ impl<'m> Normaliser<'_, 'm> {
         self.meanings.has_moves.set(true);
         let steps = &designator.steps;
         let parts = &reference.parts[..steps.len()];
-        let (name, paired) = shared.map_or_else(|| (text_of(steps), 0..0), |name| (name.text, name.paired));
+        let (name, paired) = match shared {
+            Some(shared) => (fingerprint(shared.paths), shared.paired),
+            None => (fingerprint(text_of(steps)), 0..0),
+        };
         // The usual hash includes the place of a variable, and so differs after a move. The hash of a constant does
         // not, and is needed for its value.
         let variable = match paired.contains(&0) {

@@ -1,7 +1,7 @@
 //! Checks that paired variables start with the same values, and tells a run which variables have moved.
 
 use camfort_guard::pairing::{Correspondence, Lifetime, Place, Step, VariablePair, text_of};
-use camfort_interpreter::hash::hash_text;
+use camfort_interpreter::hash::{hash_entity, hash_text};
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
 use camfort_interpreter::{Holder, Move, initial_values};
 use camfort_project::workspace::Side::{self, New, Old};
@@ -101,7 +101,7 @@ impl Moves {
 
             let steps = &pair.places[side].steps;
             let other = &pair.places[side.other()].steps;
-            let identity = hash_text(pair.identity.to_string());
+            let identity = hash_entity(pair.identity.clone());
             let found = moves.moves.entry(path.clone()).or_default();
             found.identity = Some(identity);
             found.is_input = has(Lifetime::Saved) != [true; 2];
@@ -124,7 +124,7 @@ impl Moves {
         for pair in correspondence.variables().iter().filter(is_global) {
             moves.join(pair.places.each_ref().map(|place| {
                 // All members of a COMMON block share the storage of that block.
-                place.common_block().map_or_else(|| hash_text(place.steps[0].id.to_string()), hash_text)
+                place.common_block().map_or_else(|| hash_entity(place.steps[0].id.clone()), hash_text)
             }));
         }
         moves

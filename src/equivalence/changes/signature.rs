@@ -39,6 +39,15 @@ pub(crate) enum Fate<'p> {
     Unmatched,
 }
 
+/// The means by which both versions know a dummy argument.
+#[derive(PartialEq)]
+enum DummyIdentity<'p> {
+    /// The identity of a variable that was renamed or has moved.
+    Paired(&'p EntityPath),
+    Named(&'p str),
+    AlternateReturn,
+}
+
 /// The dummy arguments of both versions of a procedure.
 pub(crate) struct Signature<'p> {
     pair: &'p ProgramPair<'p>,
@@ -78,8 +87,8 @@ impl<'p> Signature<'p> {
     }
 
     /// Returns the new position of an old dummy argument, given the [identities](Signature::identity) of all.
-    fn new_position(&self, [old_names, new_names]: &[Vec<String>; 2], old: usize) -> Option<usize> {
-        // The same position comes first, because all alternate returns have the name `*`.
+    fn new_position(&self, [old_names, new_names]: &[Vec<DummyIdentity<'p>>; 2], old: usize) -> Option<usize> {
+        // The same position comes first, because all alternate returns have one identity.
         let name = &old_names[old];
         if new_names.get(old) == Some(name) {
             return Some(old);
@@ -100,9 +109,12 @@ impl<'p> Signature<'p> {
     }
 
     /// Returns the name by which both versions know a dummy argument.
-    pub(crate) fn identity(&self, side: Side, dummy: Option<Entity<'p>>) -> String {
-        let Some(dummy) = dummy else { return "*".to_owned() };
-        self.variable_pair(side, dummy).map_or_else(|| dummy.name().to_owned(), |pair| pair.identity.to_string())
+    fn identity(&self, side: Side, dummy: Option<Entity<'p>>) -> DummyIdentity<'p> {
+        let Some(dummy) = dummy else { return DummyIdentity::AlternateReturn };
+        match self.variable_pair(side, dummy) {
+            Some(pair) => DummyIdentity::Paired(&pair.identity),
+            None => DummyIdentity::Named(dummy.name()),
+        }
     }
 
     /// Returns whether two dummy arguments have the same type, and the same rank or a known change of it.

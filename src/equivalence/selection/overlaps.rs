@@ -38,7 +38,7 @@ struct Callee<'p> {
     unit: ProgramUnit<'p>,
     words: FxHashSet<String>,
     /// The module and COMMON variables that it mentions, by their [storage].
-    globals: FxHashMap<EntityId, Entity<'p>>,
+    globals: FxHashMap<StorageId<'p>, Entity<'p>>,
 }
 
 /// Returns the obstacle for a call of a changed procedure that passes overlapping variables, if the change may affect
@@ -100,11 +100,21 @@ fn obstacle(call: &Location, [first, second]: [&str; 2]) -> Obstacle {
     Obstacle::new(Cause::Hazard, reason).with_help(help)
 }
 
-/// Identifies the storage of a variable. Each unit may have other names for the members of a COMMON block.
-fn storage(variable: Entity<'_>) -> EntityId {
+/// The identity of a variable's storage.
+#[derive(PartialEq, Eq, Hash)]
+enum StorageId<'p> {
+    /// A member of a COMMON block, for which each unit may have another name.
+    Member {
+        block: &'p str,
+        position: usize,
+    },
+    Variable(EntityId),
+}
+
+fn storage(variable: Entity<'_>) -> StorageId<'_> {
     match variable.file.names.common_block(variable.id) {
-        Some((block, position)) => EntityId::in_common(block.text(&variable.file.tree.names), &position.to_string()),
-        None => variable.identity(),
+        Some((block, position)) => StorageId::Member { block: block.text(&variable.file.tree.names), position },
+        None => StorageId::Variable(variable.identity()),
     }
 }
 

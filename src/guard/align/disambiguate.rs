@@ -2,8 +2,8 @@
 //! `decode` and its own COMMON block `/data/`.
 //!
 //! Units with the same name in several files get the file in their path. A reference from another file resolves to
-//! the unit in the nearest file. A COMMON block whose arrays had several different declarations is split into several
-//! blocks, named after their old declarations: `/data (4,n)/x`.
+//! the unit in the nearest file, and [`super::twins`] checks that guess. A COMMON block whose arrays had several
+//! different declarations is split into several blocks, named after their old declarations: `/data (4,n)/x`.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -15,7 +15,7 @@ use camfort_semantics::identity::{CommonBlockId, EntityId, Owner, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::record::lexical_mentions::plain_names;
+use crate::record::tokens::name_tokens;
 use crate::snapshot::{ArrayDeclaration, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text};
 
 /// Returns the file whose path shares the most directories with `target`. In a tie, the first file wins.
@@ -26,6 +26,11 @@ pub(crate) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'
         file_components.zip(target_components).take_while(|(left, right)| left == right).count()
     };
     files.into_iter().min_by_key(|&file| std::cmp::Reverse(shared_depth(file.as_ref())))
+}
+
+/// Returns the identity that an array had before it was made unique.
+pub(crate) fn shared_identity(array: &EntityId) -> EntityId {
+    array.common_block().map_or_else(|| array.with_file(None), |block| EntityId::in_common(block, array.name()))
 }
 
 /// Disambiguates the names of units that occur in several files, consistently in both programs.
@@ -210,10 +215,9 @@ fn written_bounds(declaration: &ArrayDeclaration) -> Arc<Code> {
 
     // Source text with macros has no tree.
     let mut code = Code::default();
-    for word in plain_names(source.as_bytes(), 0) {
-        let [start, end] = [word.name.start, word.name.end].map(|offset| offset as usize);
-        let gap = &source[code.as_str().len()..start];
-        code = code.then_verbatim(gap).then(&source[start..end]);
+    for token in name_tokens(source.as_bytes()) {
+        let gap = &source[code.as_str().len()..token.range.start];
+        code = code.then_verbatim(gap).then(&source[token.range]);
     }
     let rest = &source[code.as_str().len()..];
     Arc::new(code.then_verbatim(rest))

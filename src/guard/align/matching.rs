@@ -13,7 +13,7 @@ use std::sync::Arc;
 use camfort_diagnostics::edit::differences;
 use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_project::workspace::Side::{self, New, Old};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffOp};
 
 use super::Renamings;
@@ -221,19 +221,53 @@ pub(crate) fn take_equal_pairs<T, K: Hash + Eq>(
     pairs
 }
 
-/// Pairs the array uses of two matched statements. The uses of each array are paired in source order.
+/// Pairs the array uses of two matched statements. The uses of each array are paired in source order, but those that
+/// have kept their consumer go first: from `call s(12, a)` to `call s(count(a > 0), a)`, the first `a` is the new one.
 pub(crate) fn match_uses(
     old: &StatementSnapshot,
     new: &StatementSnapshot,
     renamings: &Renamings,
 ) -> Vec<(usize, usize)> {
-    let old_key = |array_use: &ArrayUse| (renamings.current_name(&array_use.array), kind_group(&array_use.role));
-    let old_keys = Vec::from_iter(old.uses.iter().map(old_key));
-    let new_keys: Vec<_> =
-        new.uses.iter().map(|array_use| (array_use.array.clone(), kind_group(&array_use.role))).collect();
+    let uses = [&old.uses, &new.uses];
+    let key = |array, array_use: &ArrayUse| (array, kind_group(&array_use.role), array_use.is_inquiry());
+    let keys = [
+        Vec::from_iter(old.uses.iter().map(|array_use| key(renamings.current_name(&array_use.array), array_use))),
+        Vec::from_iter(new.uses.iter().map(|array_use| key(array_use.array.clone(), array_use))),
+    ];
+    if keys[Old] == keys[New] {
+        return (0..new.uses.len()).map(|index| (index, index)).collect();
+    }
+
+    let counts = uses.map(|uses| uses.len());
+    let mut pairs = aligned_indices(counts, |side, index| Some((&keys[side][index], consumer(&uses[side][index])?)));
+    let paired = [Old, New].map(|side| FxHashSet::from_iter(pairs.iter().map(|&(old, new)| [old, new][side])));
+    pairs.extend(aligned_indices(counts, |side, index| (!paired[side].contains(&index)).then_some(&keys[side][index])));
+    pairs.sort_unstable_by_key(|&(_, new)| new);
+    pairs
+}
+
+/// Pairs the old and new indices below `counts` that have equal keys, in order. An index without a key is skipped.
+fn aligned_indices<K: Hash + Ord>(counts: [usize; 2], key: impl Fn(Side, usize) -> Option<K>) -> Vec<(usize, usize)> {
+    let [(old_indices, old_keys), (new_indices, new_keys)]: [(Vec<usize>, Vec<K>); 2] =
+        [Old, New].map(|side| (0..counts[side]).filter_map(|index| Some((index, key(side, index)?))).unzip());
     let operations = differences(Algorithm::Myers, &old_keys, &new_keys);
     let equal_runs = operations.into_iter().filter(|operation| matches!(operation, DiffOp::Equal { .. }));
-    equal_runs.flat_map(|operation| operation.old_range().zip(operation.new_range())).collect()
+    let positions = equal_runs.flat_map(|operation| operation.old_range().zip(operation.new_range()));
+    positions.map(|(old, new)| (old_indices[old], new_indices[new])).collect()
+}
+
+/// Returns the consumer of a use and whether it gets the whole array, unless the use is an operand with subscripts.
+fn consumer(array_use: &ArrayUse) -> Option<(UseKind, bool)> {
+    let is_whole = array_use.subscripts.is_none();
+    let role = match &array_use.role {
+        // A new argument moves the others, and a swap changes the number of a dimension.
+        UseKind::Argument(procedure, Some(_)) => UseKind::Argument(procedure.clone(), None),
+        UseKind::Inquiry(..) => return None,
+        role @ (UseKind::InputOutput | UseKind::Sequence) if array_use.spanned_dimensions != 0 => role.clone(),
+        role if is_whole => role.clone(),
+        _ => return None,
+    };
+    Some((role, is_whole))
 }
 
 /// Maps a `UseKind` to a coarser kind, which must be equal for two uses to match. For example, arguments and I/O items

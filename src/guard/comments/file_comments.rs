@@ -9,6 +9,7 @@ use camfort_diagnostics::Location;
 use camfort_math::Budget;
 use camfort_math::region::{DecodedIndex, Direction, Interval, MAX_RANK, UnionNormalForm};
 use camfort_semantics::flow::assignment_of;
+use camfort_semantics::identity::UnitPath;
 use camfort_solve::Solver;
 use camfort_source::Span;
 use camfort_syntax::visit::{Access, walk_references};
@@ -17,7 +18,8 @@ use rustc_hash::FxHashSet;
 
 use super::out_of_date::UseOutcomes;
 use crate::record::branches::extend_with_new;
-use crate::record::units::{FileRecorder, statement_head};
+use crate::record::heads::statement_head;
+use crate::record::units::FileRecorder;
 use camfort_stencil::attach::{
     AttachedSpecification, CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span,
 };
@@ -40,7 +42,7 @@ pub(crate) struct FileComments {
 pub(crate) struct SpecificationComment {
     pub specification: Specification,
     /// The unit and a short description of the statement, by which the comment is found in the other version.
-    pub subject: (Option<String>, String),
+    pub subject: (Option<UnitPath>, String),
     pub location: CommentLocation,
     pub mentioned_variables: FxHashSet<RegionVariableId>,
     /// The specified region, evaluated for an array of the maximum rank, or `None` if it is invalid.
@@ -75,7 +77,7 @@ pub(crate) struct CommentLocation {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct RegionVariableId {
     /// The program unit that declares the variable.
-    pub unit: String,
+    pub unit: Option<UnitPath>,
     /// The declaring file, or `None` if the unit is a module.
     pub file: Option<PathBuf>,
     /// The name of the region variable, in lower case.
@@ -143,7 +145,7 @@ impl FileComments {
         let comments = specifications.map(|(number, attachment)| SpecificationComment {
             specification: attachment.specification.clone(),
             subject: (
-                attachment.unit.map(|unit| scopes.tree.unit_path(unit)),
+                attachment.unit.map(|unit| UnitPath::new(scopes.tree, unit)),
                 statement_head(&scopes.tree.statements[attachment.statement].kind, &file),
             ),
             location: comment_location(&attachment.text, !is_expanded(scopes.tree, attachment.statement)),
@@ -311,7 +313,7 @@ fn mentioned_variables(
 ) -> FxHashSet<RegionVariableId> {
     let variable_id = |(name, source): (String, RegionSource<'_>)| match source {
         RegionSource::ThisFile(variable) => region_variable_id(scopes, variable),
-        RegionSource::Module(module) => RegionVariableId { unit: module.to_owned(), file: None, name },
+        RegionSource::Module(module) => RegionVariableId { unit: Some(UnitPath::top_level(module)), file: None, name },
     };
     scopes.sources(region, unit, order).into_iter().map(variable_id).collect()
 }
@@ -320,7 +322,7 @@ fn region_variable_id(scopes: &RegionScopes<'_>, variable: &DeclaredRegion) -> R
     let tree = scopes.tree;
     let is_module = variable.unit.is_some_and(|unit| tree.units[unit].kind == UnitKind::Module);
     RegionVariableId {
-        unit: variable.unit.map(|unit| tree.unit_path(unit)).unwrap_or_default(),
+        unit: variable.unit.map(|unit| UnitPath::new(tree, unit)),
         file: (!is_module).then(|| tree.source.texts.root().path.clone()),
         name: variable.declaration.name.key(),
     }

@@ -146,6 +146,9 @@ fn headline(array: &ArrayReport) -> Message {
     if let (None, Some(declaration)) = (&array.old_declaration, &array.new_declaration) {
         return change(message!("a scalar"), shape(declaration));
     }
+    if let (Some(declaration), None) = (&array.old_declaration, &array.new_declaration) {
+        return change(shape(declaration), message!("a scalar"));
+    }
     // Without a new declaration there is no change of declaration to describe.
     let (Some(old_declaration), Some(new_declaration)) = (&array.old_declaration, &array.new_declaration) else {
         return message!(quoted(&name), " is declared as before");
@@ -191,8 +194,8 @@ fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
         phrase_for(UseClass::Stale, "is stale", "are stale"),
         phrase_for(
             UseClass::ArgumentMismatch,
-            "does not match its dummy argument",
-            "do not match their dummy arguments",
+            "cannot be passed or associated as before",
+            "cannot be passed or associated as before",
         ),
         phrase_for(UseClass::NotCompared, "could not be compared", "could not be compared"),
         phrase_for(UseClass::UpToDate, "is up to date", "are up to date"),

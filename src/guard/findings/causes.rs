@@ -11,8 +11,10 @@ use rustc_hash::FxHashMap;
 use super::by_array::ArrayFindings;
 use crate::align::dimensions::Growth;
 use crate::layout::array_report::{ArrayReport, Cause, Doubt};
+use crate::message::quoted;
 use crate::record::spelling::Speller;
 use crate::rules;
+use crate::snapshot::designators::PartName;
 
 /// The number of further places that a merged finding names in its text. The JSON document has all.
 const MAX_NAMED_PLACES: usize = 3;
@@ -26,6 +28,8 @@ enum Key {
     Width(Doubt, Growth),
     /// The bounds of this array.
     Bounds(EntityId),
+    /// A procedure without source, for all arrays that it gets.
+    Callee(PartName),
     Header(Location),
 }
 
@@ -36,6 +40,8 @@ pub struct Causes {
     keys: FxHashMap<(EntityId, Location), Key>,
     /// The findings that replace those in each loop with a wrong header.
     headers: FxHashMap<Key, Finding>,
+    /// The quoted names of the arrays that a procedure without source gets.
+    argument_names: FxHashMap<EntityId, String>,
     /// The indices or arrays that differ, by the code and the location of a finding about footprints.
     differences: FxHashMap<(&'static str, Location), Vec<String>>,
 }
@@ -52,6 +58,11 @@ impl Causes {
                     (Some(Cause::Doubt(doubt)), Some(change)) => Key::Width(*doubt, change.growth.clone()),
                     (Some(Cause::Doubt(doubt)), None) => Key::Array(*doubt, array.clone()),
                     (Some(Cause::Bounds(array)), _) => Key::Bounds(array.clone()),
+                    (Some(Cause::Callee(procedure)), _) => {
+                        let name = || speller.print(&quoted(array.name()), &array_use.location.location());
+                        causes.argument_names.entry(array.clone()).or_insert_with(name);
+                        Key::Callee(procedure.clone())
+                    }
                     (Some(Cause::Header { location, message }), _) => {
                         let key = Key::Header(location.clone());
                         let message = speller.print(message, location);
@@ -108,6 +119,23 @@ impl Causes {
         }
     }
 
+    /// Adds the further arguments of a procedure without source to its finding. All are named, as each needs a review.
+    fn add_arguments(&self, finding: &mut Finding, mut arguments: Vec<(&EntityId, Location)>) {
+        arguments.dedup_by(|(_, left), (_, right)| left == right);
+        arguments.retain(|(_, place)| *place != finding.location);
+        if arguments.is_empty() {
+            return;
+        }
+
+        let mut names = Vec::new();
+        for (array, place) in arguments {
+            names.push(format!("{} at {}", self.argument_names[array], place_name(&place, finding)));
+            finding.repeats.push(place);
+        }
+        let others = counted(names.len(), "more argument");
+        finding.add_remark(format!("The same applies to {others}: {}", names.join(", ")));
+    }
+
     /// Replaces the findings that have one cause by the one that shows it best, with the others as its repeats.
     pub fn merge(&self, groups: &mut [ArrayFindings]) {
         let mut by_key: FxHashMap<&Key, Vec<(usize, Finding)>> = FxHashMap::default();
@@ -133,8 +161,12 @@ impl Causes {
                 let evidence = other.marks.iter().filter(|mark| !mark.is_primary && mark.location != merged.location);
                 merged.marks = evidence.cloned().collect();
             }
-            let others = findings.into_iter().map(|(_, finding)| finding.location);
-            add_places(&mut merged, "use", others.collect());
+            let others = findings.into_iter().map(|(position, finding)| (&groups[position].array, finding.location));
+            if matches!(key, Key::Callee(_)) {
+                self.add_arguments(&mut merged, others.collect());
+            } else {
+                add_places(&mut merged, "use", others.map(|(_, place)| place).collect());
+            }
             groups[position].uses.push(merged);
         }
 
@@ -161,19 +193,19 @@ pub fn add_places(finding: &mut Finding, noun: &str, mut places: Vec<Location>) 
         return;
     }
 
-    let mut names = Vec::new();
-    for Location { path, start, .. } in &places {
-        let is_here = *path == finding.location.path;
-        names.push(if is_here {
-            format!("line {}", start.line)
-        } else {
-            format!("{}:{}", paths::text(path), start.line)
-        });
-    }
+    let mut names = Vec::from_iter(places.iter().map(|place| place_name(place, finding)));
     names.dedup();
     let rest = if names.len() > MAX_NAMED_PLACES { ", …" } else { "" };
     names.truncate(MAX_NAMED_PLACES);
     let others = counted(places.len(), &format!("more {noun}"));
     finding.add_remark(format!("The same applies to {others}: {}{rest}", names.join(", ")));
     finding.repeats.extend(places);
+}
+
+/// Names a line in the text of a finding, with its file if that is another.
+fn place_name(Location { path, start, .. }: &Location, finding: &Finding) -> String {
+    if *path == finding.location.path {
+        return format!("line {}", start.line);
+    }
+    format!("{}:{}", paths::text(path), start.line)
 }

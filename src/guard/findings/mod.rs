@@ -5,22 +5,27 @@
 pub(crate) mod by_array;
 pub(crate) mod causes;
 
+use std::collections::BTreeSet;
+
 use camfort_diagnostics::fingerprint::without_layout;
 use camfort_diagnostics::{Finding, Location, Severity, sort_findings};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Versions;
+use camfort_project::workspace::words::WordCache;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_stencil::CheckOptions;
 
 use self::by_array::{ArrayFindings, changed_footprints, findings_by_array};
 use self::causes::Causes;
+use crate::account::account_for_names;
 use crate::comments::CommentChecker;
 use crate::compare::{ProgramComparison, compare};
 use crate::influence::withhold_shifts;
 use crate::layout::repair;
+use crate::record::affected::Reach;
 use crate::record::spelling::Speller;
-use crate::record::{Guard, RecordedVersions};
+use crate::record::{Guard, GuardOptions, ProgramRecorder, RecordedVersions};
 use crate::rules;
 
 /// The result of `guard`, without the findings that comments suppress.
@@ -50,6 +55,10 @@ pub fn compare_versions(
     options: CheckOptions,
 ) -> GuardOutcome {
     let mut comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot));
+    // If some users were not recorded, `Scope::widen` has the comparison repeated.
+    if !recordings.has_unchanged_file || !comparison.needs_words_beyond(&recordings.wanted_words) {
+        account_for_names(driver, recordings, versions, &mut comparison);
+    }
     withhold_shifts(driver, recordings, versions, &mut comparison);
     let checker = CommentChecker { driver, recordings, versions, options };
     let mut comments = checker.out_of_date_findings(&comparison);
@@ -85,8 +94,26 @@ pub fn compare_versions(
 }
 
 /// Compares only the layouts of two versions. Returns the findings that no comment suppresses, without any fixes.
-pub fn compare_layouts(recordings: &mut RecordedVersions) -> Vec<ArrayFindings> {
-    let comparison = compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot);
+pub fn compare_layouts(driver: &Driver, versions: &Versions, options: GuardOptions) -> Vec<ArrayFindings> {
+    let word_cache = &WordCache::default();
+    let mut words = BTreeSet::new();
+    let (mut recordings, mut comparison) = loop {
+        let mut recorder = ProgramRecorder {
+            driver,
+            options,
+            reach: Reach::Users,
+            wanted_words: &words,
+            word_cache,
+            progress: &mut |_, _, _| (),
+        };
+        let mut recordings = recorder.record_with_base(versions);
+        let comparison = compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot);
+        if !recordings.has_unchanged_file || !comparison.needs_words_beyond(&words) {
+            break (recordings, comparison);
+        }
+        words.extend(comparison.wanted_words);
+    };
+    account_for_names(driver, &recordings, versions, &mut comparison);
     let groups = findings_by_array(&comparison, recordings.speller());
     groups.into_iter().map(|group| group.without_suppressed(&mut recordings.new.suppressions)).collect()
 }

@@ -9,6 +9,7 @@ use super::repair::UseRepair;
 use crate::align::dimensions::LayoutChange;
 use crate::message::Message;
 use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArrayDeclaration, Provenance, subscripts_text};
 
 /// The possible verdicts on an array use, the most suspicious first.
@@ -52,16 +53,22 @@ pub(crate) enum Doubt {
     Reach,
     /// The number or the order of the elements matters, as in output.
     Elements,
+    /// A value may no longer pass from one iteration to another as before.
+    Iterations,
     /// An intrinsic procedure such as SUM or LBOUND may give another result.
     Intrinsic,
     /// The array may no longer have the shape of one that it meets.
     Shapes,
+    /// The elements may have to be next to each other in memory.
+    Strides,
     /// Another array takes the bounds.
     SharedBounds,
     /// The dummy argument is unknown, or takes the elements as a sequence.
     Callee,
     /// The place may concern the array, but holds no use that can be compared.
     Mention,
+    /// Several modules, types or procedures have one name, and the use may concern any of them.
+    Twin,
 }
 
 /// A cause that several reports may share. They then become one finding.
@@ -70,6 +77,8 @@ pub(crate) enum Cause {
     Doubt(Doubt),
     /// This array has kept its bounds, unlike the arrays that it meets.
     Bounds(EntityId),
+    /// The source of this procedure is missing, or its name does not determine it.
+    Callee(PartName),
     /// A loop has a wrong range.
     Header {
         location: Location,
@@ -189,6 +198,10 @@ impl ArrayReport {
     /// Returns whether the uses of the array have to change.
     pub(crate) fn is_changed(&self) -> bool {
         !self.layout.is_identity()
+    }
+
+    pub(crate) fn was_scalar(&self) -> bool {
+        self.layout.old_rank == 0 && self.old_declaration.is_none() && self.is_changed()
     }
 
     /// Returns the report for an array. If there is no report yet, creates one that records no change.

@@ -12,7 +12,7 @@ use rustc_hash::FxHashMap;
 
 use super::allocations;
 use super::array_report::{ArrayReport, ComparedUse, Doubt};
-use super::calls::{Procedures, find_callee, procedures_by_name};
+use super::calls::{Procedures, callee_of, find_designated, procedures_by_name};
 use crate::align::Renamings;
 use crate::align::dimensions::deduce_layout;
 use crate::message::{message, quoted};
@@ -83,7 +83,9 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
     let mut indirect_allocations = Vec::new();
     for (unit_index, unit) in program.units.iter().enumerate() {
         for call in unit.footprints.iter().flat_map(|footprints| &footprints.calls) {
-            let Some(callee) = find_callee(&procedures, unit, &*call.procedure) else { continue };
+            let Some(callee) = find_designated(&procedures, unit, &*call.procedure, call.path.as_ref()) else {
+                continue;
+            };
             let mut allocated_arrays = allocated_arrays(callee, call);
             let mut add = |array: &EntityId, bounds| {
                 let array = array.clone();
@@ -126,8 +128,8 @@ fn may_allocate(procedures: &Procedures<'_>, unit: &UnitSnapshot, array: &Entity
     for array_use in unit.uses().filter(|array_use| array_use.array == *array) {
         match &array_use.role {
             UseKind::Allocate => return true,
-            UseKind::Argument(procedure, Some(position)) if depth > 0 && array_use.subscripts.is_none() => {
-                if let Some(callee) = find_callee(procedures, unit, procedure)
+            UseKind::Argument(_, Some(position)) if depth > 0 && array_use.subscripts.is_none() => {
+                if let Some(callee) = callee_of(procedures, unit, array_use)
                     && let Some(dummy) = callee.dummy_at(position)
                 {
                     dummies.insert(callee.path.entity(dummy), callee);

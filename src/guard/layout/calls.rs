@@ -1,12 +1,12 @@
 //! Finds the procedure and the dummy array that an actual argument is passed to, in each version.
 
 use camfort_project::workspace::Side;
-use camfort_semantics::identity::EntityId;
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
-use super::array_report::{ComparedUse, UseClass};
+use super::array_report::{Cause, ComparedUse, UseClass};
 use super::repair::Replacement;
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
@@ -24,13 +24,36 @@ pub(super) type Dummy<'s> = (&'s UnitSnapshot, &'s ArrayDeclaration);
 /// The procedures of the old and new program, by name.
 pub(crate) struct ProceduresByName<'a, 's> {
     changes: &'a ChangedArrays<'s>,
+    /// The new program.
+    pub(super) program: &'s Snapshot,
     old: Procedures<'s>,
     new: Procedures<'s>,
+    /// The new units other than interface bodies, by their public paths.
+    definitions: FxHashMap<&'s UnitPath, Vec<&'s UnitSnapshot>>,
+    /// The new units that each host contains directly.
+    contained_units: FxHashMap<&'s UnitPath, Vec<&'s UnitSnapshot>>,
 }
 
 impl<'a, 's> ProceduresByName<'a, 's> {
     pub(crate) fn new(versions: &AlignedVersions<'s>, changes: &'a ChangedArrays<'s>) -> Self {
-        ProceduresByName { changes, old: procedures_by_name(versions.old), new: procedures_by_name(versions.new) }
+        let mut definitions: FxHashMap<_, Vec<_>> = FxHashMap::default();
+        let mut contained_units: FxHashMap<_, Vec<_>> = FxHashMap::default();
+        for unit in &versions.new.units {
+            if unit.kind != UnitKind::InterfaceBody {
+                definitions.entry(&unit.public_path).or_default().push(unit);
+            }
+            if let Some(host) = unit.path.host() {
+                contained_units.entry(host).or_default().push(unit);
+            }
+        }
+        ProceduresByName {
+            changes,
+            definitions,
+            contained_units,
+            program: versions.new,
+            old: procedures_by_name(versions.old),
+            new: procedures_by_name(versions.new),
+        }
     }
 
     /// Returns the old and new version of a procedure that both versions of a unit call.
@@ -57,6 +80,43 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         find_callee([&self.old, &self.new][side], caller, procedure)
     }
 
+    /// Returns the procedure that a current use is passed to, or else an interface body for it.
+    pub(super) fn callee_of(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> Option<&'s UnitSnapshot> {
+        callee_of(&self.new, caller, argument)
+    }
+
+    /// Returns the cause that all reviews of the arguments of one procedure share, if its source is missing.
+    pub(super) fn missing_callee(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> Option<Cause> {
+        let UseKind::Argument(procedure, Some(_)) = &argument.role else { return None };
+        if self.callee_of(caller, argument).is_some_and(|callee| callee.kind != UnitKind::InterfaceBody) {
+            return None;
+        }
+        // A USE statement may have renamed the procedure.
+        let original_name = argument.callee.as_ref().map(|callee| PartName::Plain(callee.path.name().into()));
+        Some(Cause::Callee(original_name.unwrap_or_else(|| procedure.clone())))
+    }
+
+    /// Returns whether a use is the argument of LOC or C_LOC, and not of a namesake in the program.
+    pub(super) fn takes_address(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> bool {
+        let UseKind::Argument(function, position) = &argument.role else { return false };
+        matches!(function.borrowed().plain(), Some("loc" | "c_loc"))
+            && (position.is_none() || self.callee_of(caller, argument).is_none())
+    }
+
+    /// Returns the units that can use the dummy arguments of a procedure, starting with its body. Returns `None` if the
+    /// body is missing.
+    pub(super) fn units_of(&self, procedure: &'s UnitSnapshot) -> Option<Vec<&'s UnitSnapshot>> {
+        let mut units = vec![procedure];
+        // A MODULE PROCEDURE has the dummy arguments of its interface body.
+        if procedure.kind == UnitKind::InterfaceBody {
+            let mut definitions = self.definitions.get(&procedure.public_path)?.iter().copied();
+            units.insert(0, definitions.find(|unit| unit.kind == UnitKind::ModuleProcedure)?);
+        }
+        let body = units[0];
+        units.extend(self.contained_units.get(&body.path).into_iter().flatten());
+        Some(units)
+    }
+
     /// Returns the dummy array that a current use is passed to.
     pub(super) fn dummy(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> Option<Dummy<'s>> {
         dummy_declaration(&self.new, caller, argument)
@@ -66,68 +126,85 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     /// procedure, as alternatives for the linker.
     pub(super) fn old_dummy(&self, argument: &ArrayUse, new_dummy: &ArrayDeclaration) -> Option<Dummy<'s>> {
         let UseKind::Argument(procedure, Some(position)) = &argument.role else { return None };
-        let mut dummies =
-            self.old.get(procedure.borrowed().plain()?)?.iter().filter_map(|callee| dummy_at(callee, position));
+        let name = argument.callee.as_ref().map(|callee| callee.path.name()).or(procedure.borrowed().plain())?;
+        let mut dummies = self.old.get(name)?.iter().filter_map(|callee| dummy_at(callee, position));
         dummies.find(|&(_, dummy)| self.changes.is_same_array([dummy, new_dummy]))
     }
 
     /// Returns whether an element is passed to a dummy argument that is not known to be a scalar.
     pub(super) fn may_start_sequence(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
-        let UseKind::Argument(procedure, _) = &array_use.role else { return false };
-        array_use.spanned_dimensions == 0
-            && (self.callee(unit, procedure).is_none() || self.dummy(unit, array_use).is_some())
+        matches!(array_use.role, UseKind::Argument(..))
+            && array_use.spanned_dimensions == 0
+            && (self.callee_of(unit, array_use).is_none() || self.dummy(unit, array_use).is_some())
     }
 
     /// Reports the arrays in an interface body that were not updated when the procedure itself changed.
-    pub(crate) fn stale_interfaces(&self, unit: &UnitSnapshot) -> Vec<(&'s EntityId, ComparedUse)> {
-        if unit.kind != UnitKind::InterfaceBody {
+    pub(crate) fn stale_interfaces(&self, body: &'s UnitSnapshot) -> Vec<(&'s EntityId, ComparedUse)> {
+        if body.kind != UnitKind::InterfaceBody || body.arrays.is_empty() {
             return Vec::new();
         }
 
-        let name = unit.path.name();
-        let units = self.new.get(name).map(Vec::as_slice).unwrap_or_default();
-        let procedures: Vec<&&UnitSnapshot> =
-            units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody).collect();
-        let body = units.iter().find(|candidate| candidate.path == unit.path);
-        let ([procedure], Some(body)) = (procedures.as_slice(), body) else { return Vec::new() };
-
-        let mut stale_declarations = Vec::new();
-        for (dummy, body_dummy) in procedure.dummies.iter().zip(&body.dummies) {
-            let dummy_array = procedure.path.entity(dummy);
-            let body_array = body.path.entity(body_dummy);
-            let Some(declaration) = body.declaration(&body_array) else { continue };
-            let [layout, body_layout] =
-                [&dummy_array, &body_array].map(|array| self.changes.layout(array, declaration.bounds.len()));
-            // A square or an assumed shape looks the same in both layouts.
-            let required = layout.moved_bounds(&declaration.bounds, declaration.has_deferred_shape());
-            if body_layout.is_identity() && required.as_deref() == Some(&*declaration.bounds) {
-                continue;
-            }
-            // The two units may have different names for their bounds.
-            if layout.moves_dimensions() && layout.old_dimensions != body_layout.old_dimensions
-                || layout.shifts_indices() && !body_layout.shifts_indices()
-                || layout.moves_storage() && !body_layout.moves_storage()
+        let Some([procedure]) = self.definitions.get(&body.public_path).map(Vec::as_slice) else { return Vec::new() };
+        let names = procedure.dummies.iter().zip(&body.dummies).chain(procedure.result.iter().zip(&body.result));
+        let mut reports = Vec::new();
+        for (name, name_in_body) in names {
+            if let Some(declaration) = body.declaration(&body.path.entity(name_in_body))
+                && let Some(report) = self.stale_interface_array((body, declaration), procedure, name)
             {
-                let reason = message!(
-                    quoted(&subscripted(body_dummy, &declaration.bounds)),
-                    " in this interface body does not match the new layout of ",
-                    quoted(&dummy),
-                    " in ",
-                    quoted(&name)
-                );
-                let has_names = layout
-                    .bounds
-                    .iter()
-                    .any(|change| change.constant_growth().is_none() || change.shift.as_constant().is_none());
-                let is_exact =
-                    body_layout.is_identity() && !has_names && self.changes.is_implied_by_bounds(&dummy_array);
-                let bounds = if is_exact { required } else { None };
-                let repair = bounds.map(|bounds| Ok(Replacement::of_bounds(&layout, [&declaration.bounds, &bounds])));
-                let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.path, reason);
-                stale_declarations.push((&declaration.array, ComparedUse { repair, ..report }));
+                reports.push((&declaration.array, report));
             }
         }
-        stale_declarations
+        reports
+    }
+
+    /// Compares an array of an interface body with the array `name` of its procedure.
+    fn stale_interface_array(
+        &self,
+        (body, declaration): Dummy<'_>,
+        procedure: &UnitSnapshot,
+        name: &str,
+    ) -> Option<ComparedUse> {
+        let array = &procedure.path.entity(name);
+        // Equal declarations match, although `(:,:,:)` alone does not show which dimension is new.
+        let is_equal = procedure.declaration(array).is_some_and(|other| other.bounds == declaration.bounds);
+        if is_equal && (procedure.dummies == body.dummies || declaration.has_deferred_shape()) {
+            return None;
+        }
+        let [layout, body_layout] =
+            [array, &declaration.array].map(|array| self.changes.layout(array, declaration.bounds.len()));
+        // A square or an assumed shape looks the same in both layouts.
+        let required = layout.moved_bounds(&declaration.bounds, declaration.has_deferred_shape());
+        if body_layout.is_identity() && required.as_deref() == Some(&*declaration.bounds) {
+            return None;
+        }
+
+        // The two units may have different names for their bounds.
+        let is_stale = layout.moves_dimensions() && layout.old_dimensions != body_layout.old_dimensions
+            || layout.shifts_indices() && !body_layout.shifts_indices()
+            || layout.moves_storage() && !body_layout.moves_storage();
+        // A separate module procedure must follow its interface too.
+        let has_changed_alone =
+            body.public_path.host().is_some() && layout.is_identity() && body_layout.moves_dimensions();
+        if !is_stale && !has_changed_alone {
+            return None;
+        }
+
+        let reason = message!(
+            quoted(&subscripted(declaration.array.name(), &declaration.bounds)),
+            " in this interface body does not match the ",
+            if is_stale { "new layout of " } else { "declaration of " },
+            quoted(name),
+            " in ",
+            quoted(body.path.name())
+        );
+        let has_names = layout
+            .bounds
+            .iter()
+            .any(|change| change.constant_growth().is_none() || change.shift.as_constant().is_none());
+        let is_exact = body_layout.is_identity() && !has_names && self.changes.is_implied_by_bounds(array);
+        let bounds = if is_exact { required } else { None };
+        let repair = bounds.map(|bounds| Ok(Replacement::of_bounds(&layout, [&declaration.bounds, &bounds])));
+        Some(ComparedUse { repair, ..ComparedUse::new(UseClass::Stale, &declaration.provenance, &body.path, reason) })
     }
 
     /// Returns whether a use is passed to a dummy array that takes only its elements, and not its bounds.
@@ -155,22 +232,47 @@ pub(super) fn dummy_declaration<'s>(
     caller: &UnitSnapshot,
     array_use: &ArrayUse,
 ) -> Option<Dummy<'s>> {
-    let UseKind::Argument(procedure, Some(position)) = &array_use.role else { return None };
-    dummy_at(find_callee(procedures, caller, procedure)?, position)
+    let UseKind::Argument(_, Some(position)) = &array_use.role else { return None };
+    dummy_at(callee_of(procedures, caller, array_use)?, position)
+}
+
+/// Returns the procedure that a use is passed to, or else an interface body for it.
+pub(super) fn callee_of<'s>(
+    procedures: &Procedures<'s>,
+    caller: &UnitSnapshot,
+    argument: &ArrayUse,
+) -> Option<&'s UnitSnapshot> {
+    let UseKind::Argument(name, _) = &argument.role else { return None };
+    find_designated(procedures, caller, name, argument.callee.as_ref().map(|callee| &callee.path))
+}
+
+/// Looks up a procedure by its public path, or by its name if the declarations do not determine that path.
+pub(super) fn find_designated<'s, 'n>(
+    procedures: &Procedures<'s>,
+    caller: &UnitSnapshot,
+    name: impl Into<PartName<&'n str>>,
+    path: Option<&UnitPath>,
+) -> Option<&'s UnitSnapshot> {
+    let Some(path) = path else { return find_callee(procedures, caller, name) };
+    let namesakes = procedures.get(path.name())?.iter().copied();
+    nearest_unit(&Vec::from_iter(namesakes.filter(|unit| unit.public_path == *path || unit.path == *path)), caller)
 }
 
 fn dummy_at<'s>(unit: &'s UnitSnapshot, position: &ArgumentPosition) -> Option<Dummy<'s>> {
     Some((unit, unit.declaration(&unit.path.entity(unit.dummy_at(position)?))?))
 }
 
-/// Looks up a procedure in the innermost host scope, or else in the file whose path is closest. The target of a
-/// binding is unknown.
+/// Looks up a procedure by its name alone. The target of a binding is unknown.
 pub(super) fn find_callee<'s, 'n>(
     procedures: &Procedures<'s>,
     caller: &UnitSnapshot,
     procedure: impl Into<PartName<&'n str>>,
 ) -> Option<&'s UnitSnapshot> {
-    let units = procedures.get(procedure.into().plain()?)?;
+    nearest_unit(procedures.get(procedure.into().plain()?)?, caller)
+}
+
+/// Chooses the procedure in the innermost host scope, or else in the file whose path is closest.
+fn nearest_unit<'s>(units: &[&'s UnitSnapshot], caller: &UnitSnapshot) -> Option<&'s UnitSnapshot> {
     let contained_unit = caller.path.ancestors().find_map(|scope| {
         units.iter().find(|unit| unit.path.host() == Some(scope) && unit.kind != UnitKind::InterfaceBody)
     });

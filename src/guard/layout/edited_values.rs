@@ -17,15 +17,29 @@ use super::calls::ProceduresByName;
 use super::subscripts::LoopChange;
 use crate::align::AlignedVersions;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::{names_in, names_in_list};
+use crate::snapshot::affine::names_in_list;
 use crate::snapshot::designators::{PartName, last_name, parts};
 use crate::snapshot::{ArrayDeclaration, IntegerDefinition, LoopBounds, Snapshot, Target, UnitSnapshot};
+
+/// The scope of a name.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Namespace<'s> {
+    Unit(&'s UnitPath),
+    Global,
+    /// The name of a block stands for the storage of all its members.
+    CommonBlocks,
+}
+
+impl<'s> Namespace<'s> {
+    fn around(unit: &'s UnitSnapshot) -> Self {
+        unit.path.host().map_or(Namespace::Global, Namespace::Unit)
+    }
+}
 
 /// A variable of the new program.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct Variable<'s> {
-    /// The unit that owns the variable, unless the variable is global.
-    unit: Option<&'s UnitPath>,
+    namespace: Namespace<'s>,
     name: PartName<&'s str>,
     /// Whether this stands only for the values that are assigned, as opposed to those that a caller passes.
     is_assigned: bool,
@@ -33,22 +47,24 @@ struct Variable<'s> {
 
 impl<'s> Variable<'s> {
     /// The arguments of all calls whose procedure is unknown.
-    const UNKNOWN_DUMMY: Self = Variable { unit: None, name: PartName::Plain(""), is_assigned: false };
+    const UNKNOWN_DUMMY: Self =
+        Variable { namespace: Namespace::Global, name: PartName::Plain(""), is_assigned: false };
 
     /// Returns a variable of a unit, with the values that a caller passes.
     fn local(unit: &'s UnitSnapshot, name: &'s str) -> Self {
-        Variable { unit: Some(&unit.path), name: PartName::Plain(name), is_assigned: false }
+        Variable { namespace: Namespace::Unit(&unit.path), name: PartName::Plain(name), is_assigned: false }
     }
 
     fn assigned(unit: &'s UnitSnapshot, target: &'s Target) -> Option<Self> {
-        let (unit, name) = match target {
-            Target::Local(name) => (Some(&unit.path), PartName::Plain(&**name)),
-            Target::Host(name) => (unit.path.host(), PartName::Plain(&**name)),
-            Target::Global(name) => (None, PartName::Plain(&**name)),
-            Target::Component(name) => (None, PartName::Component(&**name)),
+        let (namespace, name) = match target {
+            Target::Local(name) => (Namespace::Unit(&unit.path), PartName::Plain(&**name)),
+            Target::Host(name) => (Namespace::around(unit), PartName::Plain(&**name)),
+            Target::CommonBlock(name, _) => (Namespace::CommonBlocks, PartName::Plain(&**name)),
+            Target::Global(name) => (Namespace::Global, PartName::Plain(&**name)),
+            Target::Component(name) => (Namespace::Global, PartName::Component(&**name)),
             Target::Argument(..) | Target::Tested(_) => return None,
         };
-        Some(Variable { unit, name, is_assigned: true })
+        Some(Variable { namespace, name, is_assigned: true })
     }
 
     fn is_among(&self, counters: &[&LoopBounds]) -> bool {
@@ -61,9 +77,9 @@ impl<'s> Variable<'s> {
 
     /// Returns the variables that some names may denote in a unit: its own, those of its host, and global ones.
     fn read_in(unit: &'s UnitSnapshot, names: &[&'s str]) -> impl Iterator<Item = Self> {
-        let units = [Some(&unit.path), unit.path.host(), None];
+        let namespaces = [Namespace::Unit(&unit.path), Namespace::around(unit), Namespace::Global];
         let parts = names.iter().copied().flat_map(parts);
-        parts.flat_map(move |name| units.map(|unit| Variable { unit, name, is_assigned: false }))
+        parts.flat_map(move |name| namespaces.map(|namespace| Variable { namespace, name, is_assigned: false }))
     }
 }
 
@@ -85,11 +101,11 @@ impl<'s> Dependents<'s> {
         target: Variable<'s>,
     ) {
         Variable::read_in(unit, names).for_each(|source| self.add(source, target));
-        // An assignment to a dummy argument defines the actual argument.
-        if let Target::Argument(_, _, Some(actual)) = &definition.target
-            && let Some(actual) = Variable::assigned(unit, actual)
+        // An assignment to a dummy argument defines the actual argument, and a block defines its members.
+        if let Target::Argument(_, _, Some(alias)) | Target::CommonBlock(_, alias) = &definition.target
+            && let Some(alias) = Variable::assigned(unit, alias)
         {
-            self.add(Variable { is_assigned: true, ..target }, actual);
+            self.add(Variable { is_assigned: true, ..target }, alias);
         }
     }
 
@@ -123,7 +139,7 @@ impl<'s> Dependents<'s> {
 
 /// Returns whether a variable gets its value from a statement, as opposed to a caller or a COMMON block.
 fn is_computed(variable: &Variable<'_>) -> bool {
-    variable.is_assigned && !variable.name.text().starts_with('$')
+    variable.is_assigned && variable.namespace != Namespace::CommonBlocks
 }
 
 /// Returns the variable or the dummy argument that a definition in a unit gives a value.
@@ -176,6 +192,11 @@ impl<'s> DefinitionKey<'s> {
         }
         DefinitionKey { defined, text: &definition.text, is_opaque: definition.is_opaque }
     }
+
+    fn assigned_variable(&self, unit: &'s UnitSnapshot) -> Option<Variable<'s>> {
+        let Defined::Other(target) = self.defined else { return None };
+        Variable::assigned(unit, target)
+    }
 }
 
 /// Returns the definitions of a unit that may have been edited. A constant that both versions have in some module may
@@ -219,6 +240,8 @@ pub(crate) struct EditedValues<'s> {
     redefined_variables: FxHashSet<Variable<'s>>,
     /// The variables in the edited conditions of each unit.
     tested_variables: FxHashSet<Variable<'s>>,
+    /// The constants that each unit names and that have their old values, even if their definitions were edited.
+    unchanged_constants: FxHashSet<Variable<'s>>,
     /// The plain names of the arrays that were shifted or resized, each with whether it was resized.
     moved_arrays: FxHashMap<String, bool>,
 }
@@ -257,16 +280,16 @@ impl<'s> EditedValues<'s> {
                     Defined::Other(target) => edited.extend(Variable::assigned(unit, target)),
                 }
             }
-            for key in old.difference(&new) {
-                if let Defined::Other(target) = key.defined {
-                    replaced.extend(Variable::assigned(unit, target));
-                }
+            replaced.extend(old.difference(&new).filter_map(|key| key.assigned_variable(unit)));
+            if let Some((old_unit, _)) = pairs {
+                edited.extend(reordered_dummies([old_unit, unit]));
+                let constants = changes.constants.unchanged([old_unit, unit]);
+                edits.unchanged_constants.extend(constants.map(|name| Variable::local(unit, name)));
             }
-            edited.extend(pairs.iter().flat_map(|(old_unit, _)| reordered_dummies([old_unit, unit])));
 
             for definition in &unit.definitions {
                 let Some(target) = defined_variable(unit, definition, calls) else { continue };
-                let names = Vec::from_iter(names_in(&definition.text));
+                let names = edits.varying_names(unit, definition.names.iter().map(AsRef::as_ref));
                 if edits.inquired_array(&names).is_some() {
                     edited.push(target);
                 }
@@ -282,6 +305,11 @@ impl<'s> EditedValues<'s> {
         }
     }
 
+    /// Returns some names in a unit, without the constants that have their old values.
+    fn varying_names<'t>(&self, unit: &UnitSnapshot, names: impl Iterator<Item = &'t str>) -> Vec<&'t str> {
+        names.filter(|name| !self.unchanged_constants.contains(&Variable::local(unit, name))).collect()
+    }
+
     /// Returns the name of an array whose changed bounds or size an expression with these names may query.
     fn inquired_array<'t>(&self, names: &[&'t str]) -> Option<&'t str> {
         let has = |inquiry| names.contains(&inquiry);
@@ -292,11 +320,15 @@ impl<'s> EditedValues<'s> {
     /// Returns whether the definition of a variable was replaced that other files of a program may use.
     pub(crate) fn redefines_global(&self, program: &Snapshot) -> bool {
         let modules: FxHashSet<&UnitPath> = program.modules().map(|unit| &unit.path).collect();
-        self.redefined_variables.iter().any(|variable| variable.unit.is_none_or(|unit| modules.contains(unit)))
+        self.redefined_variables.iter().any(|variable| match variable.namespace {
+            Namespace::Unit(unit) => modules.contains(unit),
+            Namespace::Global | Namespace::CommonBlocks => true,
+        })
     }
 
     /// Returns a variable among the names in a bound whose definition was replaced.
     pub(crate) fn redefined_name<'t>(&self, unit: &'t UnitSnapshot, names: &[&'t str]) -> Option<&'t str> {
+        let names = &self.varying_names(unit, names.iter().copied());
         let variable = Variable::read_in(unit, names).find(|variable| self.redefined_variables.contains(variable));
         variable.map(|variable| variable.name.text())
     }
@@ -324,6 +356,7 @@ impl<'s> EditedValues<'s> {
             self.variables.contains(variable) && !variable.is_among(counters)
                 || self.tested_variables.contains(variable) && !change.shift.contains_key(variable.name.text())
         };
+        let names = &self.varying_names(unit, names.iter().copied());
         let variable = Variable::read_in(unit, names).find(is_edited).map(Variable::quoted_name);
         self.inquired_array(names).map(|array| message!("a bound of ", quoted(&array))).or(variable)
     }

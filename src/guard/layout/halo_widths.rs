@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use camfort_project::workspace::Side::New;
 use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -62,29 +63,44 @@ fn edited_widths(versions: [&Snapshot; 2]) -> FxHashSet<String> {
         }
     }
 
-    let [old, new] = versions.map(|version| FxHashMap::from_iter(version.units.iter().flat_map(widths)));
+    let [old_values, new_values] = versions.map(|version| {
+        let mut values = FxHashMap::default();
+        for (array, _, written) in version.units.iter().flat_map(written_bounds) {
+            values.extend(written.constants.iter().map(|(name, value)| ((array, name.as_str()), *value)));
+        }
+        values
+    });
+
     let mut edited_names = FxHashSet::default();
-    for ((array, name), value) in new {
-        if redefined_names.contains(name) && old.get(&(array, name)).is_some_and(|&old_value| old_value != value) {
-            edited_names.insert(name.to_owned());
+    for (array, bounds, written) in versions[New].units.iter().flat_map(written_bounds) {
+        let has_other_value = |name: &str| {
+            old_values.get(&(array, name)).zip(new_values.get(&(array, name))).is_some_and(|(old, new)| old != new)
+        };
+        let constants = written.constants.iter().map(|(name, _)| name.as_str());
+        for name in constants.filter(|name| redefined_names.contains(name) && has_other_value(name)) {
+            let names = bounds.iter().flat_map(|dimension| names_to_evaluate(dimension, name));
+            edited_names.extend(names.filter(|name| has_other_value(name)).map(str::to_owned));
         }
     }
     edited_names
 }
 
-/// Returns each array of a unit with each constant in its lower bounds, and the value of that constant.
-fn widths(unit: &UnitSnapshot) -> impl Iterator<Item = ((&EntityId, &str), i64)> {
+/// Returns the names whose values show how an edit of a constant has moved the lower bound of a dimension.
+fn names_to_evaluate<'n>(dimension: &'n SymbolicSubscript, constant: &'n str) -> Vec<&'n str> {
+    match dimension.lower().coefficient(&Atom::variable(constant)) {
+        0 => Vec::new(),
+        ..0 => vec![constant],
+        // In `a(first:last)`, only the values of both ends show whether the indices shift.
+        1.. => dimension.names().collect(),
+    }
+}
+
+/// Returns each declaration and allocation of a unit, as the array, its bounds and their source text.
+fn written_bounds(unit: &UnitSnapshot) -> impl Iterator<Item = (&EntityId, &[SymbolicSubscript], &WrittenBounds)> {
     let declarations =
         unit.arrays.iter().map(|declaration| (&declaration.array, &*declaration.bounds, &declaration.written_bounds));
     let allocations = unit.uses().filter_map(|array_use| {
         Some((&array_use.array, array_use.subscripts.as_deref()?, array_use.written_bounds.as_deref()?))
     });
-    declarations.chain(allocations).flat_map(|(array, bounds, written)| {
-        let is_width = move |name: &Atom| bounds.iter().any(|dimension| dimension.lower().coefficient(name) != 0);
-        written
-            .constants
-            .iter()
-            .filter(move |(name, _)| is_width(&Atom::variable(name)))
-            .map(move |(name, value)| ((array, name.as_str()), *value))
-    })
+    declarations.chain(allocations)
 }

@@ -115,6 +115,19 @@ impl<'a, 's> UnitLoops<'a, 's> {
             .flat_map(move |header| statements[header].loops.iter().map(move |opened| (header, opened)))
     }
 
+    /// Returns whether a statement is in the loop that the statement `header` opens.
+    pub(super) fn is_in_loop(&self, index: usize, header: usize) -> bool {
+        self.with_headers(index).any(|(other_header, _)| other_header == header)
+    }
+
+    /// Returns whether both versions of the unit have the same loops, in the same order and nesting.
+    pub(super) fn are_unchanged(&self) -> bool {
+        let headers = |unit: &'s UnitSnapshot| {
+            unit.statements.iter().flat_map(|header| header.loops.iter().map(move |opened| (header.depth, opened)))
+        };
+        self.old.as_ref().is_some_and(|(old, _)| headers(old.unit).eq(headers(self.unit())))
+    }
+
     /// Returns the loops around a statement, outermost first.
     pub(super) fn around(&self, index: usize) -> Vec<&'s LoopBounds> {
         self.new.enclosing_loops(index)

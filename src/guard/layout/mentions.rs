@@ -1,19 +1,21 @@
 //! The places that may depend on the layout of an array, but hold no use that can be compared.
 //!
-//! Name resolution cannot tell which array such a place concerns, so it is matched by name and reported as not
-//! compared. A clean run therefore does not rest on code that was not read.
+//! Most of them do not have the name of the array, so the account of its names cannot find them. An example is the
+//! output of a structure that contains it.
 
 use std::collections::BTreeSet;
 
-use camfort_semantics::identity::{EntityId, UnitPath};
-use camfort_syntax::UnitKind;
+use camfort_semantics::identity::{DerivedTypeId, EntityId};
 use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
 use super::array_report::{ArrayReport, ComparedUse, Doubt};
 use super::directives::compare_directive;
+use super::scalars::FormerScalars;
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
+use crate::align::disambiguate::shared_identity;
+use crate::align::twins::TwinIndex;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{Mention, MentionKind, UnitSnapshot};
@@ -22,12 +24,13 @@ use crate::snapshot::{Mention, MentionKind, UnitSnapshot};
 pub(crate) fn report_mentions(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
+    scalars: &FormerScalars<'_>,
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) {
     let program = versions.new;
-    let units: FxHashMap<&UnitPath, &UnitSnapshot> = program.units.iter().map(|unit| (&unit.path, unit)).collect();
+    let units = program.units_by_path();
     let mut by_name: FxHashMap<PartName<&str>, Vec<ChangedArray<'_>>> = FxHashMap::default();
-    for (array, layout) in changes.changed_arrays() {
+    for (array, layout) in changes.changed_arrays().chain(scalars.layouts()) {
         let changed_array =
             ChangedArray { array, layout, unit: array.unit().and_then(|owner| units.get(owner)).copied() };
         for name in BTreeSet::from([PartName::from(array), PartName::Plain(array.owner_name())]) {
@@ -35,11 +38,15 @@ pub(crate) fn report_mentions(
         }
     }
 
+    let mut twins = TwinIndex::new(program);
     for (unit, pairs) in program.units.iter().zip(&versions.statements) {
         for mention in &unit.mentions {
             for changed_array in by_name.get(&mention.name.borrowed()).into_iter().flatten() {
                 if let Some(message) = changed_array.doubt(mention, unit, changes) {
                     let ChangedArray { array, layout, .. } = *changed_array;
+                    if twins.declaring(array).hides(array, &unit.file) {
+                        continue;
+                    }
                     let compared = pairs
                         .as_ref()
                         .and_then(|(old, _)| compare_directive([old, unit], mention, array, layout, changes));
@@ -67,14 +74,35 @@ struct ChangedArray<'a> {
 }
 
 impl ChangedArray<'_> {
-    /// Returns whether the array's name may be accessible in a unit.
-    fn may_be_visible_in(&self, unit: &UnitSnapshot) -> bool {
-        self.unit.is_none_or(|owner| owner.kind == UnitKind::Module || owner.path.encloses(&unit.path))
+    /// Returns whether the array may be a component of a type. Only the name of a missing type is known.
+    fn may_belong_to(&self, type_: &DerivedTypeId) -> bool {
+        let is_same =
+            |owner: &DerivedTypeId| owner.name == type_.name && (type_.unit.is_none() || owner.unit == type_.unit);
+        self.array.owning_type().is_some_and(is_same)
+    }
+
+    /// Returns false if the identity in a mention shows that it concerns another array.
+    fn may_be_meant(&self, kind: &MentionKind) -> bool {
+        match kind {
+            // The subscripts of a former scalar were written for the array.
+            MentionKind::Directive(..) if self.layout.old_rank == 0 => false,
+            // A scalar suits any layout, and an array of another rank must be the argument of a generic function.
+            MentionKind::Constructor(_, Some(rank))
+                if ![self.layout.old_rank, self.layout.rank()].contains(&usize::from(*rank)) =>
+            {
+                false
+            }
+            MentionKind::Directive(array, _)
+            | MentionKind::Constructor(array, _)
+            | MentionKind::Reallocation(array) => *array == shared_identity(self.array),
+            MentionKind::Structure(type_) | MentionKind::Namelist(type_) => self.may_belong_to(type_),
+            _ => true,
+        }
     }
 
     /// Returns whether a mention may give a shifted array bounds that are not those of its ALLOCATE statements.
     fn may_lose_shift(&self, mention: &Mention, changes: &ChangedArrays<'_>) -> bool {
-        matches!(mention.kind, MentionKind::Reallocation | MentionKind::Constructor)
+        matches!(mention.kind, MentionKind::Reallocation(_) | MentionKind::Constructor(..))
             && self.layout.shifts_indices()
             && changes.has_deferred_shape(self.array)
     }
@@ -82,45 +110,35 @@ impl ChangedArray<'_> {
     /// Returns the message for a mention in a unit, if the mention may depend on the old layout.
     fn doubt(&self, mention: &Mention, unit: &UnitSnapshot, changes: &ChangedArrays<'_>) -> Option<Message> {
         let name = self.array.name();
+        if !self.may_be_meant(&mention.kind) {
+            return None;
+        }
+        if self.may_lose_shift(mention, changes) {
+            return Some(message!("This may allocate ", quoted(&name), " with bounds that are not shifted"));
+        }
+
         let owner = self.array.owner_name();
         let has_same_name = mention.name.borrowed() == self.array.into();
-        let is_named = has_same_name && self.may_be_visible_in(unit);
         let is_owner = mention.name.borrowed() == PartName::Plain(owner);
         let is_reshaped = self.layout.moves_dimensions() || self.layout.is_resized();
         let has_other_elements = self.layout.changes_elements();
-        let is_dummy = self.unit.is_some_and(|unit| unit.has_dummy(name));
         let has_changed_member = || {
             let mut members = unit.arrays.iter().filter(|member| member.array.common_block() == Some(owner));
-            members.any(|member| changes.is_changed(&member.array))
+            members.any(|member| member.array == *self.array || changes.is_changed(&member.array))
         };
 
         Some(match &mention.kind {
-            MentionKind::Unresolved if is_named => {
-                message!("This may be a use of ", quoted(&name), ", but its declaration was not found")
-            }
-            MentionKind::Uncompiled if is_named => {
-                message!("This line mentions ", quoted(&name), ", but none of the analysed configurations compiles it")
-            }
-            MentionKind::Directive if is_named && (self.layout.moves_indices() || self.layout.moves_storage()) => {
-                message!("The subscripts of ", quoted(&name), " in a directive are not compared")
-            }
+            MentionKind::Directive(..) if changes_directives(self.layout) => directive_doubt(self.array),
             MentionKind::CommonBlock
                 if is_owner && has_other_elements && self.array.is_in_common() && !has_changed_member() =>
             {
                 message!("This COMMON block holds the storage of ", quoted(&name), " under another name or shape")
             }
-            MentionKind::Reallocation | MentionKind::Constructor
-                if (is_named || is_owner) && self.may_lose_shift(mention, changes) =>
-            {
-                message!("This may allocate ", quoted(&name), " with bounds that are not shifted")
-            }
-            MentionKind::Namelist if is_owner && self.layout.shifts_indices() && self.array.is_component() => {
+            MentionKind::Namelist(_) if self.layout.shifts_indices() => {
                 message!("The subscripts of ", quoted(&name), " in namelist input now select other elements")
             }
-            MentionKind::Structure | MentionKind::Namelist | MentionKind::Constructor
-                if is_owner
-                    && self.array.is_component()
-                    && (has_other_elements || is_reshaped && mention.kind != MentionKind::Structure) =>
+            MentionKind::Structure(_) | MentionKind::Namelist(_) | MentionKind::Constructor(..)
+                if has_other_elements || is_reshaped && !matches!(mention.kind, MentionKind::Structure(_)) =>
             {
                 message!(
                     "This structure includes ",
@@ -128,25 +146,49 @@ impl ChangedArray<'_> {
                     ", which now has a different number or order of elements"
                 )
             }
-            MentionKind::Procedure
-                if is_owner && is_dummy && (is_reshaped || changes.has_deferred_shape(self.array)) =>
+            MentionKind::FinalizedAsScalar
+                if has_same_name && self.layout.old_rank == 0 && unit.declares(self.array) =>
             {
-                message!(
-                    "This may lead to a call of ",
-                    quoted(&owner),
-                    ", whose argument for ",
-                    quoted(&name),
-                    " could not be compared"
-                )
+                message!(quoted(&name), " is now an array, so the final procedure for scalars no longer gets it")
             }
-            MentionKind::FunctionResult(function) if !has_same_name || function.text() != owner => return None,
-            MentionKind::FunctionResult(_) if is_reshaped => {
-                message!("The result of ", quoted(&owner), " has a new shape")
+            MentionKind::Finalized if has_same_name && is_reshaped && unit.declares(self.array) => {
+                message!(quoted(&name), " may be passed to a final procedure, which may depend on the old layout")
             }
-            MentionKind::FunctionResult(_) if changes.has_deferred_shape(self.array) => {
-                message!("The result of ", quoted(&owner), " has new bounds")
+            MentionKind::Procedure | MentionKind::FunctionResult(_)
+                if is_owner && (is_reshaped || changes.has_deferred_shape(self.array)) =>
+            {
+                self.doubt_about_call(&mention.kind, is_reshaped)?
             }
             _ => return None,
         })
     }
+
+    /// Returns the message for a mention of the array's procedure, if the array is a dummy argument or the result.
+    fn doubt_about_call(&self, kind: &MentionKind, is_reshaped: bool) -> Option<Message> {
+        let procedure = self.unit?;
+        let name = self.array.name();
+        let owner = quoted(self.array.owner_name());
+        let is_result = procedure.result.as_deref() == Some(name);
+        if let MentionKind::FunctionResult(function) = kind {
+            let change = if is_reshaped { " has a new shape" } else { " has new bounds" };
+            return (is_result && procedure.public_path == *function)
+                .then(|| message!("The result of ", owner, change));
+        }
+
+        // The calls through a procedure variable or an overridden binding cannot all be found.
+        let subject = message!("This may lead to a call of ", owner);
+        if procedure.has_dummy(name) {
+            return Some(message!(subject, ", whose argument for ", quoted(&name), " could not be compared"));
+        }
+        is_result.then(|| message!(subject, ", whose result has a new layout"))
+    }
+}
+
+/// Returns whether the subscripts in a directive may have to follow a new layout.
+pub(crate) fn changes_directives(layout: &LayoutChange) -> bool {
+    layout.moves_indices() || layout.moves_storage()
+}
+
+pub(crate) fn directive_doubt(array: &EntityId) -> Message {
+    message!("The subscripts of ", quoted(array.name()), " in a directive are not compared")
 }

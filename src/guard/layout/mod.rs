@@ -7,16 +7,21 @@
 //! 2. A use is up to date only if four checks show it: the values of its subscripts follow the layout
 //!    ([`subscripts`]), no other edit may have changed these values ([`edited_values`]), its consumer accepts its new
 //!    shape ([`shape`]), and the arrays that it meets still have that shape ([`agreement`]). [`loops`], [`sections`]
-//!    and [`new_dimensions`] cover the edits of loops that go with a new layout.
+//!    and [`new_dimensions`] cover the edits of loops that go with a new layout. [`contiguity`] checks the sections
+//!    that are now strided.
 //! 3. [`scalars`] checks the scalars that became arrays, [`removed_uses`] the new uses, and [`directives`] the
-//!    subscripts in directives. [`mentions`] reports the places that cannot be compared.
+//!    subscripts in directives. [`mentions`], [`storage`], [`namesakes`] and [`removed_dimensions`] report the places
+//!    that cannot be compared.
 //! 4. [`headers`] finds the loop headers that explain several faults, and [`repair`] writes the replacements.
 
 pub(crate) mod agreement;
 pub(crate) mod array_report;
+mod assumed_shapes;
 pub(crate) mod callee_allocations;
 pub(crate) mod calls;
 mod changes;
+mod constants;
+pub(crate) mod contiguity;
 mod directives;
 pub(crate) mod edited_values;
 pub(crate) mod elements;
@@ -24,14 +29,17 @@ pub(crate) mod halo_widths;
 pub(crate) mod headers;
 pub(crate) mod loops;
 pub(crate) mod mentions;
+pub(crate) mod namesakes;
 pub(crate) mod new_dimensions;
 mod ranges;
+pub(crate) mod removed_dimensions;
 pub(crate) mod removed_uses;
 pub(crate) mod repair;
 pub(crate) mod scalars;
 mod sections;
 mod shape;
 pub(crate) mod statement;
+pub(crate) mod storage;
 mod subscripts;
 
 pub(crate) use self::changes::ChangedArrays;

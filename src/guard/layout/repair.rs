@@ -10,6 +10,7 @@ use camfort_diagnostics::{Finding, Location, Suggestion, edit};
 use camfort_project::workspace::{Driver, FileView, Project};
 use camfort_semantics::code::Code;
 use camfort_source::Span;
+use camfort_syntax::directives::Directives;
 use camfort_syntax::intrinsics::{self, ResultShape};
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{ArraySpec, Entity, Part, StatementId, StatementKind};
@@ -18,7 +19,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::array_report::{ArrayReport, ComparedUse};
 use crate::align::dimensions::LayoutChange;
 use crate::record::branches::configuration_views;
-use crate::record::lexical_mentions::{PlainName, plain_names};
+use crate::record::directives::clause_references;
 use crate::record::spelling::Speller;
 use crate::snapshot::affine::{SymbolicSubscript, is_zero, minus, names_in, variable_of, written};
 
@@ -166,12 +167,11 @@ fn suggestions(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, s
                 add(entity.span, &|replacement| writer.bounds(id, entity, shape, replacement));
             }
         }
-        for span in tree.source.directives.iter().map(|directive| directive.span).filter(|&span| texts.is_in_root(span))
-        {
-            for PlainName { name, list, .. } in plain_names(texts.bytes(span), span.start) {
-                add(name, &|replacement| match (replacement, list) {
-                    (Replacement::Subscripts(new), Some(list)) => {
-                        writer.list(name, &list_items(texts.bytes(list), list.start), new, None)
+        for directive in Directives::parse(tree).all.iter().filter(|directive| texts.is_in_root(directive.span)) {
+            for Part { name, lists, .. } in clause_references(directive).iter().flat_map(|item| &item.parts) {
+                add(name.span, &|replacement| match (replacement, lists.first()) {
+                    (Replacement::Subscripts(new), Some(list)) if !directive.is_from_macro => {
+                        writer.list(name.span, &Vec::from_iter(list.items.iter().map(|item| item.span)), new, None)
                     }
                     _ => Err(CONTAINS_MACRO),
                 });

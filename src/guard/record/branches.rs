@@ -1,5 +1,6 @@
 //! Merges the snapshots of all preprocessor configurations of a file, so that a use in any branch is compared.
 
+use std::collections::BTreeMap;
 use std::hash::Hash;
 use std::sync::Arc;
 
@@ -28,12 +29,22 @@ pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units:
         extend_with_new(&mut unit.mentions, new.mentions, |mention| (mention.name.clone(), mention.provenance.start));
         extend_with_new(&mut unit.definitions, new.definitions, Clone::clone);
         unit.variables.extend(new.variables);
-        for (name, value) in new.constants {
-            unit.constants.entry(name).or_insert(value);
-        }
+        unit.configurable_constants.extend(merge_values(&mut unit.constants, new.constants));
+        unit.configurable_constants.extend(merge_values(&mut unit.constant_arrays, new.constant_arrays));
         unit.statements = Arc::new(interleaved(&unit.statements, &new.statements));
         unit.not_understood = unit.not_understood.max(new.not_understood);
     }
+}
+
+/// Adds the values of further names, and returns the names that already have another value.
+fn merge_values<V: PartialEq + Clone>(values: &mut BTreeMap<String, V>, additions: BTreeMap<String, V>) -> Vec<String> {
+    let mut conflicts = Vec::new();
+    for (name, value) in additions {
+        if *values.entry(name.clone()).or_insert_with(|| value.clone()) != value {
+            conflicts.push(name);
+        }
+    }
+    conflicts
 }
 
 /// Appends the additions whose keys no item has yet.

@@ -1,17 +1,21 @@
 //! Records the definitions of the variables that may be integers, so that an edit of an index can be detected.
 
+use std::cell::OnceCell;
+use std::sync::Arc;
+
 use camfort_semantics::flow::assignment_of;
-use camfort_semantics::names::{PartClass, SymbolType, TypeCategory};
+use camfort_semantics::names::{PartClass, SymbolKind, SymbolType, TypeCategory};
 use camfort_source::Span;
 use camfort_syntax::forms::{as_reference, designator_form};
 use camfort_syntax::visit::{Access, walk_expressions, walk_references, walk_subexpressions};
 use camfort_syntax::*;
+use thin_vec::ThinVec;
 
 use super::collect::{argument_position, callee_name};
 use super::units::FileRecorder;
-use crate::snapshot::affine::sum_of;
+use crate::snapshot::affine::{names_in_sum, sum_of};
 use crate::snapshot::designators::PartName;
-use crate::snapshot::{IntegerDefinition, LoopBounds, Target};
+use crate::snapshot::{IntegerDefinition, LoopBounds, Target, collect_exact};
 
 /// Returns the definitions in a statement, given its loops and the spans of its subscripts.
 #[expect(clippy::wildcard_enum_match_arm, reason = "the visitor finds the definitions in all other statements")]
@@ -23,9 +27,10 @@ pub(super) fn integer_definitions(
 ) -> Vec<IntegerDefinition> {
     let names = &file.tree.names;
     let statement = &file.tree.statements[id];
-    let mut recorder = DefinitionRecorder { file, id, masked_spans, definitions: Vec::new() };
+    let mut recorder =
+        DefinitionRecorder { file, id, masked_spans, references: OnceCell::new(), definitions: Vec::new() };
     for LoopBounds { variable, bounds } in loops {
-        recorder.add(names.get(variable).and_then(|name| recorder.variable(name)), || bounds.to_string());
+        recorder.add(names.get(variable).and_then(|name| recorder.variable(name)), &bounds.to_string(), bounds.names());
     }
 
     match &statement.kind {
@@ -48,28 +53,17 @@ pub(super) fn integer_definitions(
         }
         StatementKind::Associate(associations) => {
             for Association { name, selector, .. } in associations {
-                recorder.add(Some(Target::Local(file.texts.intern(file.text(name.name)))), || {
-                    file.context(id).resolve(selector).to_string()
-                });
+                let target = Target::Local(file.texts.intern(file.text(name.name)));
+                let text = file.context(id).resolve(selector).to_string();
+                recorder.add(Some(target), &text, names_in_sum(&sum_of(selector, file.context(id))));
             }
         }
         StatementKind::Use { items, .. } => {
             for (local, remote) in items.iter().filter_map(UseItem::renaming) {
-                recorder.define(local.name, remote.span);
+                recorder.add_name(recorder.variable(local.name), remote.name);
             }
         }
-        // `common /c/ i` and `common /c/ k` share their storage, so each member and its block define each other.
-        StatementKind::Common(groups) => {
-            for NamedGroup { name, entities } in groups {
-                let block = format!("${}", name.map_or("", |name| file.text(name.name)));
-                for member in entities.iter().map(|entity| entity.name.name) {
-                    let target = recorder.variable(member);
-                    let block_target = target.as_ref().map(|_| Target::Global(file.texts.intern(&*block)));
-                    recorder.add(block_target, || file.text(member).to_owned());
-                    recorder.add(target, || block.clone());
-                }
-            }
-        }
+        StatementKind::Common(groups) => groups.iter().for_each(|group| recorder.share_storage(group)),
         StatementKind::If { condition, .. }
         | StatementKind::IfThen(condition)
         | StatementKind::ElseIf(condition, _) => recorder.restrict(condition, condition.span),
@@ -103,23 +97,47 @@ struct DefinitionRecorder<'r, 't> {
     file: &'r FileRecorder<'t>,
     id: StatementId,
     masked_spans: &'r [Span],
+    /// The offset and the name of each reference outside the subscripts, which are found on first use.
+    references: OnceCell<Vec<(u32, Arc<str>)>>,
     definitions: Vec<IntegerDefinition>,
 }
 
 impl DefinitionRecorder<'_, '_> {
-    fn add(&mut self, target: Option<Target>, text: impl FnOnce() -> String) {
-        self.definitions.extend(target.map(|target| IntegerDefinition {
-            target,
-            text: self.file.texts.intern(text()),
-            value: None,
-            is_opaque: false,
-        }));
+    fn add<'n>(&mut self, target: Option<Target>, text: &str, names: impl IntoIterator<Item = &'n str>) {
+        let Some(target) = target else { return };
+        let texts = &self.file.texts;
+        let names = collect_exact(Vec::from_iter(names).into_iter().map(|name| texts.intern(name)));
+        let text = texts.intern(text);
+        self.definitions.push(IntegerDefinition { target, text, names, value: None, is_opaque: false });
+    }
+
+    /// Records that a variable gets the value of another name.
+    fn add_name(&mut self, target: Option<Target>, name: Name) {
+        let name = self.file.text(name);
+        self.add(target, name, [name]);
+    }
+
+    /// Records that a COMMON block and each member define each other: `common /c/ i` and `common /c/ k` share storage.
+    fn share_storage(&mut self, group: &NamedGroup) {
+        let file = self.file;
+        let block = group.name.map_or("", |name| file.text(name.name));
+        for name in group.entities.iter().map(|entity| entity.name.name) {
+            let Some(member) = self.variable(name) else { continue };
+            self.add_name(Some(Target::CommonBlock(file.texts.intern(block), Box::new(member.clone()))), name);
+            self.add(Some(member), block, []);
+        }
     }
 
     /// Records that a variable gets a value whose origin is unknown.
     fn add_opaque(&mut self, target: Option<Target>) {
         let text = self.file.texts.intern("");
-        self.definitions.extend(target.map(|target| IntegerDefinition { target, text, value: None, is_opaque: true }));
+        self.definitions.extend(target.map(|target| IntegerDefinition {
+            target,
+            text,
+            names: ThinVec::new(),
+            value: None,
+            is_opaque: true,
+        }));
     }
 
     /// Records that the components of a structure get values whose origin is unknown.
@@ -175,11 +193,27 @@ impl DefinitionRecorder<'_, '_> {
     }
 
     fn add_span(&mut self, target: Option<Target>, span: Span) {
-        let DefinitionRecorder { file, id, masked_spans, .. } = *self;
-        self.add(target, || {
-            let masks = [masked_spans, &[Span::new(0, span.start), Span::new(span.end, u32::MAX)]].concat();
-            String::from_utf8_lossy(&file.unmasked_text(id, masks)).to_ascii_lowercase()
+        if target.is_none() {
+            return;
+        }
+        let masks = [self.masked_spans, &[Span::new(0, span.start), Span::new(span.end, u32::MAX)]].concat();
+        let text = String::from_utf8_lossy(&self.file.unmasked_text(self.id, masks)).to_ascii_lowercase();
+        let references = self.references.get_or_init(|| self.unmasked_references()).iter();
+        let references = references.filter(|(offset, _)| (span.start..span.end).contains(offset));
+        let names = Vec::from_iter(references.map(|(_, name)| Arc::clone(name)));
+        self.add(target, &text, names.iter().map(Arc::as_ref));
+    }
+
+    fn unmasked_references(&self) -> Vec<(u32, Arc<str>)> {
+        let file = self.file;
+        let mut references = Vec::new();
+        walk_references(&file.tree.names, &file.tree.statements[self.id].kind, &mut |reference, _| {
+            let span = reference.span();
+            if !self.masked_spans.iter().any(|mask| mask.encloses(span)) {
+                references.push((span.start, file.texts.intern(file.path(&reference.parts))));
+            }
         });
+        references
     }
 
     /// Records that the text in a span gives a variable the value of an expression.
@@ -189,7 +223,7 @@ impl DefinitionRecorder<'_, '_> {
         let file = self.file;
         match name {
             // Most arguments are names, whose text is at hand.
-            Some(name) if name.span == span => self.add(target, || file.text(name.name).to_owned()),
+            Some(name) if name.span == span => self.add_name(target, name.name),
             _ => self.add_span(target, span),
         }
 
@@ -206,7 +240,12 @@ impl DefinitionRecorder<'_, '_> {
         let file = self.file;
         let statement = &self.file.tree.statements[self.id];
         let is_defined = match statement.kind.executed_statement() {
-            StatementKind::PointerAssignment { .. } | StatementKind::Equivalence(_) => true,
+            // A pointer may define its target, but not the subscripts of its target.
+            StatementKind::PointerAssignment { value, .. } => {
+                access == Access::PointerAssigned
+                    || as_reference(value).is_some_and(|target| std::ptr::eq(target, reference))
+            }
+            StatementKind::Equivalence(_) => access == Access::Equivalenced,
             // SOURCE= gives the object a value. Any other option counts too, which is safe.
             StatementKind::Allocate { options, .. } => access == Access::Allocated && !options.is_empty(),
             kind => access == Access::Initialized || access == Access::Assigned && assignment_of(kind).is_some(),
@@ -259,8 +298,12 @@ impl DefinitionRecorder<'_, '_> {
         }
     }
 
-    /// Returns the variable or component that a reference denotes, unless it cannot be an integer.
+    /// Returns the variable or component that a reference denotes, unless it is a constant or not an integer.
     fn designator(&self, reference: &Reference) -> Option<Target> {
+        let symbol = self.file.symbol(self.id, reference.parts.first()?.name.name);
+        if symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Parameter(_))) {
+            return None;
+        }
         let type_ = self.file.resolved.type_of(self.file.tree, self.id, reference);
         match reference.parts.as_slice() {
             [part] => self.variable(part.name.name),

@@ -4,13 +4,17 @@
 
 pub(crate) mod affected;
 pub(crate) mod branches;
+mod callees;
 pub(crate) mod changed_files;
 pub(crate) mod collect;
 mod definitions;
+pub(crate) mod directives;
 pub(crate) mod footprints;
-pub(crate) mod lexical_mentions;
+pub(crate) mod heads;
 pub(crate) mod outline;
+pub(crate) mod referents;
 pub(crate) mod spelling;
+pub(crate) mod tokens;
 mod uncompiled;
 pub(crate) mod units;
 pub(crate) mod written;
@@ -39,7 +43,6 @@ use rustc_hash::FxHashSet;
 use self::affected::{Reach, Relevance, retain_affected_uses};
 use self::branches::{add_configuration, configuration_views};
 use self::changed_files::file_relevance;
-use self::lexical_mentions::add_lexical_mentions;
 use self::outline::{add_outlines, record_outlines};
 use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
 use self::uncompiled::WrittenAssignments;
@@ -110,7 +113,6 @@ impl Analysis for Guard {
             result.spellings.extend(configuration.spellings);
             result.suppressions.merge(configuration.suppressions);
         }
-        add_lexical_mentions(&views, &mut result.units);
         result.source = unexpanded_source(&views);
         result.units.retain(|unit| !unit.is_empty());
         result
@@ -256,6 +258,8 @@ pub struct RecordedVersions {
     pub unaffected_files: usize,
     /// The words of these files.
     pub(crate) unrecorded_words: FileWords,
+    /// The names whose users were all recorded.
+    pub(crate) wanted_words: BTreeSet<String>,
 }
 
 impl RecordedVersions {
@@ -359,12 +363,7 @@ impl ProgramRecorder<'_> {
 
         let adapt =
             |file: &SourceFile, view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]| {
-                units.iter_mut().for_each(|unit| unit.bound_dummies = footprints::bound_dummies(unit));
-                if relevance(file) < Relevance::Changed {
-                    retain_affected_uses(units, &changed_words);
-                } else {
-                    footprints::record_footprints(view, library, units);
-                }
+                adapt_units(units, view, library, relevance(file), &changed_words);
             };
         let old_project = Project::new(&old_program.paths(), Vec::new(), old_program.options.clone());
         let old_view = |file: &SourceFile| {
@@ -413,7 +412,24 @@ impl ProgramRecorder<'_> {
             has_unchanged_file: !relevance_of.is_empty(),
             unaffected_files: unaffected_count,
             unrecorded_words,
+            wanted_words: self.wanted_words.clone(),
         }
+    }
+}
+
+/// Adds the footprints to the units of a changed file, or drops the unaffected uses from the units of another file.
+fn adapt_units(
+    units: &mut [UnitSnapshot],
+    view: &FileView<'_>,
+    library: &dyn SummaryLibrary,
+    relevance: Relevance,
+    changed_words: &FileWords,
+) {
+    units.iter_mut().for_each(|unit| unit.bound_dummies = footprints::bound_dummies(unit));
+    if relevance < Relevance::Changed {
+        retain_affected_uses(units, changed_words);
+    } else {
+        footprints::record_footprints(view, library, units);
     }
 }
 

@@ -1,19 +1,20 @@
 //! Records the outlines of the units of a file.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
 
-use camfort_semantics::flow::own_statements;
 use camfort_semantics::identity::EntityId;
-use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, Resolved, ScopeKind, SymbolId, SymbolKind};
 use camfort_syntax::print::Substitution;
-use camfort_syntax::visit::walk_references;
+use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::branches::extend_with_new;
+use super::collect::callee_name;
 use super::units::{FileRecorder, dummies};
+use crate::snapshot::Provenance;
 use crate::snapshot::outline::{CommonMember, Designator, Lifetime, StatementOutline, Step, UnitOutline};
 
 /// Returns the outlines of the units in one configuration of a file. `file` is the name by which the comparison knows
@@ -22,37 +23,35 @@ pub(super) fn record_outlines(tree: &Tree, resolved: &Resolved, file: &str, is_c
     let recorder = FileRecorder::new(tree, resolved);
     let mut used = FxHashSet::default();
     let mut units = Vec::new();
-    for (id, statements) in own_statements(tree).into_iter_enumerated() {
-        let mut callees = BTreeSet::new();
-        for &statement in &statements {
-            walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
-                let Some(symbol) = resolved.symbol_at(statement, reference.parts[0].name.name) else { return };
-                used.insert(symbol);
-                if is_procedure(&resolved.symbol(symbol).kind) {
-                    let local_name = recorder.text(reference.parts[0].name.name);
-                    callees.insert(resolved.origin(tree, symbol).map_or(local_name, |origin| origin.name).to_owned());
-                }
+    for (id, statements) in recorder.procedures.all_statements().iter_enumerated() {
+        let mut calls = Calls::default();
+        for &statement in statements {
+            walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, access| {
+                let symbol = resolved.symbol_at(statement, reference.parts[0].name.name);
+                used.extend(symbol);
+                calls.add(&recorder, statement, reference, symbol, access);
             });
         }
         if tree.units[id].kind != UnitKind::InterfaceBody && !tree.is_fragment(id) {
-            units.push((id, statements, callees));
+            units.push((id, calls));
         }
     }
 
     let mut symbols: FxHashMap<_, Vec<SymbolId>> = FxHashMap::default();
     for (index, symbol) in resolved.symbols().enumerate() {
         if is_changed && (symbol.declaration_span.is_some() || !symbol.use_associated) {
-            symbols.entry(symbol.scope).or_default().push(SymbolId::from_usize(index));
+            symbols.entry(resolved.unit_of_scope(symbol.scope)).or_default().push(SymbolId::from_usize(index));
         }
     }
 
-    let outline = |(id, statements, callees): (UnitId, Vec<StatementId>, _)| {
+    let outline = |(id, calls): (UnitId, Calls<'_>)| {
+        let statements = recorder.procedures.statements(id);
         let unit = &tree.units[id];
         let context = recorder.context(tree.units[id].last);
-        let unit_symbols = symbols.get(&resolved.scope_of_unit(id)).into_iter().flatten();
+        let unit_symbols = symbols.get(&Some(id)).into_iter().flatten();
         let writer = OutlineWriter::new(&recorder, unit.last);
         // The statements of an unchanged file are not outlined.
-        let outlined_statements = if is_changed { &statements[..] } else { &[] };
+        let outlined_statements = if is_changed { statements } else { &[] };
         let body =
             outlined_statements.iter().filter(|&&statement| Some(statement) != unit.opening && statement != unit.last);
         UnitOutline {
@@ -61,14 +60,18 @@ pub(super) fn record_outlines(tree: &Tree, resolved: &Resolved, file: &str, is_c
             file: file.to_owned(),
             is_in_changed_file: is_changed,
             dummies: dummies(tree, id),
+            imports: imports(tree, id),
+            ancestor_module: ancestor_module(tree, id),
+            scalars: unit_symbols.clone().filter_map(|&symbol| scalar(&recorder, symbol)).collect(),
             variables: unit_symbols
                 .filter_map(|&symbol| Designator::new(context, symbol, recorder.identity(symbol), &[]))
                 .collect(),
             components: outlined_statements.iter().flat_map(|&statement| components(&recorder, statement)).collect(),
-            members: common_members(&recorder, id, &statements, &used),
+            members: common_members(&recorder, id, statements, &used),
             statements: body.filter_map(|&statement| writer.outline(statement)).collect(),
             mentions: writer.into_mentions(),
-            callees,
+            callees: calls.locations(&recorder),
+            has_indirect_calls: calls.has_indirect,
         }
     };
     units.into_iter().map(outline).collect()
@@ -101,6 +104,7 @@ pub(super) fn add_outlines(outlines: &mut Vec<UnitOutline>, others: Vec<UnitOutl
             (statement.shape, statement.operands.clone(), statement.indices.clone())
         });
         extend_with_new(&mut unit.variables, other.variables, |variable| variable.steps[0].id.clone());
+        extend_with_new(&mut unit.scalars, other.scalars, EntityId::clone);
         extend_with_new(&mut unit.components, other.components, |component| component.id.clone());
         for member in other.members {
             match unit.members.iter_mut().find(|known| known.id == member.id) {
@@ -108,12 +112,87 @@ pub(super) fn add_outlines(outlines: &mut Vec<UnitOutline>, others: Vec<UnitOutl
                 None => unit.members.push(CommonMember { bytes: None, ..member }),
             }
         }
-        unit.callees.extend(other.callees);
+        for (name, statements) in other.callees {
+            extend_with_new(unit.callees.entry(name).or_default(), statements, |statement| statement.start);
+        }
+        unit.imports.extend(other.imports);
+        unit.has_indirect_calls |= other.has_indirect_calls;
     }
+}
+
+/// Returns the identity of a symbol, if it is a scalar of a unit or of a BLOCK.
+fn scalar(recorder: &FileRecorder<'_>, id: SymbolId) -> Option<EntityId> {
+    let symbol = recorder.resolved.symbol(id);
+    let is_data = symbol.is_result
+        || matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_)) && !symbol.is_doubtful;
+    let is_owned = matches!(recorder.resolved.scope_kind(symbol.scope), ScopeKind::Unit(_) | ScopeKind::Block(_));
+    (is_data && is_owned && symbol.shape.is_none()).then(|| recorder.identity(id))
+}
+
+/// Returns the used modules and the interface bodies of a unit and of the units in it.
+fn imports(tree: &Tree, unit: UnitId) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    for id in (tree.units[unit].first.index()..=tree.units[unit].last.index()).map(StatementId::new) {
+        if let StatementKind::Use { module, .. } = &tree.statements[id].kind {
+            names.insert(tree.names.text(module.name));
+        } else if let Some(inner) = tree.unit_of[id]
+            && tree.units[inner].kind == UnitKind::InterfaceBody
+        {
+            names.insert(tree.unit_label(inner));
+        }
+    }
+    names.into_iter().map(str::to_owned).collect()
+}
+
+fn ancestor_module(tree: &Tree, unit: UnitId) -> Option<String> {
+    let StatementKind::Submodule { ancestor, .. } = &tree.statements[tree.units[unit].opening?].kind else {
+        return None;
+    };
+    Some(tree.names.text(ancestor.name).to_owned())
 }
 
 pub(super) fn is_procedure(kind: &SymbolKind) -> bool {
     matches!(kind, SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure)
+}
+
+/// The calls in one unit.
+#[derive(Default)]
+struct Calls<'t> {
+    by_name: BTreeMap<&'t str, BTreeSet<StatementId>>,
+    has_indirect: bool,
+}
+
+impl<'t> Calls<'t> {
+    /// Adds a reference, if it may be a call. `first` is the symbol of its first name.
+    fn add(
+        &mut self,
+        recorder: &FileRecorder<'t>,
+        id: StatementId,
+        reference: &Reference,
+        first: Option<SymbolId>,
+        access: Access,
+    ) {
+        if reference.parts.len() > 1 && !self.has_indirect {
+            self.has_indirect = access == Access::Called || callee_name(recorder, id, reference, access).is_some();
+        }
+        let Some(first) = first else { return };
+        let symbol = recorder.resolved.symbol(first);
+        self.has_indirect |= matches!(symbol.kind, SymbolKind::Generic { .. } | SymbolKind::ProcedurePointer);
+        if is_procedure(&symbol.kind) {
+            self.has_indirect |= symbol.is_dummy || symbol.is_pointer;
+            let local_name = recorder.text(reference.parts[0].name.name);
+            let name = recorder.resolved.origin(recorder.tree, first).map_or(local_name, |origin| origin.name);
+            self.by_name.entry(name).or_default().insert(id);
+        }
+    }
+
+    fn locations(&self, recorder: &FileRecorder<'_>) -> BTreeMap<String, Vec<Provenance>> {
+        let location = |&id: &StatementId| recorder.provenance(recorder.tree.statements[id].span);
+        self.by_name
+            .iter()
+            .map(|(&name, statements)| (name.to_owned(), statements.iter().map(location).collect()))
+            .collect()
+    }
 }
 
 /// Returns the components of the type whose definition a statement opens.
@@ -181,7 +260,8 @@ impl<'r, 't> OutlineWriter<'r, 't> {
         let shape = FxBuildHasher.hash_one(<dyn Substitution>::statement_text(self, kind));
         let is_assignment = matches!(kind, StatementKind::Assignment { .. });
         let location = Some(self.recorder.provenance(self.recorder.tree.statements[id].span));
-        let outline = StatementOutline { shape, is_assignment, location, ..self.current.take() };
+        let depth = self.recorder.loop_depth(id);
+        let outline = StatementOutline { shape, depth, is_assignment, location, ..self.current.take() };
         (!outline.operands.is_empty()).then_some(outline)
     }
 

@@ -9,32 +9,38 @@ use std::sync::Arc;
 
 use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_semantics::code::Code;
-use camfort_semantics::flow::{FlowPosition, own_statements};
+use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::identity::{DerivedTypeId, EntityId, Owner, UnitPath};
 use camfort_semantics::names::{
-    BaseType, Bounds, DerivedTypeTable, ExpressionContext, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind,
+    BaseType, Bounds, DerivedTypeTable, ExpressionContext, Resolved, ScopeId, ScopeKind, Symbol, SymbolId, SymbolKind,
     SymbolType,
 };
+use camfort_semantics::procedures::FileProcedures;
 use camfort_source::Span;
 use camfort_syntax::*;
 use oxc_index::IndexVec;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::callees::public_path;
 use super::collect::{IndexEvaluator, UseCollector};
 use super::definitions::integer_definitions;
+use super::directives::add_directives;
 use super::footprints::{UnitValues, comparison_context, comparison_flow};
+use super::heads::{opens_loop, statement_action, statement_head};
 use super::written::Branches;
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, names_in_list, names_in_sum, sum_of, variable_of};
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, Block, Blocks, DeclarationKind, IntegerDefinition, Interner, Provenance,
-    StatementSnapshot, UnitSnapshot, collect_exact,
+    StatementSnapshot, Target, UnitSnapshot, collect_exact,
 };
 
 /// Records the program units of a file. `file` is the name by which the comparison knows the file.
 pub(super) fn record_units(tree: &Tree, resolved: &Resolved, file: &str) -> Vec<UnitSnapshot> {
     let recorder = FileRecorder::new(tree, resolved);
-    let units = own_statements(tree).into_iter_enumerated();
-    units.map(|(id, statements)| record_unit(&recorder, id, &statements, file)).collect()
+    let units = recorder.procedures.all_statements().iter_enumerated();
+    let mut units = Vec::from_iter(units.map(|(id, statements)| record_unit(&recorder, id, statements, file)));
+    add_directives(&recorder, &mut units);
+    units
 }
 
 fn record_unit(recorder: &FileRecorder<'_>, id: UnitId, statements: &[StatementId], file: &str) -> UnitSnapshot {
@@ -49,13 +55,17 @@ fn record_unit(recorder: &FileRecorder<'_>, id: UnitId, statements: &[StatementI
         path: recorder.units[id].clone(),
         kind: tree.units[id].kind,
         file: file.to_owned(),
+        public_path: public_path(tree, id),
         dummies: dummies(tree, id),
+        result: result_name(tree, id),
         arrays: Vec::new(),
         statements: Arc::default(),
         mentions: Vec::new(),
         definitions: Vec::new(),
         constants: BTreeMap::new(),
         variables: BTreeSet::new(),
+        constant_arrays: BTreeMap::new(),
+        configurable_constants: BTreeSet::new(),
         not_understood: 0,
         footprints: None,
         bound_dummies: Vec::new(),
@@ -66,6 +76,11 @@ fn record_unit(recorder: &FileRecorder<'_>, id: UnitId, statements: &[StatementI
     }
     Arc::make_mut(&mut unit.statements).shrink_to_fit();
     unit
+}
+
+fn result_name(tree: &Tree, unit: UnitId) -> Option<String> {
+    let StatementKind::Function(function) = &tree.statements[tree.units[unit].opening?].kind else { return None };
+    Some(tree.names.text(function.suffix.result.unwrap_or(function.name).name).to_owned())
 }
 
 pub(super) fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
@@ -81,6 +96,7 @@ pub(super) fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
 pub(crate) struct FileRecorder<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
+    pub(super) procedures: FileProcedures<'t>,
     /// The paths of the file and of its included files, in the order of their texts.
     paths: Vec<Arc<PathBuf>>,
     /// The preprocessor branches of each of these files, which are found on first use.
@@ -97,6 +113,7 @@ pub(crate) struct FileRecorder<'t> {
     /// The identities that all uses of a symbol or a component share.
     identities: RefCell<FxHashMap<SymbolId, EntityId>>,
     components: Interner<EntityId>,
+    contiguous_names: OnceCell<FxHashSet<(ScopeId, Name)>>,
 }
 
 impl<'t> FileRecorder<'t> {
@@ -111,6 +128,7 @@ impl<'t> FileRecorder<'t> {
         FileRecorder {
             tree,
             resolved,
+            procedures: FileProcedures::new(tree, resolved),
             paths,
             branches,
             texts,
@@ -120,6 +138,7 @@ impl<'t> FileRecorder<'t> {
             units,
             identities,
             components,
+            contiguous_names: OnceCell::new(),
         }
     }
 
@@ -248,8 +267,8 @@ impl<'t> FileRecorder<'t> {
         let bounds = self.subscripts.intern(shape.dimensions.iter().map(evaluate).collect::<Vec<_>>());
         let provenance = self.provenance(entity.span);
         let written_bounds = self.written_bounds(id, shape.span, &bounds);
-        let is_contiguous = matches!(&self.tree.statements[id].kind,
-            StatementKind::TypeDeclaration(declaration) if declaration.attributes.contains(&Attribute::Contiguous));
+        let contiguous = self.contiguous_names.get_or_init(|| contiguous_names(self.tree, self.resolved));
+        let is_contiguous = contiguous.contains(&(self.resolved.scope_of(id), name));
 
         if let Some(owner) = self.defined_type(id) {
             let kind = match shape.dimensions.first() {
@@ -267,6 +286,9 @@ impl<'t> FileRecorder<'t> {
                 written_bounds,
                 is_optional: false,
                 is_target: false,
+                is_volatile: false,
+                is_intent_in: false,
+                is_dummy_or_result: false,
                 is_contiguous,
                 provenance,
             });
@@ -286,13 +308,16 @@ impl<'t> FileRecorder<'t> {
             written_bounds,
             is_optional: symbol.is_optional,
             is_target: symbol.is_target,
+            is_volatile: symbol.is_volatile,
+            is_intent_in: symbol.intent == Some(Intent::In),
+            is_dummy_or_result: symbol.is_dummy || symbol.is_result,
             is_contiguous,
             provenance,
         })
     }
 
     /// Returns the number of loops around a statement. The header of a loop is outside that loop.
-    fn loop_depth(&self, id: StatementId) -> u32 {
+    pub(super) fn loop_depth(&self, id: StatementId) -> u32 {
         let is_loop = |kind| matches!(kind, ConstructKind::Do | ConstructKind::Forall);
         self.tree
             .constructs_around(id)
@@ -329,6 +354,11 @@ impl<'t> FileRecorder<'t> {
         if matches!(symbol.kind, SymbolKind::Variable) && is_declared && !symbol.is_doubtful {
             unit.variables.insert(variable.to_owned());
         }
+        if let Some(elements) = &symbol.elements
+            && symbol.shape.as_ref().and_then(|shape| shape.bounds.first()?.lower) == Some(1)
+        {
+            unit.constant_arrays.insert(variable.to_owned(), Arc::clone(elements));
+        }
         unit.constants.extend(self.integer_constant(id, name));
     }
 
@@ -342,6 +372,11 @@ impl<'t> FileRecorder<'t> {
         let arrays = self.declarations(id);
         let in_bounds = arrays.iter().flat_map(|array| names_in_list(&array.bounds));
         in_bounds.chain(size_names(&uses, &definitions)).for_each(|name| self.record_size(id, name, unit));
+        for definition in &definitions {
+            if let Target::Local(name) | Target::Global(name) = &definition.target {
+                unit.constants.extend(self.integer_constant(id, name));
+            }
+        }
         unit.arrays.extend(arrays);
         unit.definitions.extend(definitions);
 
@@ -351,6 +386,8 @@ impl<'t> FileRecorder<'t> {
         let has_shape = uses.iter().any(|array_use| array_use.spanned_dimensions != 0);
         Arc::make_mut(&mut unit.statements).push(StatementSnapshot {
             head: self.texts.intern(statement_head(&statement.kind, self)),
+            action: statement_action(&statement.kind),
+            opens_loop: opens_loop(&statement.kind),
             hash: fnv1a(&self.unmasked_text(id, masked_spans)) as u64,
             branch: self.branch_at(statement.span.start),
             blocks: if has_shape { self.blocks_around(id) } else { Blocks::default() },
@@ -386,6 +423,22 @@ impl<'t> FileRecorder<'t> {
     }
 }
 
+/// Returns the names that have the CONTIGUOUS attribute, each with its scope.
+fn contiguous_names(tree: &Tree, resolved: &Resolved) -> FxHashSet<(ScopeId, Name)> {
+    let mut names = FxHashSet::default();
+    for (id, statement) in tree.statements.iter_enumerated() {
+        let key = |entity: &Entity| (resolved.scope_of(id), entity.name.name);
+        if let StatementKind::AttributeStatement { attribute: Attribute::Contiguous, entities, .. } = &statement.kind {
+            names.extend(entities.iter().map(key));
+        } else if let StatementKind::TypeDeclaration(declaration) = &statement.kind
+            && declaration.attributes.contains(&Attribute::Contiguous)
+        {
+            names.extend(declaration.entities.iter().map(key));
+        }
+    }
+    names
+}
+
 /// Returns the names in a statement on which a shape may depend. The definitions include the integer arguments.
 fn size_names<'s>(uses: &'s [ArrayUse], definitions: &'s [IntegerDefinition]) -> impl Iterator<Item = &'s str> {
     let sections = uses.iter().filter(|array_use| array_use.spanned_dimensions != 0);
@@ -410,28 +463,5 @@ fn declaration_kind(symbol: &Symbol, shape: &ArraySpec) -> DeclarationKind {
         Some(DimensionSpec::Colon(_)) if symbol.is_dummy => DeclarationKind::AssumedShape,
         Some(DimensionSpec::Colon(_)) => DeclarationKind::DeferredShape,
         _ => DeclarationKind::ExplicitShape,
-    }
-}
-
-/// Returns a short description of a statement, such as `b=`, `call step` or `do`.
-#[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements")]
-pub(crate) fn statement_head(kind: &StatementKind, file: &FileRecorder<'_>) -> String {
-    let path = |reference: &Reference| file.path(&reference.parts);
-    match kind {
-        StatementKind::Assignment { target, .. } => format!("{}=", path(target)),
-        StatementKind::PointerAssignment { target, .. } => format!("{}=>", path(target)),
-        StatementKind::Call { procedure, .. } => format!("call {}", path(procedure)),
-        StatementKind::Allocate { objects, .. } => {
-            format!("allocate {}", objects.first().map(path).unwrap_or_default())
-        }
-        StatementKind::If { action, .. } => format!("if {}", statement_head(&action.kind, file)),
-        StatementKind::Where { action, .. } => format!("where {}", statement_head(&action.kind, file)),
-        StatementKind::Forall { action, .. } => format!("forall {}", statement_head(&action.kind, file)),
-        StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => "do".to_owned(),
-        StatementKind::IfThen(_) => "if".to_owned(),
-        StatementKind::ElseIf(..) => "else if".to_owned(),
-        StatementKind::InputOutput(statement) => statement.operation.keywords().to_owned(),
-        StatementKind::Data(_) => "data".to_owned(),
-        _ => "other".to_owned(),
     }
 }

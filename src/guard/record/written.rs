@@ -3,11 +3,13 @@
 use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_project::workspace::FileView;
 use camfort_semantics::names::SymbolKind;
-use camfort_source::{LineRole, SourceText, Span, is_name_byte, line_role};
+use camfort_source::{LineRole, SourceText, Span, is_name_byte, line_role, words};
 use camfort_syntax::StatementId;
 
+use super::tokens::name_tokens;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SymbolicSubscript, names_in_list};
+use crate::snapshot::designators::PartName;
 use crate::snapshot::subscripts_text;
 use crate::snapshot::written::{MacroDefinition, UnexpandedSource, WrittenBounds};
 
@@ -61,7 +63,17 @@ fn split_name(text: &[u8]) -> (&[u8], &[u8]) {
 
 fn macro_definition(text: &[u8], branch: u64) -> MacroDefinition {
     let (name, rest) = split_name(text);
-    MacroDefinition { name: without_blanks(name), text: without_blanks(rest), branch }
+    MacroDefinition { name: without_blanks(name), text: without_blanks(rest), body_names: body_names(rest), branch }
+}
+
+/// Returns the names in the text after the name of a macro, apart from its parameters.
+fn body_names(text: &[u8]) -> Vec<PartName> {
+    // After a blank, a parenthesis belongs to the body.
+    let list_end = if text.starts_with(b"(") { text.iter().position(|&byte| byte == b')') } else { None };
+    let (parameters, body) = text.split_at(list_end.map_or(0, |end| end + 1));
+    let mut tokens = name_tokens(body);
+    tokens.retain(|token| words(parameters).all(|parameter| *parameter != body[token.range.clone()]));
+    tokens.iter().map(|token| PartName::new(token.name(body).into(), token.follows_percent)).collect()
 }
 
 fn without_blanks(text: &[u8]) -> String {

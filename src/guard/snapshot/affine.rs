@@ -118,7 +118,8 @@ pub(crate) fn replace_references(sum: &SymbolicSum, replacements: &[[Atom; 2]]) 
     replace_atoms(sum, &|atom| replacements.iter().rfind(|[old, _]| old == atom).map(|[_, new]| new.clone()))
 }
 
-fn replace_atoms(sum: &SymbolicSum, replacement: &dyn Fn(&Atom) -> Option<Atom>) -> SymbolicSum {
+/// Replaces the atoms of a sum, and their parts, for which there is a `replacement`.
+pub(crate) fn replace_atoms(sum: &SymbolicSum, replacement: &dyn Fn(&Atom) -> Option<Atom>) -> SymbolicSum {
     let result = sum.map_atoms(|atom| Ok::<_, Infallible>(atom.replaced(replacement)));
     result.ok().flatten().unwrap_or_else(|| sum.clone())
 }
@@ -161,7 +162,7 @@ pub(crate) fn names_in_list(subscripts: &[SymbolicSubscript]) -> impl Iterator<I
 }
 
 /// Returns the variable of a name with components: `grid` for `grid%nx`.
-pub(crate) fn variable_of(name: &str) -> &str {
+pub fn variable_of(name: &str) -> &str {
     name.split('%').next().unwrap_or(name)
 }
 

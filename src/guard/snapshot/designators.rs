@@ -7,7 +7,7 @@ use camfort_semantics::identity::EntityId;
 /// The lower-case name of one part of a designator. A component is unrelated to a variable with the same name.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum PartName<S = Arc<str>> {
-    /// A name that follows no `%`.
+    /// The first name of a designator.
     Plain(S),
     /// A component or a binding of any type.
     Component(S),

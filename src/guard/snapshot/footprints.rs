@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use camfort_project::workspace::digest;
 use camfort_semantics::expression::Form;
+use camfort_semantics::identity::UnitPath;
 use camfort_source::Configuration;
 use camfort_stencil::computations::RootKind;
 use camfort_stencil::formula::{ElementId, Formula, Function, NodeId, Operation, Symbol, seed};
@@ -55,6 +56,8 @@ pub(crate) struct CounterTerm {
 pub(crate) struct ResolvedCall {
     /// The name of the specific procedure.
     pub procedure: String,
+    /// Its public path, if the declarations determine it.
+    pub path: Option<UnitPath>,
     /// The values of the integer arguments, by the names of their dummy arguments.
     pub integers: BTreeMap<String, SymbolicSum>,
     /// The allocatable and pointer dummy arguments that get a whole array, each with the location of that array.

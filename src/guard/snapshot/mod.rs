@@ -4,10 +4,14 @@
 //! resolved expressions (`affine`), and the reads and ranges of assignments are `footprints`.
 
 pub(crate) mod affine;
+mod definitions;
 pub(crate) mod designators;
 pub(crate) mod footprints;
+mod mentions;
 pub(crate) mod nonlinear;
 pub(crate) mod outline;
+mod statements;
+pub(crate) mod storage;
 pub(crate) mod written;
 
 use std::borrow::Borrow;
@@ -22,12 +26,15 @@ use camfort_semantics::code::{Code, Fortran};
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_source::LineColumn;
 use camfort_syntax::UnitKind;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 use thin_vec::ThinVec;
 
 use self::affine::{Atom, SymbolicSubscript, SymbolicSum, is_inquiry, names_in_list};
+pub(crate) use self::definitions::{IntegerDefinition, Target};
 use self::footprints::{CounterTerm, UnitFootprints};
+pub(crate) use self::mentions::{Mention, MentionKind};
 use self::outline::UnitOutline;
+pub(crate) use self::statements::{Action, Block, Blocks, LoopBounds, StatementSnapshot};
 use self::written::{UnexpandedSource, WrittenBounds};
 use crate::snapshot::designators::PartName;
 
@@ -42,6 +49,10 @@ pub(crate) struct Snapshot {
 }
 
 impl Snapshot {
+    pub(crate) fn units_by_path(&self) -> FxHashMap<&UnitPath, &UnitSnapshot> {
+        self.units.iter().map(|unit| (&unit.path, unit)).collect()
+    }
+
     pub(crate) fn modules(&self) -> impl Iterator<Item = &UnitSnapshot> + Clone {
         self.units.iter().filter(|unit| unit.kind == UnitKind::Module)
     }
@@ -55,8 +66,12 @@ pub(crate) struct UnitSnapshot {
     pub kind: UnitKind,
     /// The path of the file, relative to the root of the comparison and with slashes.
     pub file: String,
+    /// The path by which callers know a procedure. Its interface bodies and its twins have the same one.
+    pub public_path: UnitPath,
     /// The dummy arguments in order.
     pub dummies: Vec<String>,
+    /// The name of the result, if the unit is a function.
+    pub result: Option<String>,
     /// The arrays that the unit declares, in source order.
     pub arrays: Vec<ArrayDeclaration>,
     /// The statements that use an array or open a loop, in source order. If the old and new versions of a unit are
@@ -68,8 +83,12 @@ pub(crate) struct UnitSnapshot {
     pub definitions: Vec<IntegerDefinition>,
     /// The values of the integer constants that the bounds, sections, arguments and definitions name.
     pub constants: BTreeMap<String, i64>,
+    /// The elements of the constant integer arrays in these places, if they have rank 1 and start at index 1.
+    pub constant_arrays: BTreeMap<String, Arc<[i64]>>,
     /// The other names in these places that are known to be variables, without their components.
     pub variables: BTreeSet<String>,
+    /// The constants whose values depend on the configuration of the preprocessor.
+    pub configurable_constants: BTreeSet<String>,
     /// The number of unparsed statements.
     pub not_understood: usize,
     /// The reads and ranges of the statements. They are recorded only if the file differs from its other version.
@@ -182,8 +201,11 @@ pub(crate) struct ArrayDeclaration {
     pub written_bounds: WrittenBounds,
     pub is_optional: bool,
     pub is_target: bool,
-    /// Whether the statement that gives the bounds has the CONTIGUOUS attribute.
     pub is_contiguous: bool,
+    /// Whether the array may be accessed without being named, for example because it is ASYNCHRONOUS.
+    pub is_volatile: bool,
+    pub is_intent_in: bool,
+    pub is_dummy_or_result: bool,
     pub provenance: Provenance,
 }
 
@@ -224,77 +246,6 @@ impl DeclarationKind {
     }
 }
 
-/// A statement that uses arrays or opens a loop.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct StatementSnapshot {
-    /// A short description of the statement: `b=`, `call step`, `do`.
-    pub head: Arc<str>,
-    /// A hash of the statement's text, excluding array subscripts and loop bounds.
-    pub hash: u64,
-    /// A hash of the directives that select the innermost preprocessor branch around the statement, or 0.
-    pub branch: u64,
-    /// The blocks of the IF and SELECT constructs around the statement, if it uses a whole array or a section.
-    pub blocks: Blocks,
-    /// The number of enclosing loops.
-    pub depth: u32,
-    /// The loops that the statement opens. For a one-line FORALL or an I/O list, they enclose the statement itself.
-    pub loops: ThinVec<LoopBounds>,
-    /// The array uses in the statement, from left to right.
-    pub uses: ThinVec<ArrayUse>,
-    pub provenance: Provenance,
-}
-
-impl StatementSnapshot {
-    /// Returns whether this is a DO or FORALL statement that opens a counted loop.
-    pub(crate) fn is_loop_header(&self) -> bool {
-        !self.loops.is_empty() && (&*self.head == "do" || self.head.contains("forall "))
-    }
-
-    pub(crate) fn is_pointer_assignment(&self) -> bool {
-        self.head.ends_with("=>")
-    }
-}
-
-/// The conditional blocks around a statement, outermost first.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Blocks(pub(crate) ThinVec<Block>);
-
-/// One block of an IF or SELECT construct, or the action of an IF statement.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Block {
-    /// The offset of the statement that opens the construct.
-    pub construct: u32,
-    /// The offset of the statement that opens the block, such as an ELSE.
-    pub header: u32,
-}
-
-impl PartialEq for Blocks {
-    /// Always returns true, so that offsets do not affect the comparison of snapshots.
-    fn eq(&self, _: &Blocks) -> bool {
-        true
-    }
-}
-
-impl Blocks {
-    /// Returns whether two statements are in different blocks of one construct.
-    pub(crate) fn excludes(&self, other: &Blocks) -> bool {
-        self.0.iter().zip(&other.0).any(|(left, right)| left.construct == right.construct && left != right)
-    }
-
-    /// Returns whether each of these blocks is around another statement too.
-    pub(crate) fn encloses(&self, other: &Blocks) -> bool {
-        other.0.starts_with(&self.0)
-    }
-}
-
-/// The variable and bounds of a loop.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct LoopBounds {
-    pub variable: Arc<str>,
-    /// The values of the loop bounds, as `lower:upper:step`.
-    pub bounds: Arc<SymbolicSubscript>,
-}
-
 /// One reference to an array. Strings and subscripts are interned per file.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ArrayUse {
@@ -315,11 +266,36 @@ pub(crate) struct ArrayUse {
     /// The use as it is written, if it is inside a subscript: `map(i)`, or the whole call in `size(a,1)`.
     pub nested_reference: Option<Atom>,
     pub operands: OperandSet,
+    pub storage: StorageUse,
     /// If the use is passed to a procedure, the arguments of that call which the bounds of a dummy array can name.
     pub call_arguments: Option<Arc<[CallArgument]>>,
+    /// The procedure that the use is passed to, if the declarations determine it.
+    pub callee: Option<Arc<Callee>>,
     pub provenance: Provenance,
     /// The location of each subscript.
     pub places: ThinVec<Provenance>,
+}
+
+/// The access that a use gives to the storage of its array.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum StorageUse {
+    /// The use is an operand, so its consumer gets only a value.
+    Value,
+    /// The consumer may get the address.
+    Variable,
+    /// The use is the selector of this associate name.
+    Selector(Arc<str>),
+    /// The use is in an I/O statement that may finish later.
+    AsynchronousItem,
+}
+
+/// The only procedure that a call can invoke.
+#[derive(Debug, PartialEq)]
+pub(crate) struct Callee {
+    /// Its [public path](UnitSnapshot::public_path).
+    pub path: UnitPath,
+    /// The name in the call, which may be a generic name or a binding.
+    pub written_name: PartName,
 }
 
 /// An actual argument that the bounds of a dummy array can name.
@@ -412,68 +388,6 @@ pub(crate) enum ArgumentPosition {
     Keyword(Arc<str>),
 }
 
-/// A statement's contribution to the value of a variable that may be an integer.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct IntegerDefinition {
-    pub(crate) target: Target,
-    /// The text that determines the value, without the subscripts of arrays.
-    pub(crate) text: Arc<str>,
-    /// The value, if it is an expression of scalars and is assigned to the whole variable.
-    pub(crate) value: Option<Box<SymbolicSum>>,
-    /// Whether the value can change although no integer in the text does: it is read from a file, is computed from
-    /// data of another type, or counts how often the statement was executed.
-    pub(crate) is_opaque: bool,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Target {
-    Local(Arc<str>),
-    /// A variable of the host procedure.
-    Host(Arc<str>),
-    /// A module variable, a variable in COMMON, or a function.
-    Global(Arc<str>),
-    /// A component of any type.
-    Component(Arc<str>),
-    /// The dummy argument of a procedure at a position or keyword, with the actual argument if that is a variable.
-    Argument(PartName, ArgumentPosition, Option<Box<Target>>),
-    /// A variable whose values a condition restricts.
-    Tested(Arc<str>),
-}
-
-/// A name that may stand for a changed array, or for something that contains one.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Mention {
-    pub(crate) kind: MentionKind,
-    pub(crate) name: PartName,
-    /// The subscripts of a name in a directive, as they are written and with their parentheses.
-    pub(crate) list: Option<Arc<str>>,
-    pub(crate) provenance: Provenance,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum MentionKind {
-    /// A variable or component whose declaration was not found.
-    Unresolved,
-    /// A word on a line that no analysed configuration compiles.
-    Uncompiled,
-    /// A word with subscripts in an OpenMP or OpenACC directive.
-    Directive,
-    /// A COMMON block in a COMMON statement.
-    CommonBlock,
-    /// A derived type whose components are stored or transferred together.
-    Structure,
-    /// A derived type in a namelist group.
-    Namelist,
-    /// A derived type in a structure constructor.
-    Constructor,
-    /// A procedure that gets arguments which cannot be compared, for example through a generic name.
-    Procedure,
-    /// The array result of the function with this name.
-    FunctionResult(PartName),
-    /// An allocatable array that may be allocated without bounds, so that its indices start at 1.
-    Reallocation,
-}
-
 /// Prints an array with its subscripts or bounds: `temp(i,j)`.
 pub(crate) fn subscripted(array: &str, subscripts: &[impl Fortran]) -> Code {
     Code::new(array).then(Code::list(subscripts))
@@ -500,6 +414,11 @@ impl ArrayUse {
         matches!(&self.role, UseKind::Inquiry(name, _) | UseKind::Argument(name, None) if is_inquiry(name.text()))
     }
 
+    /// Returns whether the use may give values to elements.
+    pub(crate) fn may_define(&self) -> bool {
+        matches!(self.role, UseKind::Write | UseKind::Argument(_, Some(_)) | UseKind::Sequence | UseKind::InputOutput)
+    }
+
     /// Returns whether the use may give its array the shape of a value, as in `p => a` or `allocate(p, mold=a)`.
     pub(crate) fn may_take_shape(&self) -> bool {
         matches!(self.role, UseKind::Write | UseKind::Allocate) && self.subscripts.is_none()
@@ -523,7 +442,7 @@ impl ArrayUse {
         self.integer_arguments().eq(other.integer_arguments())
     }
 
-    fn integer_arguments(&self) -> impl Iterator<Item = &SymbolicSum> {
+    pub(crate) fn integer_arguments(&self) -> impl Iterator<Item = &SymbolicSum> {
         let arguments = self.call_arguments.as_deref().unwrap_or_default().iter();
         arguments.filter(|argument| argument.may_be_integer).map(|argument| &argument.value)
     }

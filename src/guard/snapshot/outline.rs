@@ -2,7 +2,7 @@
 //!
 //! Outlines are all that is needed to find out which procedures and variables of two versions are the same.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use camfort_semantics::identity::{EntityId, EntityPath, UnitPath};
@@ -13,7 +13,7 @@ use camfort_syntax::{Part, UnitKind};
 
 use super::Provenance;
 
-/// The outline of a program unit or a procedure. For an unchanged file, it has only the `members` and the `callees`.
+/// The outline of a program unit or a procedure. For an unchanged file, it has only the `members` and the calls.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct UnitOutline {
     pub(crate) path: UnitPath,
@@ -25,14 +25,35 @@ pub(crate) struct UnitOutline {
     pub(crate) dummies: Vec<String>,
     /// The variables and constants that the unit declares.
     pub(crate) variables: Vec<Designator>,
+    /// The scalar variables, including the result of a function and those of BLOCK constructs.
+    pub(crate) scalars: Vec<EntityId>,
     /// The components of the types that the unit defines.
     pub(crate) components: Vec<Step>,
     pub(crate) members: Vec<CommonMember>,
     /// The designators in the statements, each once.
     pub(crate) mentions: Vec<Designator>,
     pub(crate) statements: Vec<StatementOutline>,
-    /// The names of the procedures that the statements mention.
-    pub(crate) callees: BTreeSet<String>,
+    /// The names of the procedures that the unit mentions, each with the statements that do so.
+    pub(crate) callees: BTreeMap<String, Vec<Provenance>>,
+    /// The modules that the unit uses, and the procedures for which it has interface bodies.
+    pub(crate) imports: BTreeSet<String>,
+    /// The module that the unit extends, if it is a submodule.
+    pub(crate) ancestor_module: Option<String>,
+    /// Whether a statement may call a further procedure through a generic name, a binding, a pointer or an argument.
+    pub(crate) has_indirect_calls: bool,
+}
+
+impl UnitOutline {
+    /// Returns the scalar variables and components that the unit declares.
+    pub(crate) fn scalar_entities(&self) -> impl Iterator<Item = &EntityId> {
+        self.scalars.iter().chain(self.components.iter().filter(|step| step.rank == 0).map(|step| &step.id))
+    }
+
+    /// Returns the variables and components that one of the unit's statements mentions.
+    pub(crate) fn entities_in<'u>(&'u self, statement: &'u StatementOutline) -> impl Iterator<Item = &'u EntityId> {
+        let positions = statement.operands.iter().chain(&statement.indices);
+        positions.flat_map(|&position| &self.mentions[position].steps).map(|step| &step.id)
+    }
 }
 
 /// A statement without the names of its variables and procedures.
@@ -40,6 +61,8 @@ pub(crate) struct UnitOutline {
 pub(crate) struct StatementOutline {
     /// A hash of the text without these names, and without subscripts.
     pub shape: u64,
+    /// The number of enclosing loops.
+    pub depth: u32,
     /// Whether the statement assigns its first operand.
     pub is_assignment: bool,
     /// The position of each designator among the unit's mentions, from left to right.

@@ -8,6 +8,8 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
+use super::designators::PartName;
+
 /// The bounds of a declaration or an allocation, before macros are expanded.
 #[derive(Clone, Debug)]
 pub(crate) struct WrittenBounds {
@@ -41,6 +43,8 @@ pub(crate) struct MacroDefinition {
     pub name: String,
     /// The parameters and the body.
     pub text: String,
+    /// The names in the body, apart from the parameters.
+    pub body_names: Vec<PartName>,
     /// A hash of the directives that select the innermost preprocessor branch around the definition.
     pub branch: u64,
 }

@@ -15,7 +15,7 @@ use super::relations::Shared;
 use super::source::Source;
 use super::{Arguments, Counterpart, Layout, Machine, Result};
 use crate::execution::{Element, Input, Origin, Surplus};
-use crate::hash::{hash_text, mix};
+use crate::hash::{hash_entity, hash_text, mix};
 use crate::inputs::{InputId, InputKind, Stress};
 use crate::machine::calls::Callee;
 use crate::machine::memory::{Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
@@ -97,7 +97,7 @@ impl<'p> Machine<'p> {
             return self.initialised_variable(entity, declaration);
         }
 
-        let key = hash_text(entity.identity().to_string());
+        let key = hash_entity(entity.identity());
         let source = Source { unshared: (!is_shared).then_some(key), ..Source::new(entity.name(), key) };
         let slot = self.invent_root(entity, declaration, source)?;
         // On the first call, `logical, save :: first = .true.` has its initial value and not an invented one.
@@ -122,7 +122,7 @@ impl<'p> Machine<'p> {
     ) -> Result<SlotId> {
         // A block in a header changes for all its users at once. One in a procedure must keep matching the others.
         let key = if entity.is_common_in_header() {
-            hash_text(entity.identity().to_string())
+            hash_entity(entity.identity())
         } else {
             mix(storage_key(&entity.storage()), offset as u64)
         };

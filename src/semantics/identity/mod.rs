@@ -12,7 +12,7 @@
 mod print;
 
 use std::hash::{BuildHasher, Hash, Hasher};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use camfort_syntax::{Attribute, ConstructId, StatementKind, Tree, UnitId};
 use rustc_hash::FxBuildHasher;
@@ -20,16 +20,25 @@ use rustc_hash::FxBuildHasher;
 use crate::code::Code;
 use crate::names::module_identifier;
 
-/// A value with its hash, which comes first so that unequal values differ at once.
-#[derive(PartialEq, Eq)]
+/// A value with its hash, by which unequal values differ at once.
 struct Hashed<T> {
     hash: u64,
     value: T,
+    /// A cache of the printed value, which only serves to sort.
+    sort_key: OnceLock<String>,
 }
 
 fn shared<T: Hash>(value: T) -> Arc<Hashed<T>> {
-    Arc::new(Hashed { hash: FxBuildHasher.hash_one(&value), value })
+    Arc::new(Hashed { hash: FxBuildHasher.hash_one(&value), value, sort_key: OnceLock::new() })
 }
+
+impl<T: PartialEq> PartialEq for Hashed<T> {
+    fn eq(&self, other: &Self) -> bool {
+        self.hash == other.hash && self.value == other.value
+    }
+}
+
+impl<T: Eq> Eq for Hashed<T> {}
 
 impl<T> Hash for Hashed<T> {
     fn hash<H: Hasher>(&self, state: &mut H) {
@@ -173,7 +182,7 @@ pub struct CommonBlockId {
     pub variant: Option<Arc<Code>>,
 }
 
-/// The thing that has an entity.
+/// The unit, COMMON block or derived type to which an entity belongs.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Owner {
     /// The unit or the BLOCK construct that declares it.
@@ -206,7 +215,7 @@ impl EntityId {
         &self.0.value.1
     }
 
-    /// Returns the thing that has the entity.
+    /// Returns the unit, COMMON block or derived type to which the entity belongs.
     pub fn owner(&self) -> &Owner {
         &self.0.value.0
     }

@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::fmt::{Debug, Display, Formatter, Result};
 
-use super::{EntityId, EntityPath, Owner, UnitPath};
+use super::{EntityId, EntityPath, Hashed, Owner, UnitPath};
 use crate::code::{CodeWriter, Fortran};
 
 impl Fortran for UnitPath {
@@ -75,20 +75,16 @@ macro_rules! format_as_fortran {
 format_as_fortran!(Display for UnitPath, Owner, EntityId, EntityPath);
 format_as_fortran!(Debug for UnitPath, EntityId, EntityPath);
 
-/// Compares two printed identities. The order of their parts would differ: `step2::u` comes before `step::u`.
-fn printed_order<T: Fortran>(left: &T, right: &T) -> Ordering {
-    let [left, right] = [left, right].map(|identity| {
-        let mut text = String::with_capacity(64);
-        // Writing to memory cannot fail.
-        _ = identity.write_to(&mut text);
-        text
-    });
-    left.cmp(&right)
+impl<T> Hashed<T> {
+    /// Returns the printed identity. The order of its parts would differ: `step2::u` comes before `step::u`.
+    fn sort_key(&self, identity: &impl Display) -> &str {
+        self.sort_key.get_or_init(|| identity.to_string())
+    }
 }
 
 impl Ord for UnitPath {
     fn cmp(&self, other: &Self) -> Ordering {
-        if self == other { Ordering::Equal } else { printed_order(self, other) }
+        if self == other { Ordering::Equal } else { self.0.sort_key(self).cmp(other.0.sort_key(other)) }
     }
 }
 
@@ -103,7 +99,7 @@ impl Ord for EntityId {
         if self.owner() == other.owner() {
             return self.name().cmp(other.name());
         }
-        printed_order(self, other).then_with(|| self.owning_type().cmp(&other.owning_type()))
+        self.0.sort_key(self).cmp(other.0.sort_key(other)).then_with(|| self.owning_type().cmp(&other.owning_type()))
     }
 }
 

@@ -43,6 +43,7 @@ mod generic;
 pub mod index;
 mod interface;
 mod namesakes;
+mod occurrences;
 mod operators;
 mod placeholders;
 mod resolve;

@@ -9,7 +9,7 @@
 use std::collections::BTreeSet;
 
 use camfort_source::Span;
-use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use camfort_syntax::visit::walk_statement;
 use camfort_syntax::*;
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -21,6 +21,7 @@ use super::declared::{DeclaredKind, Properties};
 use super::entity::{EntityProperties, resolve_derived_type, resolve_properties, resolve_type};
 use super::evidence::NameEvidence;
 use super::index::{LookupResult, ModuleIndex, UseTarget};
+use super::occurrences::OccurrenceVisitor;
 use super::placeholders::mark_placeholder_bounds;
 use super::resolved::Resolved;
 use super::scope_view::ScopeView;
@@ -463,7 +464,7 @@ impl Resolution<'_> {
     }
 
     /// Returns the record of a name's uses in a scope. An undeclared name is declared implicitly.
-    fn evidence_mut(&mut self, scope: ScopeId, name: Name) -> &mut NameEvidence {
+    pub(super) fn evidence_mut(&mut self, scope: ScopeId, name: Name) -> &mut NameEvidence {
         let id = match self.resolved.local_symbol(scope, name).map_or_else(|| self.lookup(scope, name), Ok) {
             Ok(id) => id,
             Err(is_doubtful) => {
@@ -478,49 +479,4 @@ impl Resolution<'_> {
         };
         &mut self.evidence[id]
     }
-}
-
-/// A visitor that resolves the names of the data objects and procedures in a statement.
-struct OccurrenceVisitor<'r, 't> {
-    resolution: &'r mut Resolution<'t>,
-    scope: ScopeId,
-}
-
-impl<'t> Visitor<'t> for OccurrenceVisitor<'_, 't> {
-    fn name(&mut self, name: Identifier, access: Access) {
-        if access.is_object_access() {
-            self.resolution.evidence_mut(self.scope, name.name);
-        }
-    }
-
-    fn reference(&mut self, reference: &'t Reference, access: Access) {
-        if let Some(part) = reference.parts.first() {
-            self.resolution.evidence_mut(self.scope, part.name.name).add(reference, access);
-        }
-        if reference.parts.len() > 1 {
-            self.resolution.record_component_uses(self.scope, reference, access);
-        }
-        walk_reference(self, reference, access);
-        if let [function] = reference.parts.as_slice()
-            && let Some(argument) = reference.arguments().next().and_then(Argument::expression)
-        {
-            self.resolution.record_address_taken(self.scope, function.name, argument);
-        }
-    }
-
-    fn expression(&mut self, expression: &'t Expression, access: Access) {
-        walk_expression(self, expression, access);
-        if let ExpressionKind::PercentFunction(function, argument) = &expression.kind {
-            self.resolution.record_address_taken(self.scope, *function, argument);
-        }
-    }
-}
-
-impl<'t> StatementVisitor<'t> for OccurrenceVisitor<'_, 't> {
-    fn names(&self) -> &'t NameTable {
-        &self.resolution.tree.names
-    }
-
-    /// Ignores an unparsed statement. Its names are unknown, and it may declare anything (see [`declare`]).
-    fn unparsed_statement(&mut self) {}
 }

@@ -1,5 +1,6 @@
 //! The tests of `guard`.
 
+mod account;
 mod affected_files;
 mod baseline;
 mod changed_lines;

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 /// The folders and top-level files of `src/guard`, in the order that its `lib.rs` documents.
-const STEPS: [&str; 15] = [
+const STEPS: [&str; 16] = [
     "rules",
     "base",
     "message",
@@ -14,6 +14,7 @@ const STEPS: [&str; 15] = [
     "layout",
     "footprint",
     "compare",
+    "account",
     "influence",
     "comments",
     "findings",
@@ -29,7 +30,10 @@ fn steps_import_only_earlier_steps() {
     for entry in walkdir::WalkDir::new(&root).sort_by_file_name() {
         let path = entry.unwrap().into_path();
         let name = path.strip_prefix(&root).unwrap().to_string_lossy().replace('\\', "/");
-        let Some(module) = name.strip_suffix(".rs").filter(|stem| !["lib", "tests"].contains(stem)) else { continue };
+        let Some(module) = name.strip_suffix(".rs").filter(|stem| *stem != "lib" && !stem.starts_with("unit_tests/"))
+        else {
+            continue;
+        };
         let modules: Vec<&str> = module.trim_end_matches("/mod").split('/').collect();
         let position = STEPS.iter().position(|&step| step == modules[0]).expect("every step is in `STEPS`");
         let is_allowed = |import: &str| {

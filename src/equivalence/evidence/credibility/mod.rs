@@ -5,6 +5,7 @@
 
 mod arrays;
 mod layouts;
+mod sources;
 mod states;
 
 use std::cell::OnceCell;
@@ -15,7 +16,7 @@ use camfort_interpreter::Execution;
 use camfort_interpreter::execution::{Call, CallKind, Input, Origin, SideEffects};
 use camfort_interpreter::inputs::Reals;
 use camfort_interpreter::program::Site;
-use camfort_interpreter::trace::{Step, Trace};
+use camfort_interpreter::trace::Trace;
 use camfort_interpreter::value::Data;
 use camfort_project::program::is_named_like_stop;
 use camfort_project::workspace::Side::{self, New, Old};
@@ -23,6 +24,7 @@ use camfort_source::join_with_and;
 use camfort_syntax::{ConstructKind, intrinsics};
 use rustc_hash::FxHashSet;
 
+use self::sources::Sources;
 use crate::cause::Cause;
 use crate::changes::statements::{control_statements, running_units, statement_words};
 use crate::obstacle::Obstacle;
@@ -48,29 +50,6 @@ pub(crate) struct Critic<'c> {
 struct Words {
     in_procedure: [FxHashSet<String>; 2],
     in_changes: [FxHashSet<String>; 2],
-}
-
-/// The inputs and calls of one run on which a difference may depend, the oldest first.
-#[derive(Default)]
-struct Sources<'c> {
-    inputs: Vec<&'c Input>,
-    calls: Vec<(usize, &'c Call)>,
-}
-
-impl<'c> Sources<'c> {
-    fn new(run: &'c Execution, values: impl IntoIterator<Item = Trace>) -> Self {
-        let mut sources = Sources::default();
-        for trace in run.traces.slice(values) {
-            match *run.traces.step(trace) {
-                Step::Input(index) => sources.inputs.push(&run.inputs[index as usize]),
-                Step::Call(_, index) => {
-                    sources.calls.extend(run.calls.get(index as usize).map(|call| (index as usize, call)))
-                }
-                _ => {}
-            }
-        }
-        sources
-    }
 }
 
 /// Returns whether a difference is a call that gets another value for a real or complex scalar.
@@ -142,24 +121,6 @@ impl<'c> Critic<'c> {
 
         let is_fault = matches!(difference, Difference::Fault(..));
         self.unknown_value(side, &sources.inputs, is_fault).or_else(|| self.skipped_values(side, &sources.calls))
-    }
-
-    /// Collects the sources of a difference and of all earlier conditions. After `if (c) x = 0`, the value of `x`
-    /// depends on `c` even if the branch was not taken.
-    fn all_sources(&self, difference: Difference<'_>) -> [Sources<'c>; 2] {
-        let traces = difference.traces();
-        [Old, New].map(|side| {
-            let run = &self.runs[side];
-            let conditions = run.decisions.values().flat_map(|decision| [decision.first_trace, decision.trace]);
-            let earlier = conditions.filter(|&condition| traces[side] == Trace::NONE || condition < traces[side]);
-            Sources::new(run, earlier.chain([traces[side]]))
-        })
-    }
-
-    /// Collects only the sources in the backward slice of a difference.
-    fn direct_sources(&self, difference: Difference<'_>) -> [Sources<'c>; 2] {
-        let traces = difference.traces();
-        [Old, New].map(|side| Sources::new(&self.runs[side], [traces[side]]))
     }
 
     /// Returns the first call among some sources that differs between the runs. Everything that it may change was

@@ -1,5 +1,6 @@
 //! Objections to runs that start from a state which the program may never have.
 
+use camfort_guard::pairing::variable_of;
 use camfort_interpreter::execution::Element;
 use camfort_interpreter::program::{ProgramUnit, Site};
 use camfort_project::workspace::Side::{New, Old};
@@ -12,11 +13,6 @@ use crate::obstacle::Obstacle;
 use crate::runs::differences::Difference;
 use crate::runs::excerpts::constrained_variables;
 
-/// Returns the `g` of `g%dx(i)`.
-fn root_name(element: &Element) -> &str {
-    element.variable.split_once('%').map_or(&element.variable, |(root, _)| root)
-}
-
 /// Returns whether an output is local to a unit, or a scalar of its host. From `d = a - b` to `d = b - a`, a later
 /// `d*d` is the same.
 fn is_temporary(unit: ProgramUnit<'_>, output: &Element) -> bool {
@@ -25,7 +21,7 @@ fn is_temporary(unit: ProgramUnit<'_>, output: &Element) -> bool {
 }
 
 fn is_local(unit: ProgramUnit<'_>, element: &Element) -> bool {
-    unit.declared(root_name(element))
+    unit.declared(variable_of(&element.variable))
         .is_some_and(|variable| !(variable.is_global() || variable.symbol().is_dummy || variable.symbol().is_result))
 }
 
@@ -47,7 +43,7 @@ impl Critic<'_> {
                 output.value.data.type_().is_floating()
                     && !is_temporary(unit, &output.element)
                     && old == new
-                    && elements.all(|element| !constrained.contains(root_name(element)))
+                    && elements.all(|element| !constrained.contains(variable_of(&element.variable)))
                     && self.is_general()
                     && self.runner.coverage[New].goals.values().all(|goal| !goal.has_condition)
             }

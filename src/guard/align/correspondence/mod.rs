@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use camfort_project::workspace::Side::{self, New, Old};
-use camfort_semantics::identity::{EntityId, EntityPath, UnitPath};
+use camfort_semantics::identity::{EntityId, EntityPath, Owner, UnitPath};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 pub(crate) use self::common::StaleMember;
@@ -82,7 +82,8 @@ impl VariablePair {
 
 /// The name by which both versions know a designator.
 pub struct SharedName {
-    pub text: String,
+    /// The identity of each pair, with the unpaired components after it. An unpaired variable has no owner here.
+    pub paths: Vec<EntityPath>,
     /// The positions of the steps that have pairs.
     pub paired: Range<usize>,
 }
@@ -145,7 +146,7 @@ impl Correspondence {
             let pair = UnitPair::new(*units, correspondence.new_names(units[Old]));
             if pair.has_other_arguments {
                 let name = units[New].path.name();
-                let callers = outlines[New].iter().filter(|unit| unit.callees.contains(name));
+                let callers = outlines[New].iter().filter(|unit| unit.callees.contains_key(name));
                 let callers = callers.map(|unit| Caller { path: unit.path.clone(), file: unit.file.clone() }).collect();
                 correspondence.callers.insert(name.to_owned(), callers);
                 // The verdict then depends on all callers, because only they show that the calls follow the new order.
@@ -244,7 +245,7 @@ impl Correspondence {
     /// Returns the name by which both versions know a designator in a unit, unless none of its steps has a pair.
     pub fn identify(&self, side: Side, unit: &UnitPath, designator: &Designator) -> Option<SharedName> {
         let steps = &designator.steps;
-        let mut names = Vec::new();
+        let mut paths = Vec::new();
         let mut start = 0;
         let mut paired = None::<Range<usize>>;
         while start < steps.len() {
@@ -252,17 +253,20 @@ impl Correspondence {
             let pair = |end: usize| Some((self.pair(side, unit, &path_of(&steps[start..end]))?, end));
             match (start + 1..=steps.len()).rev().find_map(pair) {
                 Some((pair, end)) => {
-                    names.push(pair.identity.to_string());
+                    paths.push(pair.identity.clone());
                     paired = Some(paired.map_or(start, |range| range.start)..end);
                     start = end;
                 }
                 None => {
-                    names.push(steps[start].name().to_owned());
+                    match paths.last_mut() {
+                        Some(path) => path.components.push(steps[start].name().into()),
+                        None => paths.push(EntityId::new(Owner::Unknown, steps[start].name()).into()),
+                    }
                     start += 1;
                 }
             }
         }
-        Some(SharedName { paired: paired?, text: names.join("%") })
+        Some(SharedName { paired: paired?, paths })
     }
 
     /// Returns the paths that the pair at a position has in one version. A member of a COMMON block may have several.

@@ -9,7 +9,7 @@ use crate::layout::allocations;
 use crate::layout::shape::AxisChange;
 use crate::message::{Message, fortran, message, quoted};
 use crate::snapshot::affine::{
-    SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in, names_in_list, names_in_sum, plus_scaled,
+    SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in_list, names_in_sum, plus_scaled,
 };
 use crate::snapshot::footprints::substituted;
 use crate::snapshot::{ArrayUse, Provenance, Target, subscripts_text};
@@ -204,7 +204,7 @@ impl<'s> Case<'_, 's> {
         let is_named = |tested: &str| names_in_sum(difference).any(|name| name == tested);
         new.unit.definitions.iter().any(|definition| {
             let Target::Tested(tested) = &definition.target else { return false };
-            let relates_two_names = names_in(&definition.text).any(|other| other != &**tested && is_named(other));
+            let relates_two_names = definition.names.iter().any(|other| other != tested && is_named(other));
             is_named(tested) && (trusts_any_test || relates_two_names)
         })
     }

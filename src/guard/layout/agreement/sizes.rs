@@ -284,7 +284,7 @@ impl<'s> Sizes<'s> {
             Target::Host(name) => Some(self.variable(unit.path.host(), &**name)),
             Target::Global(name) => Some(self.variable(None, &**name)),
             Target::Component(name) => Some(self.variable(None, PartName::Component(&**name))),
-            Target::Argument(..) | Target::Tested(_) => None,
+            Target::Argument(..) | Target::CommonBlock(..) | Target::Tested(_) => None,
         }
     }
 

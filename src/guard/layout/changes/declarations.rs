@@ -9,6 +9,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::written::SourceVersions;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+use crate::layout::constants::Constants;
 use crate::layout::repair::Replacement;
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
@@ -25,6 +26,8 @@ use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, Target, UnitSnapsh
 pub(super) struct ProgramDeclarations<'s> {
     pub declarations: Vec<&'s ArrayDeclaration>,
     pub allocations: BTreeMap<&'s [SymbolicSubscript], &'s Provenance>,
+    /// The bounds of each allocation that is a [placeholder](is_placeholder).
+    placeholders: Vec<&'s [SymbolicSubscript]>,
     /// The units that declare or allocate the array.
     pub units: Vec<&'s UnitSnapshot>,
     /// The source text of each allocation, or `None` if a callee allocates the array.
@@ -65,6 +68,11 @@ impl<'s> DeclarationPair<'s> {
             && allocations(&self.old)
                 .zip(allocations(&self.new))
                 .is_some_and(|(old, new)| sources.are_alike([&old, &new]))
+    }
+
+    /// Returns the units of each version that declare or allocate the array.
+    pub(super) fn units(&self) -> [&[&'s UnitSnapshot]; 2] {
+        [&self.old.units, &self.new.units]
     }
 
     /// Returns a current declaration whose bounds do not occur in the old version, or else the first current
@@ -147,7 +155,7 @@ impl<'s> DeclarationPair<'s> {
             written.clone().find_map(|written| written.value(name.as_variable()?)).map(SymbolicSum::constant)
         };
         let bounds = substituted_subscript(self.bounds()?[side].get(dimension)?, &value);
-        // The extent is the upper bound minus the lower bound.
+        // `extent` returns one less than the number of elements.
         if !is_zero(&dimensions::extent(&bounds)?) {
             return None;
         }
@@ -207,6 +215,29 @@ impl<'s> DeclarationPair<'s> {
         let bounds = self.replaced_declaration().zip(self.changed_declaration());
         let old_bounds = bounds.filter(|(old, new)| old.bounds != new.bounds).map(|(old, _)| &old.bounds);
         self.new.declarations.iter().copied().filter(move |declaration| Some(&declaration.bounds) == old_bounds)
+    }
+
+    /// Reports a declaration that has kept its rank, although the array is now allocated with another. A callee may do
+    /// that.
+    pub(super) fn stale_rank_report(&self) -> Option<ComparedUse> {
+        let [declaration] = self.new.declarations[..] else { return None };
+        let rank = declaration.bounds.len();
+        let new = *self.new.allocations.keys().find(|bounds| bounds.len() != rank)?;
+        let [old, _] = self.bounds()?;
+        if self.old.all_bounds().any(|bounds| bounds.len() != rank) || rank == 0 {
+            return None;
+        }
+
+        let name = quoted(declaration.array.name());
+        let message = message!(name, " is declared with rank ", rank, ", but is now allocated with rank ", new.len());
+        let layout = dimensions::deduce_layout(old, new, &|_| 0);
+        let required = vec![SymbolicSubscript::WHOLE; new.len()];
+        // An ALLOCATE statement with the wrong rank may itself be the slip.
+        let follows_callee = self.new.written_allocations.iter().all(Option::is_none);
+        Some(ComparedUse {
+            repair: follows_callee.then(|| Ok(Replacement::of_bounds(&layout, [&declaration.bounds, &required]))),
+            ..ComparedUse::new(UseClass::Stale, &declaration.provenance, declaration.array.unit(), message)
+        })
     }
 
     /// Reports the stale declarations of a changed array.
@@ -275,6 +306,7 @@ impl<'a> BoundNames<'a> {
 pub(super) fn add_declarations<'s>(
     declarations: &mut FxHashMap<EntityId, DeclarationPair<'s>>,
     program: &'s Snapshot,
+    constants: &Constants<'_>,
     name: &dyn Fn(&EntityId) -> EntityId,
     side: for<'d> fn(&'d mut DeclarationPair<'s>) -> &'d mut ProgramDeclarations<'s>,
 ) {
@@ -287,6 +319,9 @@ pub(super) fn add_declarations<'s>(
         for (allocation, bounds) in allocations(unit) {
             let side = side(declarations.entry(name(&allocation.array)).or_default());
             side.units.push(unit);
+            if is_placeholder(bounds, unit, constants) {
+                side.placeholders.push(bounds);
+            }
             side.allocations.entry(bounds).or_insert(&allocation.provenance);
             side.written_allocations.push(allocation.written_bounds.as_deref());
         }
@@ -294,6 +329,10 @@ pub(super) fn add_declarations<'s>(
 }
 
 impl<'s> ProgramDeclarations<'s> {
+    fn full_allocation_count(&self) -> usize {
+        self.written_allocations.len() - self.placeholders.len()
+    }
+
     fn all_bounds(&self) -> impl Iterator<Item = &[SymbolicSubscript]> {
         self.declarations.iter().map(|declaration| &*declaration.bounds).chain(self.allocations.keys().copied())
     }
@@ -305,12 +344,24 @@ impl<'s> ProgramDeclarations<'s> {
         let allocations = self.allocations.keys().copied();
         let allocations =
             allocations.filter(|bounds| bounds.len() == declared_bounds.len() && is_deferred(declared_bounds));
-        // `allocate(a(1,1))` is a placeholder for runs that do not need the array.
-        let is_placeholder = |bounds| names_in_list(bounds).next().is_none();
+        // A placeholder says nothing about the layout, unless it has taken the place of a full allocation.
+        let ignores_placeholders = self.full_allocation_count() >= other_version.full_allocation_count();
         allocations
-            .min_by_key(|&bounds| (other_version.allocations.contains_key(bounds), is_placeholder(bounds)))
+            .min_by_key(|&bounds| {
+                let is_ignored = ignores_placeholders && self.placeholders.contains(&bounds);
+                let has_only_numbers = names_in_list(bounds).next().is_none();
+                (is_ignored, other_version.allocations.contains_key(bounds), has_only_numbers)
+            })
             .unwrap_or(declared_bounds)
     }
+}
+
+/// Returns whether an allocation has at most one element, as `a(0,n)` and `a(1,1)` have for runs that do not need `a`.
+fn is_placeholder(bounds: &[SymbolicSubscript], unit: &UnitSnapshot, constants: &Constants<'_>) -> bool {
+    // `extent` returns one less than the number of elements.
+    let extents =
+        || bounds.iter().map(|dimension| dimensions::extent(&constants.folded(dimension, &[unit]))?.as_constant());
+    extents().flatten().any(i64::is_negative) || extents().all(|extent| extent == Some(0))
 }
 
 /// Returns whether a declaration has a deferred shape, such as `(:,:)`.

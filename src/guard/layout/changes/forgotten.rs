@@ -2,6 +2,7 @@
 //!
 //! If most subscripts have moved and the bounds have not, the bounds are stale. But uses may also move together because
 //! they were all wrong, or to other elements. So a swap must not fit the bounds better, and a shift must leave them.
+//! If only one formula is permuted and the bounds suit it as well as before, the array gets a review and no new layout.
 
 use std::sync::Arc;
 
@@ -12,13 +13,20 @@ use rustc_hash::FxHashMap;
 use super::ChangedArrays;
 use crate::align::AlignedVersions;
 use crate::align::dimensions::{LayoutChange, candidate_mappings, extent};
-use crate::layout::array_report::{Cause, ComparedUse, UseClass};
+use crate::layout::array_report::{Cause, ComparedUse, Doubt, UseClass};
 use crate::layout::loops::UnitLoops;
 use crate::layout::ranges::{clearances, range_in_loops};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, is_zero, minus, names_in_list};
 use crate::snapshot::footprints::range_ends;
-use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind, subscripted};
+use crate::snapshot::{ArrayUse, DeclarationKind, UnitSnapshot, UseKind, subscripted};
+
+/// The layout that the uses of an array have, but its bounds do not show.
+pub(super) enum LayoutOfUses {
+    Forgotten(LayoutChange),
+    /// All uses are permuted, which may as well correct them.
+    PossibleSwap,
+}
 
 /// A use with subscripts that both versions have.
 struct Witness<'s> {
@@ -37,6 +45,10 @@ impl Witness<'_> {
 
     fn has_tested_index(&self) -> bool {
         names_in_list(self.uses[New].values.as_deref().unwrap_or_default()).any(|name| self.unit.tests(name))
+    }
+
+    fn has_named_index(&self) -> bool {
+        names_in_list(self.uses[New].subscripts.as_deref().unwrap_or_default()).next().is_some()
     }
 
     /// Returns whether the use selects its old elements if the array has a given layout.
@@ -59,12 +71,12 @@ impl Witness<'_> {
     }
 }
 
-/// Returns the layout that the uses have, for each array whose bounds were forgotten.
+/// Returns the layout that the uses have, for each array whose bounds may have been forgotten.
 pub(super) fn layouts_of_uses<'s>(
     versions: &AlignedVersions<'s>,
     changes: &ChangedArrays<'s>,
-) -> Vec<(&'s EntityId, LayoutChange)> {
-    // Few arrays have several uses that moved. Only these are looked up in the units that did not change.
+) -> Vec<(&'s EntityId, LayoutOfUses)> {
+    // Few arrays have uses that moved. Only these are looked up in the units that did not change.
     let mut suspects =
         witnesses(versions, changes, &|is_in_edited_unit, array| is_in_edited_unit && !changes.is_changed(array));
     suspects.retain(|array, witnesses| layout_of_uses(changes, array, witnesses).is_some());
@@ -114,10 +126,10 @@ fn witnesses<'s>(
 }
 
 /// Returns the layout that most uses of an array follow, if its bounds should have followed too.
-fn layout_of_uses(changes: &ChangedArrays<'_>, array: &EntityId, witnesses: &[Witness<'_>]) -> Option<LayoutChange> {
+fn layout_of_uses(changes: &ChangedArrays<'_>, array: &EntityId, witnesses: &[Witness<'_>]) -> Option<LayoutOfUses> {
     let (moved_uses, other_uses): (Vec<_>, Vec<_>) =
         witnesses.iter().partition(|witness| witness.ranges[Old] != witness.ranges[New]);
-    let [first, .., last] = moved_uses[..] else { return None };
+    let (first, last) = moved_uses.first().zip(moved_uses.last())?;
     let [_, bounds] = changes.bounds(array)?;
     let has_unknown_bounds = changes.has_deferred_shape(array) && !changes.is_allocated(array);
     if has_unknown_bounds || witnesses.iter().any(|witness| witness.ranges[New].len() != bounds.len()) {
@@ -128,38 +140,48 @@ fn layout_of_uses(changes: &ChangedArrays<'_>, array: &EntityId, witnesses: &[Wi
     let candidates = [first.shift(), last.shift()].into_iter().chain(swaps);
     let followers =
         |layout: &LayoutChange| Vec::from_iter(moved_uses.iter().copied().filter(|witness| witness.follows(layout)));
+    // An assumed shape looks the same after a swap, but the bounds of its actual arguments do not.
+    let is_assumed_shape = changes.declaration(array)?.kind == DeclarationKind::AssumedShape;
+    let needs_new_bounds = |layout: &LayoutChange| layout.moved_bounds(bounds, false).is_none_or(|new| new != bounds);
     let layout = candidates
-        .filter(|layout| layout.moved_bounds(bounds, false).is_some_and(|required| required != bounds))
+        .filter(|layout| needs_new_bounds(layout) || is_assumed_shape && layout.is_permuted())
         .max_by_key(|layout| followers(layout).len())?;
     let followers = followers(&layout);
 
     // A few further edits may have been forgotten too. But one use that moves is more likely the slip itself.
     let contrary_count = other_uses.iter().filter(|witness| !witness.follows(&layout)).count();
+    let is_majority = followers.len() > contrary_count.max(1);
+    // If all uses are permuted, one is enough. But from `a(1,2)` to `a(2,1)`, it may just read another element.
+    let is_unanimous = contrary_count == 0
+        && followers.len() == moved_uses.len()
+        && followers.iter().any(|witness| witness.is_edited() && witness.has_named_index());
 
-    (followers.len() > contrary_count.max(1) && is_confirmed(changes, bounds, &layout, &followers)).then_some(layout)
+    if !layout.is_permuted() {
+        let is_forgotten = is_majority && is_shift_confirmed(changes, bounds, &followers);
+        return is_forgotten.then_some(LayoutOfUses::Forgotten(layout));
+    }
+
+    let [old, new] = [Old, New].map(|side| Misfit::new(side, bounds, &followers));
+    let fits_better = new.outside < old.outside || new.unrelated < old.unrelated;
+    // `a(lda,*)` suits either order if the callers pass another `lda`, so its uses must fit worse.
+    if fits_better || new == old && layout.moved_bounds(bounds, false).is_none() {
+        return None;
+    }
+    let is_evident = is_unanimous && new != old || is_majority && !is_one_formula(&followers);
+    if is_evident && needs_new_bounds(&layout) {
+        return Some(LayoutOfUses::Forgotten(layout));
+    }
+    is_unanimous.then_some(LayoutOfUses::PossibleSwap)
 }
 
-/// Returns whether the bounds are more likely wrong than the uses that follow a new layout.
-fn is_confirmed(
-    changes: &ChangedArrays<'_>,
-    bounds: &[SymbolicSubscript],
-    layout: &LayoutChange,
-    followers: &[&Witness<'_>],
-) -> bool {
-    let [old, new] = [Old, New].map(|side| {
-        let ranges = followers.iter().flat_map(|witness| witness.ranges[side].iter().zip(bounds));
-        Vec::from_iter(ranges.flat_map(|(range, bounds)| telling_clearances(range, bounds)))
-    });
-    let outside_count = |ends: &[Option<i64>]| ends.iter().flatten().filter(|&&distance| distance < 0).count();
-    let unrelated_count = |ends: &[Option<i64>]| ends.iter().filter(|distance| distance.is_none()).count();
-    let has_left_bounds = outside_count(&old) == 0 && outside_count(&new) > 0;
-    let fits_better = outside_count(&new) < outside_count(&old) || unrelated_count(&new) < unrelated_count(&old);
+fn is_one_formula(witnesses: &[&Witness<'_>]) -> bool {
+    witnesses.windows(2).all(|pair| std::ptr::eq(pair[0].unit, pair[1].unit) && pair[0].index == pair[1].index)
+}
 
-    let Witness { unit, index, .. } = *followers[0];
-    let is_one_formula = followers.iter().all(|witness| std::ptr::eq(witness.unit, unit) && witness.index == index);
-    if layout.is_permuted() {
-        return !fits_better && !is_one_formula;
-    }
+/// Returns whether the bounds are more likely wrong than the uses that follow a shift.
+fn is_shift_confirmed(changes: &ChangedArrays<'_>, bounds: &[SymbolicSubscript], followers: &[&Witness<'_>]) -> bool {
+    let [old, new] = [Old, New].map(|side| Misfit::new(side, bounds, followers));
+    let has_left_bounds = old.outside == 0 && new.outside > 0;
 
     // Where only the header of a loop has moved, that header or the subscripts are as likely to be wrong.
     let has_edited_use = followers.iter().any(|witness| witness.is_edited());
@@ -168,26 +190,62 @@ fn is_confirmed(
     let has_moved_write =
         followers.iter().any(|witness| witness.uses[New].role == UseKind::Write && !witness.has_tested_index());
     let has_true_bounds = bounds.last().and_then(extent).is_none_or(|extent| !is_zero(&extent));
-    has_edited_use && has_left_bounds && has_true_bounds && (is_part_of_shift || has_moved_write && !is_one_formula)
+    has_edited_use
+        && has_left_bounds
+        && has_true_bounds
+        && (is_part_of_shift || has_moved_write && !is_one_formula(followers))
 }
 
-/// Returns the distances of a range from its bounds, with `None` for an end of a loop that is unrelated to them.
-/// A single index, as in `a(2,j)`, is not expected to be near a bound.
-fn telling_clearances(range: &SymbolicSubscript, bounds: &SymbolicSubscript) -> impl Iterator<Item = Option<i64>> {
-    let is_range = matches!(range, SymbolicSubscript::Section(..));
-    clearances(range, bounds, &[])
-        .into_iter()
-        .map(|distance| distance?.as_constant())
-        .filter(move |distance| is_range || distance.is_some())
+/// The numbers of ends of ranges that do not suit the bounds of their array.
+#[derive(Default, PartialEq)]
+struct Misfit {
+    outside: usize,
+    /// The ends of loops and sections that do not follow the bounds. In `a(n)`, `m` is unrelated, but `n-rim` is not.
+    unrelated: usize,
+}
+
+impl Misfit {
+    fn new(side: Side, bounds: &[SymbolicSubscript], witnesses: &[&Witness<'_>]) -> Self {
+        let mut misfit = Misfit::default();
+        for (range, bounds) in witnesses.iter().flat_map(|witness| witness.ranges[side].iter().zip(bounds)) {
+            // A single index, as in `a(2,j)`, is not expected to be near a bound.
+            let is_range = matches!(range, SymbolicSubscript::Section(..));
+            let lower = bounds.lower();
+            for (distance, bound) in clearances(range, bounds, &[]).iter().zip([Some(&lower), bounds.upper()]) {
+                let Some((distance, bound)) = distance.as_ref().zip(bound) else { continue };
+                let has_names_of_bound =
+                    bound.as_constant().is_none() && bound.atoms().all(|name| distance.coefficient(name) == 0);
+                match distance.as_constant() {
+                    Some(number) => misfit.outside += usize::from(number < 0),
+                    None => misfit.unrelated += usize::from(is_range && !has_names_of_bound),
+                }
+            }
+        }
+        misfit
+    }
+}
+
+/// Asks for a review of a [possible swap](LayoutOfUses::PossibleSwap).
+pub(super) fn review(changes: &ChangedArrays<'_>, array: &EntityId) -> Option<ComparedUse> {
+    let message = message!("All subscripts of ", quoted(array.name()), " were permuted, but its bounds were not");
+    let location = changes.declarations[array].location_of_bounds()?;
+    Some(ComparedUse {
+        cause: Some(Cause::Doubt(Doubt::Layout)),
+        ..ComparedUse::new(UseClass::NotCompared, location, None, message)
+    })
 }
 
 /// Reports the forgotten bounds of an array. Only a follower gets a repair.
 pub(super) fn report(changes: &ChangedArrays<'_>, array: &EntityId) -> Option<ComparedUse> {
     let layout = changes.layouts.get(array)?;
     let [_, bounds] = changes.bounds(array)?;
-    let [old, new] = [bounds, &layout.moved_bounds(bounds, false)?].map(|bounds| subscripted(array.name(), bounds));
+    let text = |bounds: &[SymbolicSubscript]| quoted(&subscripted(array.name(), bounds));
+    let required = match layout.moved_bounds(bounds, false) {
+        Some(required) => text(&required),
+        None => message!("another order of the dimensions"),
+    };
     let message =
-        message!("The bounds ", quoted(&old), " were not updated: the uses of the array now require ", quoted(&new));
+        message!("The bounds ", text(bounds), " were not updated: the uses of the array now require ", required);
 
     Some(ComparedUse {
         cause: Some(Cause::Bounds(array.clone())),

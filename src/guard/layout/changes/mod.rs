@@ -23,12 +23,14 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::declarations::{BoundNames, DeclarationPair, add_declarations};
 use self::followers::Follower;
+use self::forgotten::LayoutOfUses;
 pub(super) use self::groups::Helper;
 use self::links::Links;
 use self::votes::{count_votes, withdraw_lone_swaps};
 use self::written::SourceVersions;
 use super::BoundsPair;
 use super::array_report::ArrayReport;
+use super::constants::Constants;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, Renamings};
 use crate::snapshot::affine::{is_zero, names_in_list};
@@ -54,16 +56,20 @@ pub(crate) struct ChangedArrays<'s> {
     following_inquiries: Vec<&'s Provenance>,
     /// The arrays whose uses have a new layout, but whose bounds do not.
     forgotten: FxHashSet<&'s EntityId>,
+    /// The arrays whose uses are all permuted, with no other sign of a new layout.
+    possible_swaps: FxHashSet<&'s EntityId>,
     /// The new names of the units and arrays that were renamed.
     pub renamings: Renamings,
+    pub(super) constants: Constants<'s>,
 }
 
 impl<'s> ChangedArrays<'s> {
     pub(crate) fn new(versions: &AlignedVersions<'s>) -> Self {
+        let constants = Constants::new(versions);
         let mut declarations: FxHashMap<EntityId, DeclarationPair<'s>> = FxHashMap::default();
         let old_name = |array: &EntityId| versions.renamings.current_name(array);
-        add_declarations(&mut declarations, versions.old, &old_name, |pair| &mut pair.old);
-        add_declarations(&mut declarations, versions.new, &EntityId::clone, |pair| &mut pair.new);
+        add_declarations(&mut declarations, versions.old, &constants, &old_name, |pair| &mut pair.old);
+        add_declarations(&mut declarations, versions.new, &constants, &EntityId::clone, |pair| &mut pair.new);
 
         let sources = SourceVersions::new([&versions.old.source, &versions.new.source]);
         for pair in declarations.values_mut().filter(|pair| pair.differs_only_by_configuration(&sources)) {
@@ -72,7 +78,8 @@ impl<'s> ChangedArrays<'s> {
         }
 
         let mut changes = ChangedArrays {
-            layouts: deduce_layouts(versions, &declarations),
+            layouts: deduce_layouts(versions, &declarations, &constants),
+            constants,
             declarations,
             followers: BTreeMap::new(),
             helpers: FxHashMap::default(),
@@ -80,11 +87,16 @@ impl<'s> ChangedArrays<'s> {
             inherited: FxHashSet::default(),
             following_inquiries: Vec::new(),
             forgotten: FxHashSet::default(),
+            possible_swaps: FxHashSet::default(),
             renamings: versions.renamings.clone(),
         };
         changes.spread_layouts(versions);
 
         for (array, layout) in forgotten::layouts_of_uses(versions, &changes) {
+            let LayoutOfUses::Forgotten(layout) = layout else {
+                changes.possible_swaps.insert(array);
+                continue;
+            };
             changes.forgotten.insert(array);
             changes.layouts.insert(array.clone(), layout);
         }
@@ -221,7 +233,8 @@ impl<'s> ChangedArrays<'s> {
         if self.inherited.contains(array) {
             return true;
         }
-        let Some([old_bounds, new_bounds]) = self.bounds(array) else { return false };
+        let Some(bounds @ [_, new_bounds]) = self.bounds(array) else { return false };
+        let old_bounds = &self.constants.restated_bounds(bounds, self.declarations[array].units());
 
         // No use gets a vote here. A dimension that moves or shifts must be recognisable by its extent.
         let mut layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
@@ -267,6 +280,10 @@ impl<'s> ChangedArrays<'s> {
             array.uses = declarations.declaration_reports(&array);
             if self.has_forgotten_bounds(name) {
                 array.uses.extend(forgotten::report(self, name));
+            } else if self.possible_swaps.contains(name) && !self.is_changed(name) {
+                array.uses.extend(forgotten::review(self, name));
+            } else {
+                array.uses.extend(declarations.stale_rank_report());
             }
             arrays.insert(name.clone(), array);
         }
@@ -278,6 +295,7 @@ impl<'s> ChangedArrays<'s> {
 fn deduce_layouts(
     versions: &AlignedVersions<'_>,
     declarations: &FxHashMap<EntityId, DeclarationPair<'_>>,
+    constants: &Constants<'_>,
 ) -> FxHashMap<EntityId, LayoutChange> {
     // `a(n,n)` looks the same after a swap, so an array whose subscripts changed is a candidate too.
     let moved_arrays = versions.arrays_with_changed_subscripts();
@@ -297,7 +315,8 @@ fn deduce_layouts(
         let uses = uses.get(array).map(Vec::as_slice).unwrap_or_default();
         let is_renaming =
             bound_names.is_renaming(array, [old, new]) && !declarations[array].has_replaced_living_name(versions.new);
-        let old = if is_renaming { new } else { old };
+        let restated = constants.restated_bounds([old, new], declarations[array].units());
+        let old = if is_renaming { new } else { &restated };
         let mut layout = dimensions::deduce_layout(old, new, &|layout| count_votes(layout, uses));
         declarations[array].account_for_edited_width(&mut layout);
         layout.is_known &= !layout.moves_indices() || declarations[array].has_one_layout(&layout);

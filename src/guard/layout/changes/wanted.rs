@@ -13,18 +13,27 @@ use crate::snapshot::{StatementSnapshot, UseKind};
 impl ChangedArrays<'_> {
     /// Returns the names of the changed arrays and the followers that other files may use, and of the procedures that
     /// declare or get one. The comparison needs all files that mention these.
-    pub(crate) fn wanted_words(&self, versions: &AlignedVersions<'_>) -> BTreeSet<String> {
+    pub(crate) fn wanted_words<'a>(
+        &'a self,
+        versions: &AlignedVersions<'_>,
+        former_scalars: impl Iterator<Item = &'a EntityId>,
+    ) -> BTreeSet<String> {
         let mut words = self.partners_without_bounds(versions);
         for array_use in versions.new.units.iter().flat_map(|unit| unit.uses()) {
             if let UseKind::Argument(procedure, Some(_)) = &array_use.role
                 && self.is_changed(&array_use.array)
             {
                 words.insert(procedure.text().to_owned());
+                // The procedure may be renamed, and a type in any file may override a binding.
+                let names = array_use.callee.iter().flat_map(|callee| [callee.path.name(), callee.written_name.text()]);
+                words.extend(names.map(str::to_owned));
             }
         }
 
         let modules = FxHashSet::from_iter(versions.new.modules().map(|module| &module.path));
-        for array in self.changed_arrays().map(|(array, _)| array).chain(self.followers.keys().copied()) {
+        for array in
+            self.changed_arrays().map(|(array, _)| array).chain(self.followers.keys().copied()).chain(former_scalars)
+        {
             let procedure = array.unit().filter(|owner| !modules.contains(owner));
             words.insert(procedure.map_or(array.name(), UnitPath::name).to_owned());
         }

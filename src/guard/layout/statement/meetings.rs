@@ -2,7 +2,7 @@
 //!
 //! Their dimensions must correspond, which the layouts show, and their extents must still agree.
 
-use camfort_project::workspace::Side::New;
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
@@ -10,12 +10,13 @@ use super::{ComparedStatement, UseContext};
 use crate::align::dimensions::extent;
 use crate::layout::agreement::{Agreement, Meeting, Party, Site};
 use crate::layout::array_report::{Cause, Doubt, UseClass};
+use crate::layout::assumed_shapes::{NewExtent, is_indexed_through};
 use crate::layout::calls::Dummy;
 use crate::layout::changes::Helper;
 use crate::layout::shape::ShapeChange;
 use crate::layout::subscripts::UseVerdict;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::{Atom, SymbolicSubscript, is_zero};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, is_never_negative, is_zero, minus, names_in_sum, plus_scaled};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, UseKind, subscripted};
 
@@ -150,11 +151,15 @@ impl<'s> ComparedStatement<'_, 's> {
             None => UseVerdict::up_to_date(),
         };
 
-        // If no bounds say what a callee expects, only its integer arguments can. Editing them is the review.
-        let has_no_bounds =
-            declaration.is_none_or(|dummy| dummy.bounds.last().is_none_or(|last| last.upper().is_none()));
-        let is_reviewed = has_no_bounds && self.is_edited(context) && !old.has_same_integer_arguments(new);
-        if verdict.class == UseClass::NotCompared && is_reviewed { UseVerdict::up_to_date() } else { verdict }
+        self.with_missing_callee(verdict, new)
+    }
+
+    /// Files the review of an actual argument under its procedure, if that has no source.
+    pub(super) fn with_missing_callee(&self, verdict: UseVerdict, argument: &ArrayUse) -> UseVerdict {
+        if verdict.class != UseClass::NotCompared {
+            return verdict;
+        }
+        UseVerdict { cause: self.calls.missing_callee(self.unit, argument).or(verdict.cause), ..verdict }
     }
 
     /// Checks an actual argument that used to have the rank of its dummy array.
@@ -183,7 +188,8 @@ impl<'s> ComparedStatement<'_, 's> {
         }
         if !shape.old_positions().eq(dummy_shape.old_positions()) {
             if self.has_caught_up(meeting) {
-                return UseVerdict::up_to_date();
+                // The callee may have viewed `a(n,m)` as `x(m,n)` on purpose, and then gets other elements now.
+                return if shape.keeps_sequence() { UseVerdict::up_to_date() } else { argument.other_sequence() };
             }
             // `x(m,n)` needs no edit if the caller now passes the two sizes in the other order.
             let has_other_extents = self.shapes.change_of_fit(meeting).is_lt();
@@ -197,10 +203,49 @@ impl<'s> ComparedStatement<'_, 's> {
             Agreement::Broken { dimension, evidence } => {
                 UseVerdict { disagreement: Some(evidence), ..argument.other_extent(dimension) }
             }
+            Agreement::Unknown if self.passes_new_width(uses, dummies, shape) => UseVerdict::up_to_date(),
             Agreement::Unknown => argument.unknown_extents(),
             Agreement::Kept if shares_bounds && !have_same_shifts(shape, dummy_shape) => argument.other_shift(),
+            Agreement::Kept if self.may_notice_extents(dummies[New], [shape, dummy_shape]) => {
+                argument.assumed_extents()
+            }
             Agreement::Kept => UseVerdict::up_to_date(),
         }
+    }
+
+    /// Returns whether a call tells its callee about the new elements of an assumed-shape dummy array, as from
+    /// `call wrap(a, 1)` to `call wrap(a, 2)`. An argument must have grown like each halo, and locate the elements.
+    fn passes_new_width(&self, uses: [&ArrayUse; 2], dummies: [Dummy<'s>; 2], shape: &ShapeChange) -> bool {
+        let (callee, dummy) = dummies[New];
+        if dummy.kind != DeclarationKind::AssumedShape || !shape.is_changed() {
+            return false;
+        }
+
+        let value = |side: Side, name: &str| uses[side].actual_argument(dummies[side].0, name);
+        let increase = |name: &str| Some(minus(value(New, name)?, value(Old, name)?)).filter(|sum| !is_zero(sum));
+        let mut widths = Vec::new();
+        for axis in shape.axes.iter().filter(|axis| axis.is_resized()) {
+            let Some([below, above]) = &axis.growth else { return false };
+            let amounts = [Some(below.clone()), Some(plus_scaled(below, 1, above))];
+            let names = Vec::from_iter(callee.dummies.iter().filter(|name| amounts.contains(&increase(name))));
+            if names.is_empty() {
+                return false;
+            }
+            widths.extend(names.into_iter().map(String::as_str));
+        }
+        widths.is_empty() || is_indexed_through(self.calls, dummies[New], &widths)
+    }
+
+    /// Returns whether an assumed-shape dummy array gets other extents, and its procedure may depend on them. If it has
+    /// followed its actual argument, its uses are compared instead.
+    fn may_notice_extents(&self, dummy: Dummy<'_>, [shape, dummy_shape]: [&ShapeChange; 2]) -> bool {
+        let mut axes = shape.axes.iter().zip(&dummy_shape.axes).enumerate();
+        dummy.1.kind == DeclarationKind::AssumedShape
+            && axes.any(|(dimension, (axis, dummy_axis))| {
+                let only_grows = axis.growth.as_ref().is_some_and(|[_, above]| is_never_negative(above));
+                let extent = NewExtent { calls: self.calls, dimension, only_grows };
+                axis.is_resized() && !axis.grows_like(dummy_axis) && !extent.is_ignored_by(dummy)
+            })
     }
 
     fn sites<'u>(&self, [old, new]: [&'u ArrayUse; 2], context: &UseContext<'s>) -> [Site<'s, 'u>; 2] {
@@ -272,17 +317,20 @@ impl<'s> ComparedStatement<'_, 's> {
         // `call f(a)` and `call f(a(1,j))` give access to the storage, but `call f(a(:,j))` only to the section.
         let passes_storage = argument.subscripts.is_none() || self.calls.may_start_sequence(self.unit, argument);
         let passes_other_elements = if passes_storage {
-            self.changes.layout(&argument.array, 0).moves_storage()
+            let layout = self.changes.layout(&argument.array, 0);
+            // New elements at the end stay unnoticed, unless the call counts them: `call f(size(a), a)`.
+            let mut names = argument.integer_arguments().flat_map(names_in_sum);
+            layout.moves_storage() || layout.is_resized() && names.any(|name| *name == *argument.name)
         } else {
             !shape.keeps_sequence()
         };
-        // An explicit interface may ask for a rank, or for the bounds of an array that only its callee allocates.
+        // An explicit interface may ask for a shape, or for the bounds of an array that only its callee allocates.
         let may_pass_descriptor =
             argument.operands.may_pass_descriptor && dummy.is_none_or(|dummy| dummy.bounds.is_empty());
         let passes_other_bounds = shape.is_shifted()
             && self.changes.has_deferred_shape(&argument.array)
             && (dummy.is_some() || !self.changes.is_allocated(&argument.array));
-        passes_other_elements || may_pass_descriptor && (passes_other_bounds || shape.axes.len() != shape.old_rank)
+        passes_other_elements || may_pass_descriptor && (passes_other_bounds || shape.is_changed())
     }
 }
 
@@ -341,6 +389,16 @@ impl<'s> ArgumentFault<'s> {
     fn unknown_extents(&self) -> UseVerdict {
         let message = message!(self.actual, " and ", self.dummy, " were not resized in the same way");
         UseVerdict::not_compared(Doubt::Shapes, message)
+    }
+
+    fn assumed_extents(&self) -> UseVerdict {
+        let message = message!(self.actual, " gives other extents to ", self.dummy, ", which may depend on them");
+        UseVerdict::not_compared(Doubt::Shapes, message)
+    }
+
+    fn other_sequence(&self) -> UseVerdict {
+        let message = message!(self.actual, " now fits ", self.dummy, ", but passes its elements in another order");
+        UseVerdict::not_compared(Doubt::Callee, message)
     }
 
     fn other_shift(&self) -> UseVerdict {

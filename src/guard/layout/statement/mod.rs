@@ -1,11 +1,13 @@
 //! Classifies the array uses in a statement after the dimensions of its arrays changed. The subscripts are compared
 //! first, then the shapes that the uses have for their consumers, and finally the operands with each other.
 
+mod equivalent_subscripts;
 mod meetings;
 mod merged_sections;
 mod old_sections;
 mod reach;
 mod repairs;
+mod strides;
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -20,6 +22,7 @@ use super::ChangedArrays;
 use super::agreement::{ShapeComparer, SizeContext};
 use super::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use super::calls::ProceduresByName;
+use super::contiguity::Contiguity;
 use super::edited_values::EditedValues;
 use super::loops::UnitLoops;
 use super::new_dimensions::NewDimensions;
@@ -30,8 +33,7 @@ use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
 use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::{SymbolicSubscript, is_zero, names_in_list, renamed_sum, replace_references};
-use crate::snapshot::designators::last_name;
+use crate::snapshot::affine::{SymbolicSubscript, is_zero, renamed_sum, replace_references};
 use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
@@ -41,6 +43,7 @@ const MAX_NESTED_USES: usize = 32;
 pub(crate) struct ComparedStatement<'a, 's> {
     pub changes: &'a ChangedArrays<'s>,
     pub calls: &'a ProceduresByName<'a, 's>,
+    pub contiguity: &'a Contiguity<'a, 's>,
     pub edits: &'a EditedValues<'s>,
     pub shapes: &'a ShapeComparer<'a, 's>,
     pub unit: &'s UnitSnapshot,
@@ -260,6 +263,7 @@ impl<'s> ComparedStatement<'_, 's> {
             let converted = if context.moves_indices { ConvertedUse::new(pair, &all_pairs) } else { None };
             let old = converted.as_ref().map_or(pair.old, |converted| &converted.old);
             let (verdict, shape) = self.verdict(UsePair { old, ..pair }, context);
+            let verdict = self.with_strides(verdict, Some(pair.old), new);
             if shape.old_rank > 0 {
                 operands.push(Operand { position, old: old.clone(), shape });
             }
@@ -315,7 +319,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 UseVerdict::up_to_date()
             }
             // Unlike an initial value, a DATA statement has no rank.
-            Some(_) if &*self.statement().head == "data" && shape.keeps_sequence() => UseVerdict::up_to_date(),
+            Some(_) if self.statement().is_data() && shape.keeps_sequence() => UseVerdict::up_to_date(),
             Some(verdict) => verdict,
             None => self.argument_verdict([old, new], &shape, context),
         };
@@ -336,8 +340,11 @@ impl<'s> ComparedStatement<'_, 's> {
         let by_value = UsePair { old, new, ..pair }.verdict();
         if pair.is_bounds() && by_text.class == UseClass::UpToDate {
             return by_text;
-        } else if by_value.class != UseClass::UpToDate && self.has_inlined_index(pair) {
+        } else if by_value.class != UseClass::UpToDate && self.has_equivalent_subscripts(pair, context) {
             return UseVerdict::up_to_date();
+        } else if by_value.class == UseClass::UpToDate && self.has_edited_index_function(pair, context) {
+            let message = message!("A function in the subscripts of ", quoted(&pair.new.text()), " may have changed");
+            return UseVerdict::not_compared(Doubt::Subscripts, message);
         }
 
         let has_same_names = || {
@@ -379,19 +386,6 @@ impl<'s> ComparedStatement<'_, 's> {
         } else {
             by_text
         }
-    }
-
-    /// Returns whether a use is up to date with the values that its index scalars get from unchanged arrays.
-    fn has_inlined_index(&self, pair: UsePair<'_>) -> bool {
-        let [old, new] = &[pair.old, pair.new].map(|array_use| ArrayUse {
-            subscripts: array_use.inlined_values.clone().or_else(|| array_use.values.clone()),
-            ..array_use.clone()
-        });
-        let names = || names_in_list(new.subscripts.as_deref().unwrap_or_default());
-        let is_changed = |name: &str| self.changes.changed_arrays().any(|(array, _)| array.name() == last_name(name));
-        old.inlined_values.as_ref().or(new.inlined_values.as_ref()).is_some()
-            && UsePair { old, new, ..pair }.verdict().class == UseClass::UpToDate
-            && !names().any(is_changed)
     }
 
     /// Returns whether an index may be right although it has not followed a shift by a variable. The shift may be 0,
@@ -459,15 +453,15 @@ impl<'s> ComparedStatement<'_, 's> {
             Some(subscripts) if layout.moves_indices() && subscripts.len() != layout.rank() => {
                 UseVerdict::new(UseClass::Stale, rank_mismatch_message(array_use, subscripts.len(), &layout))
             }
-            _ if self.removed_uses.has_stale_copy(array_use, &layout) => UseVerdict::not_compared(
-                Doubt::MovedUse,
-                message!(
-                    quoted(&array_use.text()),
-                    " seems to come from another statement, and may still assume the old layout"
-                ),
-            ),
-
-            _ => self.range_verdict(array_use, &layout).unwrap_or_else(UseVerdict::up_to_date),
+            _ if self.removed_uses.has_stale_copy(array_use, &layout) => {
+                let reason = " seems to come from another statement, and may still assume the old layout";
+                let verdict = UseVerdict::not_compared(Doubt::MovedUse, message!(quoted(&array_use.text()), reason));
+                self.with_missing_callee(verdict, array_use)
+            }
+            _ => {
+                let verdict = self.range_verdict(array_use, &layout).unwrap_or_else(UseVerdict::up_to_date);
+                self.with_strides(verdict, None, array_use)
+            }
         }
     }
 }

@@ -8,6 +8,7 @@ use rustc_hash::FxHashSet;
 use super::{ComparedStatement, UseContext};
 use crate::align::dimensions::{LayoutChange, single_element_bounds};
 use crate::layout::array_report::{Cause, Doubt, UseClass};
+use crate::layout::contiguity::lost_contiguity;
 use crate::layout::repair::{NewSubscript, Replacement, THIS_ARRAY};
 use crate::layout::subscripts::{BOUND_INQUIRIES, UseVerdict};
 use crate::message::{message, quoted};
@@ -122,6 +123,9 @@ impl ComparedStatement<'_, '_> {
 
     /// Returns whether a section with some subscripts can take the place of a use.
     fn accepts_section(&self, array_use: &ArrayUse, subscripts: &[SymbolicSubscript]) -> bool {
+        if self.must_stay_contiguous(array_use, subscripts) {
+            return false;
+        }
         let is_whole = array_use.subscripts.is_none();
         match &array_use.role {
             UseKind::Write if is_whole && self.changes.has_deferred_shape(&array_use.array) => {
@@ -133,30 +137,26 @@ impl ComparedStatement<'_, '_> {
                 !(is_whole && array_use.operands.shares_bounds)
             }
             UseKind::Inquiry(name, _) | UseKind::Argument(name, None) => {
-                !BOUND_INQUIRIES.contains(&name.text()) && !matches!(name.text(), "loc" | "c_loc" | "is_contiguous")
+                !BOUND_INQUIRIES.contains(&name.text())
+                    && name.text() != "is_contiguous"
+                    && !self.calls.takes_address(self.unit, array_use)
             }
             UseKind::Argument(procedure, Some(_)) => {
-                // A compiler may pass a copy of the section, which no other name and no library must rely on.
-                let is_alias = |other: &ArrayUse| {
-                    other.array == array_use.array
-                        && other.name == array_use.name
-                        && matches!(other.role, UseKind::Argument(_, Some(_)))
-                        && !std::ptr::eq(other, array_use)
+                let Some((_, dummy)) = self.calls.dummy(self.unit, array_use) else {
+                    // The other arguments may tell a library where the elements are, as a leading dimension does.
+                    let is_never_copied = lost_contiguity(self.changes, None, array_use, subscripts).is_none();
+                    // A binding or a procedure pointer may lead to an allocatable or optional dummy array.
+                    let is_indirect = procedure.is_component()
+                        || array_use.callee.as_ref().is_some_and(|callee| callee.path.host().is_some());
+                    return is_never_copied && !is_indirect && self.calls.callee_of(self.unit, array_use).is_none();
                 };
-                let is_never_copied = is_contiguous(subscripts, &self.changes.layout(&array_use.array, 0));
-                let Some((callee, dummy)) = self.calls.dummy(self.unit, array_use) else {
-                    return is_never_copied && self.calls.callee(self.unit, procedure).is_none();
-                };
-                let has_alias = dummy.is_target
-                    || self.statement().uses.iter().any(is_alias)
-                    || callee.uses().any(|other| other.array == array_use.array);
                 let may_be_absent = dummy.is_optional
                     && self
                         .changes
                         .declaration(&array_use.array)
                         .is_none_or(|actual| actual.is_optional || actual.has_deferred_shape());
                 let needs_whole_array = dummy.has_deferred_shape() || is_whole && may_be_absent;
-                !needs_whole_array && (is_never_copied || !has_alias)
+                !needs_whole_array
             }
             UseKind::Allocate
             | UseKind::Namelist
@@ -166,13 +166,4 @@ impl ComparedStatement<'_, '_> {
             | UseKind::Unparsed => false,
         }
     }
-}
-
-/// Returns whether some subscripts select neighbouring elements in storage: whole dimensions, then at most one other
-/// section, and then single indices.
-fn is_contiguous(subscripts: &[SymbolicSubscript], layout: &LayoutChange) -> bool {
-    let long = subscripts.iter().zip(&layout.bounds).filter(|(_, change)| change.only_index.is_none());
-    let mut rest = long.map(|(subscript, _)| subscript).skip_while(|subscript| **subscript == SymbolicSubscript::WHOLE);
-    let has_stride = matches!(rest.next(), Some(SymbolicSubscript::Section(.., Some(_))));
-    !has_stride && rest.all(|subscript| matches!(subscript, SymbolicSubscript::Index(_)))
 }

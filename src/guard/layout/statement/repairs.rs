@@ -86,16 +86,6 @@ impl ComparedStatement<'_, '_> {
             || is_free && orders.iter().all(|order| *order == orders[0])
     }
 
-    /// Returns whether a use is a target that must be contiguous, as `a(:,j)` is, but not `a(j,:)`. That is so if the
-    /// pointer is CONTIGUOUS, or gets another rank.
-    fn is_contiguous_target(&self, array_use: &ArrayUse) -> bool {
-        let pointers = self.statement().uses.iter().filter(|other| array_use.is_combined_with(other));
-        let mut declarations = pointers.filter_map(|pointer| self.changes.declaration(&pointer.array));
-        self.statement().is_pointer_assignment()
-            && array_use.spanned_dimensions != 0
-            && (array_use.role == UseKind::Sequence || declarations.any(|declaration| declaration.is_contiguous))
-    }
-
     /// Returns the reason why new subscripts may not restore the meaning of a stale use.
     fn repair_obstacle(&self, array_use: &ArrayUse, context: &UseContext<'_>) -> Option<&'static str> {
         let layout = self.changes.layout(&array_use.array, 0);
@@ -107,6 +97,7 @@ impl ComparedStatement<'_, '_> {
             || !loop_change.shift.is_empty()
             || layout.shifts_indices() && new_loops.iter().any(|new_loop| !old_loops.contains(new_loop));
         let mut shift_names = layout.bounds.iter().flat_map(|change| names_in_sum(&change.shift));
+        let moved_subscripts = array_use.subscripts.as_deref().and_then(|old| layout.moved_subscripts(old));
         let mut subscripts = array_use.subscripts.iter().flat_map(|subscripts| subscripts.iter());
 
         if !self.changes.is_implied_by_bounds(&array_use.array) {
@@ -119,8 +110,8 @@ impl ComparedStatement<'_, '_> {
             Some("the bounds are arguments of a call")
         } else if layout.shifts_indices() && !new_loops.is_empty() && self.loops.has_edited_terms() {
             Some("another use of a loop variable was edited, so the loop may be meant to shift")
-        } else if (layout.moves_dimensions() || layout.is_resized()) && self.is_contiguous_target(array_use) {
-            Some("the pointer needs contiguous elements")
+        } else if moved_subscripts.is_some_and(|moved| self.must_stay_contiguous(array_use, &moved)) {
+            Some("the section would no longer be contiguous, and a callee or a pointer may rely on its address")
         } else if shift_names.any(|name| !self.keeps_value_of_bound(&array_use.array, name)) {
             Some("the variable by which the indices shift may have another value here")
         } else if self.may_need_old_rank(array_use) {

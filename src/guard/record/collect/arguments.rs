@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use camfort_project::program::calls::call_site;
-use camfort_semantics::names::{PartClass, ProcedureInterface, SymbolId, SymbolKind, TypeCategory};
+use camfort_project::program::calls::{CallForm, CallSite, call_site};
+use camfort_semantics::names::{PartClass, ProcedureInterface, SpecificProcedure, SymbolId, SymbolKind, TypeCategory};
+use camfort_source::Span;
 use camfort_syntax::intrinsics::{self, Intrinsic, ResultShape};
 use camfort_syntax::visit::{Access, Visitor, walk_argument};
 use camfort_syntax::{Argument, Part, Reference, StatementId};
@@ -12,12 +13,11 @@ use super::{UseCollector, last_list};
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::{Atom, SymbolicSum, sum_of};
 use crate::snapshot::designators::PartName;
-use crate::snapshot::{ArgumentPosition, CallArgument, MentionKind, UseKind};
+use crate::snapshot::{ArgumentPosition, CallArgument, Callee, MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
     /// Visits the arguments of a procedure that is not intrinsic.
     pub(super) fn collect_call(&mut self, procedure: &PartName, symbol: Option<SymbolId>, call: &'t Reference) {
-        let Some(part) = call.parts.last() else { return };
         let recorder = self.recorder;
         let names = &self.recorder.tree.names;
         let kind = symbol.map(|symbol| &recorder.resolved.symbol(symbol).kind);
@@ -31,12 +31,15 @@ impl<'t> UseCollector<'_, 't> {
 
         let array_result =
             interface.and_then(|interface| interface.result.as_ref()).filter(|result| result.shape.is_some());
-        if let Some(result) = array_result {
-            self.mention(MentionKind::FunctionResult(procedure.clone()), &*result.name, part.name.span);
-        }
-        // A function without an explicit interface returns a scalar.
-        let is_external =
-            matches!(kind, Some(SymbolKind::Function { interface: None } | SymbolKind::ExternalProcedure));
+        // A function without an explicit interface returns a scalar. A dummy procedure may have got one from
+        // `procedure(name)`.
+        let is_variable = symbol.map(|id| recorder.resolved.symbol(id)).is_some_and(|symbol| match symbol.kind {
+            SymbolKind::ExternalProcedure => symbol.is_dummy,
+            SymbolKind::ProcedurePointer => true,
+            _ => false,
+        });
+        let is_external = !is_variable
+            && matches!(kind, Some(SymbolKind::Function { interface: None } | SymbolKind::ExternalProcedure));
         let is_impure_elemental =
             interface.is_some_and(|interface| interface.is_elemental && interface.result.is_some());
         self.operands().has_unknown_shape |=
@@ -46,9 +49,9 @@ impl<'t> UseCollector<'_, 't> {
         let is_imported = symbol
             .map(|symbol| recorder.resolved.symbol(symbol))
             .is_some_and(|symbol| symbol.is_doubtful || symbol.use_associated && !is_external);
-        let may_pass_descriptor = is_indirect || is_imported || interface.is_some();
+        let may_pass_descriptor = is_indirect || is_variable || is_imported || interface.is_some();
 
-        let first_use = self.uses.len();
+        let mut argument_sets = Vec::new();
         for (index, argument) in arguments.enumerate() {
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, index, names));
             let is_scalar = dummy.is_some_and(|dummy| dummy.shape.is_none());
@@ -58,6 +61,7 @@ impl<'t> UseCollector<'_, 't> {
                 UseKind::Argument(procedure.clone(), Some(argument_position(recorder, index, argument)))
             };
             self.consume(kind, |collector| {
+                argument_sets.push(collector.consumer.operands);
                 collector.operands().may_pass_descriptor = may_pass_descriptor;
                 walk_argument(collector, argument, Access::Read);
                 if collector.operands().has_unknown_shape && !is_scalar {
@@ -66,26 +70,50 @@ impl<'t> UseCollector<'_, 't> {
             });
         }
 
-        self.describe_call(call, is_indirect, first_use);
+        self.describe_call(procedure, call, &argument_sets);
     }
 
-    /// Adds the other arguments of a call to its array arguments, which are among the uses from `first_use` on. If a
-    /// generic name or a binding has only one procedure that fits, they are passed to that procedure.
-    fn describe_call(&mut self, call: &'t Reference, is_indirect: bool, first_use: usize) {
-        // The arguments of an inner call, as in `call f(g(a, n))`, are already described.
-        let arrays = Vec::from_iter(self.uses[first_use..].iter_mut().filter(|array_use| {
-            matches!(array_use.role, UseKind::Argument(_, Some(_)))
-                && array_use.spanned_dimensions != 0
-                && array_use.call_arguments.is_none()
-        }));
+    /// Mentions the functions among some procedures that return an array.
+    pub(super) fn mention_results<'p>(
+        &mut self,
+        procedures: impl IntoIterator<Item = &'p SpecificProcedure<'p>>,
+        span: Span,
+    ) {
+        for &procedure in procedures {
+            let result = procedure.interface.and_then(|interface| interface.result.as_ref());
+            if result.is_some_and(|result| result.shape.is_some())
+                && let Some(function) = self.recorder.callee_path(procedure)
+            {
+                self.mention(MentionKind::FunctionResult(function.clone()), function.name(), span);
+            }
+        }
+    }
+
+    /// Resolves a call, and adds its callee and its other arguments to the uses in the operand sets of its arguments.
+    /// If a generic name or a binding has only one procedure that fits, they are passed to that procedure.
+    fn describe_call(&mut self, written_name: &PartName, call: &'t Reference, argument_sets: &[u32]) {
+        let file = self.recorder;
         let Some((last, parents)) = call.parts.split_last() else { return };
+        let site = call_site(file.context(self.id), call);
+        let procedures = site.as_ref().map(CallSite::specifics).unwrap_or_default();
+        self.mention_results(&procedures, last.name.span);
+
+        let arrays = Vec::from_iter(self.uses.iter_mut().filter(|array_use| {
+            matches!(array_use.role, UseKind::Argument(_, Some(_)))
+                && argument_sets.contains(&array_use.operands.number)
+        }));
         if arrays.is_empty() {
             return;
         }
 
-        let file = self.recorder;
+        let indirect_site = site.filter(|site| site.form != CallForm::Direct);
+        let specific = indirect_site.as_ref().and_then(|site| specific_of(file, site));
+        let path = match procedures[..] {
+            [procedure] if indirect_site.is_none() || specific.is_some() => file.callee_path(procedure),
+            _ => None,
+        };
+        let callee = path.map(|path| Arc::new(Callee { path, written_name: written_name.clone() }));
         let mut arguments = size_arguments(file, self.id, last);
-        let specific = if is_indirect { only_specific(file, self.id, call) } else { None };
         if let Some(specific) = &specific {
             arguments.iter_mut().for_each(|argument| specific.use_keyword(&mut argument.position));
             if let Some(dummy) = &specific.object {
@@ -99,22 +127,14 @@ impl<'t> UseCollector<'_, 't> {
 
         let arguments = Arc::from(arguments);
         for array_use in arrays {
-            array_use.call_arguments = Some(Arc::clone(&arguments));
+            array_use.callee.clone_from(&callee);
+            if array_use.spanned_dimensions != 0 {
+                array_use.call_arguments = Some(Arc::clone(&arguments));
+            }
             if let (Some(specific), UseKind::Argument(procedure, Some(position))) = (&specific, &mut array_use.role) {
                 *procedure = PartName::Plain(Arc::clone(&specific.name));
                 specific.use_keyword(position);
             }
-        }
-    }
-
-    /// Visits a structure constructor. An allocatable or pointer component takes the bounds of its value.
-    pub(super) fn collect_constructor(&mut self, part: &'t Part) {
-        self.mention(MentionKind::Constructor, self.recorder.text(part.name.name), part.name.span);
-        for argument in part.lists.iter().flat_map(|list| &list.items) {
-            self.consume(UseKind::Sequence, |collector| {
-                collector.operands().shares_bounds = true;
-                walk_argument(collector, argument, Access::Read);
-            });
         }
     }
 
@@ -244,7 +264,10 @@ impl Specific {
 
 /// Returns the procedure of a call, if only one may accept its arguments.
 pub(crate) fn only_specific(file: &FileRecorder<'_>, id: StatementId, call: &Reference) -> Option<Specific> {
-    let site = call_site(file.context(id), call)?;
+    specific_of(file, &call_site(file.context(id), call)?)
+}
+
+fn specific_of(file: &FileRecorder<'_>, site: &CallSite<'_>) -> Option<Specific> {
     let [specific] = site.specifics()[..] else { return None };
     let associations = site.associations(specific.interface?)?;
     let mut dummies = Vec::from_iter(associations.iter().map(|(_, dummy)| file.texts.intern(&*dummy.name)));

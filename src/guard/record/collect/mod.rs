@@ -4,12 +4,14 @@
 //! subscripts and bounds, which are ignored when statements are matched.
 
 mod arguments;
+mod constructors;
+mod implicit_calls;
 mod statements;
+mod storage;
 
 pub(crate) use arguments::{argument_position, callee_name, only_specific};
 
 use std::cell::Cell;
-use std::sync::Arc;
 
 use camfort_semantics::flow::{canonical_symbol, names_in_text, selector_of};
 use camfort_semantics::identity::{DerivedTypeId, EntityId, Owner};
@@ -73,7 +75,6 @@ impl<'t> StatementVisitor<'t> for UseCollector<'_, 't> {
         let span = tree.statements[self.id].span;
         for name in names_in_text(tree, &tree.statements[self.id]) {
             self.record_whole_use(Identifier { name, span }, UseKind::Unparsed);
-            self.mention(MentionKind::Unresolved, PartName::Component(tree.names.text(name)), span);
         }
     }
 }
@@ -83,10 +84,11 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
         let tree = self.recorder.tree;
         let is_opening = tree.unit_of[self.id].is_some_and(|unit| tree.units[unit].opening == Some(self.id));
         match (&tree.statements[self.id].kind, access) {
+            (_, Access::Bound) => self.name_selector(name),
             // A namelist group stands for the I/O of its arrays.
             (StatementKind::Namelist(_), Access::Listed) => self.record_whole_use(name, UseKind::Namelist),
             (StatementKind::ModuleProcedure { .. } | StatementKind::Use { .. }, Access::Named)
-            | (StatementKind::TypeBoundProcedure { .. }, _)
+            | (StatementKind::TypeBoundProcedure { .. } | StatementKind::Final(_), _)
                 if !is_opening =>
             {
                 self.mention(MentionKind::Procedure, tree.names.text(name.name), name.span);
@@ -105,7 +107,10 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
             Access::Allocated => return self.collect_reference(reference, UseKind::Allocate, access),
             Access::Input | Access::Output | Access::Specifier | Access::OutputUnit => UseKind::InputOutput,
             Access::Initialized => UseKind::Data,
-            Access::Equivalenced => UseKind::Equivalence,
+            Access::Equivalenced => {
+                self.mention_overlay(reference);
+                UseKind::Equivalence
+            }
             // The uses of an alias count as uses of the array.
             Access::Selector if last_list(reference).is_none() && self.is_alias(reference) => UseKind::Read,
             Access::Selector => UseKind::Sequence,
@@ -128,7 +133,11 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
         match (&expression.kind, access) {
             (ExpressionKind::Reference(_), _) => walk(self),
             // The procedure of a defined operator gets its operands as arguments.
-            (kind, _) if has_defined_operator(kind) => {
+            (kind, _) if let Some(overloads) = self.defined_operations(kind) => {
+                self.mention_results(
+                    overloads.iter().flat_map(|overload| &overload.procedures).flatten(),
+                    expression.span,
+                );
                 self.operands().has_unknown_shape = true;
                 self.consume(UseKind::Sequence, |collector| {
                     collector.consumer.is_operand = true;
@@ -173,6 +182,8 @@ impl<'r, 't> UseCollector<'r, 't> {
         };
         let tree = recorder.tree;
         collector.collect_statement(&tree.statements[id].kind);
+        collector.mention_binding_labels(&tree.statements[id].kind);
+        collector.mention_finalized_arrays(&tree.statements[id].kind);
 
         // The loops of a statement enclose all its uses, so two ranges for one variable cannot be distinguished.
         let loops = &mut collector.loops;
@@ -222,7 +233,6 @@ impl<'r, 't> UseCollector<'r, 't> {
         self.mentions.push(Mention {
             kind,
             name: name.into().map(|name| self.recorder.texts.intern(name)),
-            list: None,
             provenance: self.recorder.provenance(span),
         });
     }
@@ -255,18 +265,20 @@ impl<'r, 't> UseCollector<'r, 't> {
     }
 
     fn mention_reallocation(&mut self, array: &Reference) {
-        let Some((last, parents)) = array.parts.split_last() else { return };
-        let name = match self.recorder.resolved.symbol_at(self.id, last.name.name) {
-            Some(symbol) if parents.is_empty() => PartName::Plain(Arc::from(self.array_of(symbol).name())),
-            _ => PartName::Component(Arc::from(self.recorder.text(last.name.name))),
-        };
-        self.mention(MentionKind::Reallocation, &name, array.span());
+        if let Some(entity) = self.recorder.part_referent(self.id, array, array.parts.len() - 1).entity() {
+            self.mention(MentionKind::Reallocation(entity.clone()), entity, array.span());
+        }
     }
 
-    fn mention_structure(&mut self, kind: MentionKind, type_: Option<SymbolType>, span: Span) {
+    fn mention_structure(
+        &mut self,
+        kind: impl Fn(DerivedTypeId) -> MentionKind,
+        type_: Option<SymbolType>,
+        span: Span,
+    ) {
         let resolved = self.recorder.resolved;
         for id in type_.into_iter().flat_map(|type_| resolved.contained_types(type_)) {
-            resolved.ancestors(id).for_each(|table| self.mention(kind.clone(), &*table.name, span));
+            resolved.ancestors(id).for_each(|table| self.mention(kind(table.identity()), &*table.name, span));
         }
     }
 
@@ -300,12 +312,12 @@ impl<'r, 't> UseCollector<'r, 't> {
 
             let is_doubtful = symbol.is_some_and(|symbol| resolved.symbol(symbol).is_doubtful);
             if (*class == PartClass::Unknown || is_doubtful) && !(is_last && access == Access::Called) {
-                self.mention(MentionKind::Unresolved, PartName::new(name, part_index > 0), span);
                 self.operands().has_unknown_shape |= is_last && part.lists.is_empty();
             }
 
             if is_last && let Some(procedure) = &callee {
                 self.collect_call(procedure, symbol, reference);
+                self.collect_passed_storage(procedure, symbol, reference);
             } else if let PartClass::Array { rank } = *class {
                 let array = match (symbol, component) {
                     (Some(symbol), _) => self.array_of(symbol),
@@ -333,7 +345,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             {
                 self.collect_intrinsic(function, reference);
             } else if *class == PartClass::StructureConstructor {
-                self.collect_constructor(part);
+                self.collect_constructor(part, type_);
             } else {
                 self.collect_indices(part);
             }
@@ -429,6 +441,8 @@ impl<'r, 't> UseCollector<'r, 't> {
             spanned_dimensions,
             nested_reference,
             call_arguments: None,
+            callee: None,
+            storage: self.storage_use(),
             operands: OperandSet { number: self.consumer.operands, ..OperandSet::default() },
             provenance: recorder.provenance(span),
             places: collect_exact(arguments.iter().map(|argument| recorder.provenance(argument.span))),

@@ -8,7 +8,7 @@ use thin_vec::ThinVec;
 
 use super::{UseCollector, last_list};
 use crate::snapshot::affine::{SymbolicSubscript, sum_of};
-use crate::snapshot::{ArrayUse, LoopBounds, MentionKind, UseKind};
+use crate::snapshot::{ArrayUse, LoopBounds, MentionKind, StorageUse, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement depends on the order of elements")]
@@ -20,6 +20,7 @@ impl<'t> UseCollector<'_, 't> {
                 let unit = self.recorder.tree.unit_of[self.id].map(|unit| self.recorder.tree.unit_label(unit));
                 self.mention(MentionKind::Procedure, unit.unwrap_or_default(), name.span);
             }
+            StatementKind::Interface { generic: Some(_), .. } => self.mention_interface_bodies(),
             StatementKind::PointerAssignment { target, value } => self.collect_pointer_assignment(target, value),
             StatementKind::Allocate { type_spec, objects, options } => {
                 let is_source =
@@ -50,17 +51,7 @@ impl<'t> UseCollector<'_, 't> {
             StatementKind::Do { control: DoControl::Counted { .. }, .. } => self.collect_loop_bounds(kind),
             StatementKind::Common(groups) => groups.iter().for_each(|group| self.collect_common_block(group)),
             StatementKind::TypeDeclaration(declaration) => {
-                for entity in &declaration.entities {
-                    let is_scalar = |value| self.recorder.context(self.id).is_scalar(value);
-                    match entity.initial.as_deref() {
-                        // `real :: a(n) = 0` is right for any layout.
-                        Some(Initializer::Value(value)) if is_scalar(value) => {}
-                        Some(Initializer::Value(_) | Initializer::Slashes(_)) => {
-                            self.record_whole_use(entity.name, UseKind::Data)
-                        }
-                        Some(Initializer::Pointer(_)) | None => {}
-                    }
-                }
+                declaration.entities.iter().for_each(|entity| self.collect_initialisation(entity));
                 self.consume(UseKind::Sequence, |collector| walk_statement(collector, kind));
             }
             StatementKind::Parameter(constants) => {
@@ -78,6 +69,16 @@ impl<'t> UseCollector<'_, 't> {
         }
     }
 
+    fn collect_initialisation(&mut self, entity: &Entity) {
+        let is_scalar = |value| self.recorder.context(self.id).is_scalar(value);
+        match entity.initial.as_deref() {
+            // `real :: a(n) = 0` is right for any layout.
+            Some(Initializer::Value(value)) if is_scalar(value) => {}
+            Some(Initializer::Value(_) | Initializer::Slashes(_)) => self.record_whole_use(entity.name, UseKind::Data),
+            Some(Initializer::Pointer(_)) | None => {}
+        }
+    }
+
     fn collect_assignment(&mut self, target: &'t Reference, value: &'t Expression) {
         // `a = b` may allocate `a` with the bounds of `b`.
         self.operands().shares_bounds = self.is_allocatable(target) && is_whole_variable(value);
@@ -87,18 +88,43 @@ impl<'t> UseCollector<'_, 't> {
         }
 
         let context = self.recorder.context(self.id);
-        if context.declared_type(target).is_some_and(|type_| type_.derived().is_some())
-            && !context.is_derived(value)
-            && context.type_of(value).is_some()
-        {
-            // This is a defined assignment.
-            return self.consume_value(UseKind::Sequence, value);
+        if self.is_defined_assignment(target, value) {
+            self.operands().has_unknown_shape = true;
+            return self.consume(UseKind::Sequence, |collector| {
+                collector.consumer.is_operand = true;
+                collector.expression(value, Access::Read);
+            });
         }
 
         self.expression(value, Access::Read);
         if self.operands().has_unknown_shape && !context.is_scalar(value) && self.is_allocatable(target) {
             self.mention_reallocation(target);
         }
+    }
+
+    /// Gives an associate name to the section that was visited before it.
+    pub(super) fn name_selector(&mut self, name: Identifier) {
+        let is_selector = |array_use: &&mut ArrayUse| {
+            array_use.role == UseKind::Sequence
+                && array_use.spanned_dimensions != 0
+                && array_use.storage == StorageUse::Variable
+        };
+        for selector in self.uses.iter_mut().filter(is_selector) {
+            selector.storage = StorageUse::Selector(self.recorder.texts.intern(self.recorder.text(name.name)));
+        }
+    }
+
+    /// Returns the access that a use at the current position gives to its storage.
+    pub(super) fn storage_use(&self) -> StorageUse {
+        let tree = self.recorder.tree;
+        if self.consumer.is_operand {
+            return StorageUse::Value;
+        }
+        let may_be_yes = |value: &Expression| !is_literal_no(&tree.names, value);
+        let is_asynchronous = matches!(tree.statements[self.id].kind.executed_statement(),
+            StatementKind::InputOutput(transfer)
+                if transfer.specifier(&tree.names, "asynchronous").is_some_and(may_be_yes));
+        if is_asynchronous { StorageUse::AsynchronousItem } else { StorageUse::Variable }
     }
 
     fn collect_common_block(&mut self, group: &NamedGroup) {
@@ -199,9 +225,18 @@ fn reshape_shape(
     if last_list(target).is_some() || function.shape != ResultShape::Reshaped {
         return None;
     }
-    let shape = function.argument("shape", part.lists.first()?, names)?;
+    listed_extents(function.argument("shape", part.lists.first()?, names)?, context)
+}
+
+/// Returns the extents in a shape such as `[m,n]`.
+pub(super) fn listed_extents(shape: &Expression, context: ExpressionContext<'_>) -> Option<Vec<SymbolicSubscript>> {
     let ExpressionKind::ArrayConstructor { values, .. } = &shape.kind else { return None };
     let is_explicit_value = |value: &Expression| !matches!(value.kind, ExpressionKind::ImpliedDo(_));
     let extents = values.iter().map(|value| SymbolicSubscript::Index(sum_of(value, context)));
     values.iter().all(is_explicit_value).then(|| extents.collect())
+}
+
+fn is_literal_no(names: &NameTable, value: &Expression) -> bool {
+    let ExpressionKind::Literal(literal) = &value.kind else { return false };
+    string_contents(names.text(literal.text)).is_some_and(|text| text.trim_end().eq_ignore_ascii_case("no"))
 }

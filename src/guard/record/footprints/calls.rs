@@ -29,5 +29,11 @@ pub(super) fn resolved_call(values: &UnitValues<'_>, position: FlowPosition, cal
     }
     let location = file.provenance(call.span());
     let procedure = specific.name.text(file.tree, file.resolved).to_owned();
-    Some(ResolvedCall { procedure, integers: integers.into_iter().collect(), arrays, location })
+    Some(ResolvedCall {
+        procedure,
+        path: file.callee_path(specific),
+        integers: integers.into_iter().collect(),
+        arrays,
+        location,
+    })
 }

@@ -13,7 +13,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::values::UnitValues;
 use crate::record::collect::callee_name;
-use crate::record::units::statement_head;
+use crate::record::heads::statement_head;
 use crate::snapshot::affine::{Atom, SymbolicSum, minus, plus_scaled, sum_with};
 use crate::snapshot::footprints::CounterTerm;
 

@@ -17,7 +17,6 @@ use camfort_project::workspace::FileView;
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
-use camfort_semantics::procedures::FileProcedures;
 use camfort_semantics::values::ArrayKey;
 use camfort_stencil::attach::specified_arrays;
 use camfort_stencil::computations::{ReadSummaries, RootKind, SummaryLibrary, UnitContext, may_be_array};
@@ -99,12 +98,11 @@ fn configuration_footprints(
     let mut shapes = FxHashMap::default();
     let mut units = Vec::new();
     let specifications = specified_arrays(file.tree);
-    let procedures = FileProcedures::new(file.tree, file.resolved);
     // The lower bounds of allocated arrays stay symbols, which get the same value in both versions.
     let no_bounds = Default::default();
-    let summaries = ReadSummaries::new(&procedures, library);
+    let summaries = ReadSummaries::new(&file.procedures, library);
 
-    for (unit, statements) in procedures.all_statements().iter_enumerated() {
+    for (unit, statements) in file.procedures.all_statements().iter_enumerated() {
         if statements.is_empty() || file.tree.units[unit].kind == UnitKind::InterfaceBody {
             continue;
         }

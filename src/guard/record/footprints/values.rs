@@ -9,27 +9,28 @@ use camfort_semantics::flow::{
     Definition, DefinitionKind, FlowPosition, UnitFlow, Use, VariableId, assignment_of, canonical_symbol,
     scalar_variable, unit_flow,
 };
-use camfort_semantics::names::SymbolId;
+use camfort_semantics::names::{SymbolId, SymbolKind, TypeCategory};
 use camfort_semantics::procedures::effects;
 use camfort_semantics::sums::{constant_value, integer_literal};
 use camfort_semantics::values::ArrayKey;
 use camfort_stencil::indices::{
     Evaluator, Index, IndexAtom, IndexSum, LowerBounds, OpaqueKey, ReplacedValues, ValueContext,
 };
-use camfort_syntax::forms::as_name;
+use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
 use crate::record::units::FileRecorder;
-use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, map_atoms, sum_with, written};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, map_atoms, sum_of, sum_with, written};
 use crate::snapshot::footprints::{inquiry_atom, substituted, triplet};
 
 /// An index with the values of its scalars.
 pub(crate) struct IndexValue {
     /// The index without the values that have array references, whose text a new layout could change.
     pub plain: SymbolicSum,
-    /// The index with these values too, if it has any: `map(i)+1` for `k+1` after `k = map(i)`.
+    /// The index with these values too, if it has any: `map(i)+1` for `k+1` after `k = map(i)`. It also has the
+    /// bodies of statement functions in place of their calls.
     pub inlined: Option<SymbolicSum>,
 }
 
@@ -187,12 +188,37 @@ impl<'t> UnitValues<'t> {
                         }
                         has_skipped_reference.set(true);
                     }
+                } else if let Some(value) = self.statement_function_value(position, operand) {
+                    if may_have_references {
+                        return value;
+                    }
+                    has_skipped_reference.set(true);
                 }
                 SymbolicSum::atom(context.resolve(operand))
             })
         };
         let plain = evaluate(false);
         IndexValue { plain, inlined: has_skipped_reference.get().then(|| evaluate(true)) }
+    }
+
+    /// Returns the body of an integer statement function, with the arguments of a call in place of its dummies.
+    fn statement_function_value(&self, position: FlowPosition, call: &Expression) -> Option<SymbolicSum> {
+        let call = as_reference(call)?;
+        let function = self.file.resolved.symbol(self.symbol(position, call.parts.first()?.name.name)?);
+        let SymbolKind::StatementFunction { statement } = function.kind else { return None };
+        let (header, body, _) = assignment_of(&self.file.tree.statements[statement].kind)?;
+        let context = self.file.context(statement);
+        // A real body is truncated, which a sum cannot express.
+        if !function.type_?.is_integer() || context.type_of(body)?.category != TypeCategory::Integer {
+            return None;
+        }
+
+        let mut values = FxHashMap::default();
+        for (dummy, actual) in header.arguments().zip(call.arguments()) {
+            let value = substituted(&self.evaluate(position, actual.expression()?), &|atom| self.counter_name(atom));
+            values.insert(self.file.text(dummy.reference()?.as_name()?.name), value);
+        }
+        Some(substituted(&sum_of(body, context), &|atom| values.get(atom.as_variable()?).cloned()))
     }
 
     /// Returns an index that has one of several values. `exact` is the index as it is written. It is preferred, unless

@@ -7,7 +7,7 @@ use super::site::{CallForm, CallResolution, CallSite};
 
 /// The procedure that a call names, as far as the declarations in scope determine it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Designation<'t> {
+pub enum Designation<'t> {
     /// A module procedure or an internal procedure.
     Defined(ProcedureLocation<'t>),
     /// The external procedure of this name.
@@ -16,6 +16,7 @@ pub(super) enum Designation<'t> {
     Doubtful(&'t str),
     /// The target of a procedure pointer or a dummy procedure.
     Variable(SymbolId),
+    /// A procedure that was not found, or that is linked by a BIND(C) label.
     Unknown,
 }
 
@@ -73,10 +74,7 @@ pub(super) fn designate<'t>(procedures: &FileProcedures<'t>, id: SymbolId) -> De
 }
 
 /// Returns the specific procedure that an entry of a generic interface or a type-bound binding names.
-pub(super) fn designate_specific<'t>(
-    procedures: &FileProcedures<'t>,
-    specific: SpecificProcedure<'t>,
-) -> Designation<'t> {
+pub fn designate_specific<'t>(procedures: &FileProcedures<'t>, specific: SpecificProcedure<'t>) -> Designation<'t> {
     match specific.name {
         _ if specific.interface.is_some_and(|interface| interface.is_bind_c) => Designation::Unknown,
         SpecificName::Symbol(symbol) => designate(procedures, symbol),

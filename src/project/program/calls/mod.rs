@@ -27,6 +27,7 @@ mod separate;
 mod site;
 
 pub(super) use designated::{DesignatedCalls, qualified_name};
+pub use designation::{Designation, designate_specific};
 pub use external::ExternalProcedures;
 pub use file::{CallComponent, FileCalls};
 pub use finder::{assignment_overloads, call_site, operator_overloads};

@@ -1,0 +1,208 @@
+//! Follows the address of a strided section, and that of each copy of it. The order of statements is ignored.
+
+use camfort_semantics::identity::{EntityId, UnitPath};
+use camfort_syntax::UnitKind;
+use rustc_hash::FxHashSet;
+
+use super::Certainty::{self, Certain, Possible};
+use super::aliases::Aliases;
+use super::libraries::{BufferUse, buffer_use};
+use super::{AddressIndex, Hazard, LocatedUse, located_uses};
+use crate::layout::array_report::{Cause, Doubt};
+use crate::layout::calls::ProceduresByName;
+use crate::message::{Message, message, quoted};
+use crate::snapshot::designators::PartName;
+use crate::snapshot::{ArgumentPosition, ArrayDeclaration, ArrayUse, DeclarationKind, StorageUse, UseKind};
+
+/// The memory that a name denotes.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Memory {
+    /// The section itself, with its gaps.
+    Strided,
+    /// A contiguous copy, which lasts for one call.
+    Temporary,
+}
+
+/// The search from one section.
+pub(super) struct AddressSearch<'s> {
+    index: &'s AddressIndex<'s>,
+    calls: &'s ProceduresByName<'s, 's>,
+    pending: Vec<(LocatedUse<'s>, Memory)>,
+    visited: FxHashSet<(&'s EntityId, Memory)>,
+    /// The actual arguments that are strided.
+    arguments: Vec<LocatedUse<'s>>,
+    /// The procedures for which a copy is made.
+    copying_callees: Vec<&'s str>,
+    pub wanted_words: FxHashSet<&'s str>,
+    pub hazard: Option<Hazard>,
+}
+
+impl<'s> AddressSearch<'s> {
+    pub(super) fn new(index: &'s AddressIndex<'s>, calls: &'s ProceduresByName<'s, 's>) -> Self {
+        AddressSearch {
+            index,
+            calls,
+            pending: Vec::new(),
+            visited: FxHashSet::default(),
+            arguments: Vec::new(),
+            copying_callees: Vec::new(),
+            wanted_words: FxHashSet::default(),
+            hazard: None,
+        }
+    }
+
+    pub(super) fn run(&mut self, section: LocatedUse<'s>) {
+        self.pending.push((section, Memory::Strided));
+        while let Some((located, memory)) = self.pending.pop() {
+            self.visit(located, memory);
+        }
+        if self.hazard.is_some() || self.copying_callees.is_empty() {
+            return;
+        }
+
+        let aliases = Aliases::new(self.index, self.calls, &section.array_use.array);
+        if let Some(reason) = aliases.conflict(&self.arguments, &self.copying_callees, &mut self.wanted_words) {
+            self.report(Possible, reason);
+        }
+    }
+
+    fn report(&mut self, certainty: Certainty, reason: Message) {
+        self.report_with_cause(certainty, reason, None);
+    }
+
+    fn report_with_cause(&mut self, certainty: Certainty, reason: Message, cause: Option<Cause>) {
+        if self.hazard.as_ref().is_none_or(|known| known.certainty < certainty) {
+            self.hazard = Some(Hazard { certainty, reason, cause: cause.unwrap_or(Cause::Doubt(Doubt::Strides)) });
+        }
+    }
+
+    fn follow(&mut self, array: &'s EntityId, memory: Memory) {
+        if self.visited.insert((array, memory)) {
+            self.pending.extend(self.index.uses_of(array).map(|located| (located, memory)));
+        }
+    }
+
+    fn visit(&mut self, located: LocatedUse<'s>, memory: Memory) {
+        let LocatedUse { unit, array_use, .. } = located;
+        let name = || quoted(&array_use.name);
+        match (&array_use.storage, &array_use.role) {
+            (StorageUse::Value, _) => {}
+            (StorageUse::Selector(associate_name), _) => {
+                self.wanted_words.insert(unit.path.name());
+                for other in located_uses(unit).filter(|other| other.array_use.name == *associate_name) {
+                    self.follow(&other.array_use.array, memory);
+                }
+            }
+            (StorageUse::AsynchronousItem, _) if memory == Memory::Temporary => {
+                self.report(Certain, message!("the asynchronous I/O of ", name(), " would use a temporary copy"));
+            }
+            _ if self.calls.takes_address(unit, array_use) => {
+                // The address of one element may be meant for that element alone.
+                let certainty = if array_use.spanned_dimensions == 0 { Possible } else { Certain };
+                self.report(certainty, message!("the address of ", name(), " is taken"));
+            }
+            (_, UseKind::Argument(procedure, Some(_))) => self.visit_argument(located, procedure, memory),
+            (_, UseKind::Argument(function, None)) if function.text() == "is_contiguous" => {
+                self.report(Possible, message!("IS_CONTIGUOUS tests ", name()));
+            }
+            (_, UseKind::Unparsed) => self.report(Possible, message!("a statement with ", name(), " was not parsed")),
+            (_, UseKind::Sequence) if array_use.operands.shares_bounds && self.may_be_target(array_use) => {
+                self.report(Possible, message!("a component may point to ", name()));
+            }
+            _ if let Some(pointer) = located.pointer() => self.visit_target(located, pointer, memory),
+            _ => {}
+        }
+    }
+
+    fn may_be_target(&self, array_use: &ArrayUse) -> bool {
+        let is_target = |array: &&ArrayDeclaration| {
+            array.is_target || array.kind == DeclarationKind::Pointer || array.array.is_component()
+        };
+        array_use.spanned_dimensions != 0 && self.index.declarations.get(&array_use.array).is_none_or(is_target)
+    }
+
+    fn visit_target(&mut self, target: LocatedUse<'s>, pointer: &'s EntityId, memory: Memory) {
+        let declaration = self.index.declarations.get(pointer);
+        let subject = message!("the pointer ", quoted(pointer.name()));
+        let is_returned = declaration.is_some_and(|pointer| pointer.is_dummy_or_result);
+        let is_remapped = target.array_use.role == UseKind::Sequence;
+        match memory {
+            Memory::Temporary if is_returned || !target.unit.declares(pointer) && !pointer.is_component() => {
+                self.report(Certain, message!(subject, " would outlive a temporary copy"));
+            }
+            Memory::Strided if is_remapped || declaration.is_some_and(|pointer| pointer.is_contiguous) => {
+                self.report(Certain, message!(subject, " needs contiguous elements"));
+            }
+            _ if is_returned => {
+                self.report(Possible, message!(subject, " returns it to callers that may need contiguous elements"))
+            }
+            _ => {}
+        }
+
+        self.wanted_words.insert(target.unit.path.name());
+        self.wanted_words.extend(pointer.unit().map(UnitPath::name));
+        if self.index.is_global(pointer) {
+            self.wanted_words.insert(pointer.name());
+        }
+        self.follow(pointer, memory);
+    }
+
+    fn visit_argument(&mut self, argument: LocatedUse<'s>, procedure: &'s PartName, memory: Memory) {
+        let LocatedUse { unit, array_use, .. } = argument;
+        let name = quoted(procedure.text());
+        let is_element = array_use.spanned_dimensions == 0;
+        let library = procedure.borrowed().plain().and_then(buffer_use);
+        // A USE statement may have renamed the procedure.
+        let callee_name = array_use.callee.as_ref().map_or(procedure.text(), |callee| callee.path.name());
+        if library.is_none() {
+            self.wanted_words.insert(callee_name);
+        }
+        if is_element && !self.calls.may_start_sequence(unit, array_use) {
+            return;
+        }
+        let cause = self.calls.missing_callee(unit, array_use);
+        if is_element && memory == Memory::Strided {
+            let reason = message!(name, " may use the elements after ", quoted(&array_use.text()));
+            return self.report_with_cause(Possible, reason, cause);
+        }
+
+        // The name decides even if the project has a stub of the procedure for builds without MPI.
+        if library == Some(BufferUse::AfterCall) {
+            let is_first = matches!(array_use.role, UseKind::Argument(_, Some(ArgumentPosition::Index(0))));
+            let certainty = if is_element && !is_first { Possible } else { Certain };
+            let reason = message!(name, " would keep the address of a temporary copy");
+            return self.report_with_cause(certainty, reason, cause);
+        }
+
+        let dummy = self.calls.dummy(unit, array_use);
+        if library.is_none() && dummy.is_none_or(|(callee, _)| callee.kind == UnitKind::InterfaceBody) {
+            self.report_with_cause(Possible, message!(name, " may keep the address of a temporary copy"), cause);
+        }
+        let is_copied = memory == Memory::Strided && dummy.is_none_or(|(_, dummy)| !accepts_strides(dummy));
+        if memory == Memory::Strided {
+            self.arguments.push(argument);
+        }
+        if is_copied {
+            self.copying_callees.push(callee_name);
+        }
+        if let Some((_, dummy)) = dummy {
+            self.visit_dummy(dummy, &name, if is_copied { Memory::Temporary } else { memory });
+        }
+    }
+
+    fn visit_dummy(&mut self, dummy: &'s ArrayDeclaration, procedure: &Message, memory: Memory) {
+        let subject = message!("the dummy argument ", quoted(dummy.array.name()), " of ", *procedure);
+        if memory == Memory::Temporary && dummy.is_volatile {
+            self.report(Certain, message!(subject, " needs the elements themselves, and would get a temporary copy"));
+        } else if memory == Memory::Temporary && dummy.is_target {
+            self.report(Possible, message!("a pointer to ", subject, " may outlive a temporary copy"));
+        }
+        self.follow(&dummy.array, memory);
+    }
+}
+
+/// Returns whether a dummy array gets a descriptor of a strided section, and not a copy.
+fn accepts_strides(dummy: &ArrayDeclaration) -> bool {
+    use DeclarationKind::{AssumedRank, AssumedShape, Pointer};
+    matches!(dummy.kind, AssumedShape | AssumedRank | Pointer) && !dummy.is_contiguous
+}

@@ -1,0 +1,164 @@
+//! Looks for other names by which a callee may reach the elements of a section while it works on a copy.
+
+use std::collections::BTreeSet;
+
+use camfort_semantics::identity::EntityId;
+use camfort_syntax::intrinsics::{self, library_procedure};
+use rustc_hash::FxHashSet;
+
+use super::libraries::buffer_use;
+use super::{AddressIndex, LocatedUse};
+use crate::layout::calls::ProceduresByName;
+use crate::message::{Message, message, quoted};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, minus};
+use crate::snapshot::{ArrayUse, StorageUse, UseKind};
+
+/// The arrays that may share the storage of one array, which is among them.
+pub(super) struct Aliases<'s> {
+    index: &'s AddressIndex<'s>,
+    calls: &'s ProceduresByName<'s, 's>,
+    arrays: BTreeSet<&'s EntityId>,
+}
+
+impl<'s> Aliases<'s> {
+    pub(super) fn new(index: &'s AddressIndex<'s>, calls: &'s ProceduresByName<'s, 's>, array: &'s EntityId) -> Self {
+        let mut arrays = BTreeSet::new();
+        let mut pending = vec![array];
+        while let Some(array) = pending.pop() {
+            if arrays.insert(array) {
+                pending.extend(index.associations.get(array).into_iter().flatten());
+            }
+        }
+        Aliases { index, calls, arrays }
+    }
+
+    /// Describes an access that may bypass the copies which some `callees` get of the strided `arguments`.
+    pub(super) fn conflict(
+        &self,
+        arguments: &[LocatedUse<'s>],
+        callees: &[&'s str],
+        wanted_words: &mut FxHashSet<&'s str>,
+    ) -> Option<Message> {
+        let names = self.arrays.iter().copied().chain(arguments.iter().map(|argument| &argument.array_use.array));
+        if let Some(volatile) =
+            names.filter_map(|array| self.index.declarations.get(array)).find(|array| array.is_volatile)
+        {
+            return Some(message!(quoted(volatile.array.name()), " may change while a callee has a temporary copy"));
+        }
+        if let Some(other) = arguments.iter().find_map(|&argument| self.overlapping_argument(argument)) {
+            return Some(message!("the argument ", quoted(&other.text()), " may overlap the elements that are copied"));
+        }
+
+        let is_read_only = arguments.iter().all(|&argument| self.is_read_only(argument));
+        let mut uses = self.nonlocal_uses();
+        uses.retain(|located| {
+            !(located.array_use.is_inquiry() || is_read_only && located.array_use.role == UseKind::Read)
+        });
+        if uses.is_empty() && !self.arrays.iter().any(|array| self.index.is_global(array)) {
+            return None;
+        }
+
+        let (procedures, has_indirect_calls) = self.reachable_procedures(callees);
+        wanted_words.extend(&procedures);
+        let is_caller = |located: &LocatedUse<'_>| arguments.iter().any(|call| call.unit.path == located.unit.path);
+        let LocatedUse { unit, array_use, .. } = uses.iter().find(|located| {
+            procedures.contains(located.unit.path.name()) || has_indirect_calls && !is_caller(located)
+        })?;
+        let user = quoted(unit.path.name());
+        Some(message!(user, " may use ", quoted(&array_use.name), " while a callee has a temporary copy"))
+    }
+
+    fn is_read_only(&self, argument: LocatedUse<'_>) -> bool {
+        self.calls.dummy(argument.unit, argument.array_use).is_some_and(|(_, dummy)| dummy.is_intent_in)
+    }
+
+    /// Returns another argument of a call that may have some of the same elements, unless both are only read.
+    fn overlapping_argument(&self, argument: LocatedUse<'s>) -> Option<&'s ArrayUse> {
+        let LocatedUse { statement, array_use, .. } = argument;
+        let UseKind::Argument(procedure, _) = &array_use.role else { return None };
+        let is_library = buffer_use(procedure.text()).is_some();
+        let mut others = statement.uses.iter().filter(|other| is_in_same_call(array_use, other));
+        others.find(|&other| {
+            let may_overlap = if is_library {
+                // The libraries forbid buffers that overlap, so `a(1,:)` is not `a(n,:)` in MPI_SENDRECV.
+                other.name == array_use.name && other.values == array_use.values
+            } else if other.array == array_use.array {
+                (other.name == array_use.name || !other.array.is_component()) && !are_disjoint(array_use, other)
+            } else {
+                self.arrays.contains(&other.array)
+            };
+            may_overlap
+                && !(self.is_read_only(argument) && self.is_read_only(LocatedUse { array_use: other, ..argument }))
+        })
+    }
+
+    /// Returns the uses of the storage through a module, a host, a component or a COMMON block.
+    fn nonlocal_uses(&self) -> Vec<LocatedUse<'s>> {
+        let mut uses = Vec::new();
+        for &array in &self.arrays {
+            uses.extend(self.index.uses_of(array).filter(|located| array.unit() != Some(&located.unit.path)));
+            let Some(block) = array.common_block() else { continue };
+
+            // Another unit may have other names for the members of the block.
+            for member in self.index.common_members.get(block).into_iter().flatten() {
+                uses.extend(self.index.uses_of(member).filter(|located| !located.unit.declares(array)));
+            }
+        }
+        uses
+    }
+
+    /// Returns the names of the procedures that run during some calls, and whether these may call unknown others.
+    fn reachable_procedures(&self, callees: &[&'s str]) -> (FxHashSet<&'s str>, bool) {
+        let mut procedures = FxHashSet::default();
+        let mut has_indirect_calls = false;
+        let mut pending = callees.to_vec();
+        while let Some(procedure) = pending.pop() {
+            if buffer_use(procedure).is_some() || !procedures.insert(procedure) {
+                continue;
+            }
+            let Some(outlines) = self.index.outlines.get(procedure) else {
+                // A procedure without source may call back.
+                has_indirect_calls |=
+                    library_procedure(procedure).is_none() && intrinsics::procedure(procedure).is_none();
+                continue;
+            };
+            for outline in outlines {
+                has_indirect_calls |= outline.has_indirect_calls;
+                pending.extend(outline.callees.keys().map(String::as_str));
+            }
+        }
+        (procedures, has_indirect_calls)
+    }
+}
+
+/// Returns whether another use in the statement of an actual argument may be a further variable in the same call.
+fn is_in_same_call(argument: &ArrayUse, other: &ArrayUse) -> bool {
+    let is_passed = match (&argument.role, &other.role) {
+        (UseKind::Argument(callee, position), UseKind::Argument(other_callee, other_position)) => {
+            callee == other_callee && position != other_position
+        }
+        // This is the role of an element whose dummy argument is known to be a scalar.
+        (_, UseKind::Sequence) => other.spanned_dimensions == 0 && other.nested_reference.is_none(),
+        _ => false,
+    };
+    is_passed && other.storage != StorageUse::Value
+}
+
+/// Returns whether two uses of one array are known to have no element in common.
+fn are_disjoint(left: &ArrayUse, right: &ArrayUse) -> bool {
+    let [left, right] = [left, right].map(|array_use| array_use.values.as_deref().unwrap_or_default());
+    let is_before = |lower, upper| {
+        let distance = ends(upper)[0].zip(ends(lower)[1]).and_then(|(first, last)| minus(first, last).as_constant());
+        distance > Some(0)
+    };
+    left.iter().zip(right).any(|(left, right)| is_before(left, right) || is_before(right, left))
+}
+
+/// Returns the lowest and the highest index of a subscript, where these are written.
+fn ends(subscript: &SymbolicSubscript) -> [Option<&SymbolicSum>; 2] {
+    match subscript {
+        SymbolicSubscript::Index(index) => [Some(index); 2],
+        SymbolicSubscript::Section(first, last, None) => [first.as_ref(), last.as_ref()],
+        SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => [None; 2],
+    }
+}

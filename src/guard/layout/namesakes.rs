@@ -1,0 +1,103 @@
+//! Reports the uses that may reach a namesake of the array or the procedure with which they were compared.
+
+use std::cell::LazyCell;
+use std::sync::Arc;
+
+use camfort_semantics::identity::EntityId;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::array_report::{ArrayReport, ComparedUse, Doubt};
+use super::calls::ProceduresByName;
+use super::{ChangedArrays, all_bounds};
+use crate::align::AlignedVersions;
+use crate::align::twins::TwinIndex;
+use crate::message::{message, quoted};
+use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::{Snapshot, UseKind};
+
+/// Reports the unchanged uses that now denote a namesake with other bounds, as after a type was split into two.
+pub(crate) fn report_redirected_uses(versions: &AlignedVersions<'_>, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
+    let bounds = LazyCell::new(|| [versions.old, versions.new].map(bounds_by_array));
+    for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
+        let Some((old_unit, pairs)) = pairs else { continue };
+        if Arc::ptr_eq(&old_unit.statements, &unit.statements) {
+            continue;
+        }
+        for (index, statement) in unit.statements.iter().enumerate() {
+            let old_uses = pairs.old_index(index).into_iter().flat_map(|index| &old_unit.statements[index].uses);
+            for (old, new) in old_uses.zip(&statement.uses) {
+                if old.name == new.name
+                    && old.subscripts == new.subscripts
+                    && are_namesakes(&versions.renamings.current_name(&old.array), &new.array)
+                    && let [old_bounds, new_bounds] = &*bounds
+                    && let Some((old_bounds, new_bounds)) = old_bounds.get(&old.array).zip(new_bounds.get(&new.array))
+                    && !new_bounds.is_subset(old_bounds)
+                {
+                    let owner = quoted(new.array.owner_name());
+                    let message = message!(quoted(&new.name), " now belongs to another ", owner, ", with other bounds");
+                    let report = ComparedUse::not_compared(Doubt::Twin, &new.provenance, &unit.path, message);
+                    ArrayReport::entry(arrays, &new.array).uses.push(report);
+                }
+            }
+        }
+    }
+}
+
+/// Returns whether a module has a new array to which the users of an old namesake may be redirected.
+pub(crate) fn has_new_namesake(old: &Snapshot, new: &Snapshot) -> bool {
+    let [old_arrays, new_arrays] = [old, new].map(|program| {
+        FxHashSet::from_iter(program.modules().flat_map(|module| &module.arrays).map(|declaration| &declaration.array))
+    });
+    let old_names = FxHashSet::from_iter(old_arrays.iter().map(|array| (array.owner_name(), array.name())));
+    new_arrays.difference(&old_arrays).any(|array| old_names.contains(&(array.owner_name(), array.name())))
+}
+
+fn are_namesakes(old: &EntityId, new: &EntityId) -> bool {
+    old != new && old.owner_name() == new.owner_name() && !new.is_in_common()
+}
+
+fn bounds_by_array(program: &Snapshot) -> FxHashMap<&EntityId, FxHashSet<&[SymbolicSubscript]>> {
+    let mut by_array: FxHashMap<_, FxHashSet<_>> = FxHashMap::default();
+    for (array, bounds, _) in program.units.iter().flat_map(all_bounds) {
+        by_array.entry(array).or_default().insert(bounds);
+    }
+    by_array
+}
+
+/// Reports the arguments that may be passed to a twin of their callee, whose dummy array has not changed alike.
+pub(crate) fn report_twin_callees(
+    program: &Snapshot,
+    changes: &ChangedArrays<'_>,
+    calls: &ProceduresByName<'_, '_>,
+    arrays: &mut FxHashMap<EntityId, ArrayReport>,
+) {
+    if changes.changed_arrays().all(|(array, _)| array.file().is_none()) {
+        return;
+    }
+    let units = program.units_by_path();
+    let mut twin_index = TwinIndex::new(program);
+    for unit in &program.units {
+        for argument in unit.uses() {
+            let UseKind::Argument(_, Some(position)) = &argument.role else { continue };
+            let Some((callee, dummy)) = calls.dummy(unit, argument) else { continue };
+            if callee.path.file().is_none_or(|file| file == unit.file) {
+                continue;
+            }
+
+            let twins = twin_index.hosting(callee);
+            for twin in twins.candidates(&unit.file).filter_map(|file| units.get(&callee.path.with_file(Some(file)))) {
+                let Some(rival) = twin.dummy_at(position).map(|name| twin.path.entity(name)) else { continue };
+                let dummies = [&dummy.array, &rival];
+                if let Some(changed) = dummies.into_iter().find(|array| changes.is_changed(array))
+                    && changes.layout(&dummy.array, 0) != changes.layout(&rival, 0)
+                {
+                    let [first, second] = dummies.map(quoted);
+                    let name = quoted(&argument.name);
+                    let message = message!(name, " may be passed to ", first, " or to ", second, ", which now differ");
+                    let report = ComparedUse::not_compared(Doubt::Twin, &argument.provenance, &unit.path, message);
+                    ArrayReport::entry(arrays, changed).uses.push(report);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,60 @@
+//! Checks the uses whose elements must stay next to each other in memory.
+
+use super::ComparedStatement;
+use crate::layout::array_report::{Doubt, UseClass};
+use crate::layout::contiguity::{Certainty, Hazard, LocatedUse, can_be_remapped, lost_contiguity};
+use crate::layout::subscripts::UseVerdict;
+use crate::message::{message, quoted};
+use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::{ArrayUse, UseKind};
+
+impl ComparedStatement<'_, '_> {
+    /// Replaces the verdict on a use whose subscripts may be right, if its new strides are a worse fault.
+    pub(super) fn with_strides(&self, verdict: UseVerdict, old: Option<&ArrayUse>, new: &ArrayUse) -> UseVerdict {
+        if verdict.class < UseClass::NotCompared {
+            return verdict;
+        }
+        self.stride_verdict(old, new).filter(|fault| fault.class < verdict.class).unwrap_or(verdict)
+    }
+
+    /// Returns whether other subscripts would make an unedited use strided where that may do harm.
+    pub(super) fn must_stay_contiguous(&self, array_use: &ArrayUse, subscripts: &[SymbolicSubscript]) -> bool {
+        let is_strided = lost_contiguity(self.changes, Some(array_use), array_use, subscripts).is_some();
+        is_strided && self.hazard(array_use).is_some() || self.breaks_remapping(array_use, subscripts)
+    }
+
+    /// Returns whether a use is the target of a pointer with new bounds, and cannot be so with some subscripts.
+    fn breaks_remapping(&self, array_use: &ArrayUse, subscripts: &[SymbolicSubscript]) -> bool {
+        self.statement().is_pointer_assignment() && array_use.role == UseKind::Sequence && !can_be_remapped(subscripts)
+    }
+
+    fn stride_verdict(&self, old: Option<&ArrayUse>, new: &ArrayUse) -> Option<UseVerdict> {
+        // `c_loc(a(1,j))` gives access to the rest of the column.
+        if new.spanned_dimensions == 0
+            && self.calls.takes_address(self.unit, new)
+            && self.changes.layout(&new.array, 0).moves_storage()
+        {
+            let message = message!("The elements after the address of ", quoted(&new.text()), " may have moved");
+            return Some(UseVerdict::not_compared(Doubt::Strides, message));
+        }
+
+        let subscripts = new.subscripts.as_deref()?;
+        let Some(loss) = lost_contiguity(self.changes, old, new, subscripts) else {
+            return self.breaks_remapping(new, subscripts).then(|| {
+                let message = message!(quoted(&new.text()), " is not simply contiguous, as a remapped target must be");
+                UseVerdict::new(UseClass::ArgumentMismatch, message)
+            });
+        };
+        let Hazard { certainty, reason, cause } = self.hazard(new)?;
+        let verb = if loss == Certainty::Certain { " is no longer" } else { " may no longer be" };
+        let message = message!(quoted(&new.text()), verb, " contiguous, and ", reason);
+        Some(match loss.min(certainty) {
+            Certainty::Certain => UseVerdict::new(UseClass::ArgumentMismatch, message),
+            Certainty::Possible => UseVerdict { cause: Some(cause), ..UseVerdict::new(UseClass::NotCompared, message) },
+        })
+    }
+
+    fn hazard(&self, array_use: &ArrayUse) -> Option<Hazard> {
+        self.contiguity.hazard(LocatedUse { unit: self.unit, statement: self.statement(), array_use })
+    }
+}

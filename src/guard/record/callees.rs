@@ -1,0 +1,48 @@
+//! Identifies the procedures that a call may invoke, by the [paths](public_path) under which callers know them.
+
+use camfort_project::program::calls::{Designation, designate_specific};
+use camfort_semantics::identity::UnitPath;
+use camfort_semantics::names::{SpecificProcedure, module_identifier};
+use camfort_semantics::procedures::ProcedureLocation;
+use camfort_syntax::{Tree, UnitId, UnitKind};
+
+use super::units::FileRecorder;
+
+impl FileRecorder<'_> {
+    /// Returns the path of a procedure, unless a missing declaration or a BIND(C) label may select another.
+    pub(super) fn callee_path(&self, procedure: SpecificProcedure<'_>) -> Option<UnitPath> {
+        Some(match designate_specific(&self.procedures, procedure) {
+            Designation::Defined(ProcedureLocation::ThisFile(unit)) => public_path(self.tree, unit),
+            Designation::Defined(ProcedureLocation::OtherFile { module: Some(module), name, .. }) => {
+                UnitPath::top_level(module).child(name)
+            }
+            Designation::Defined(ProcedureLocation::OtherFile { name, .. }) | Designation::External(name) => {
+                UnitPath::top_level(name)
+            }
+            // At most an interface body has this path, so a namesake is not taken for the target.
+            Designation::Variable(symbol) => {
+                let variable = self.identity(symbol);
+                variable.unit()?.child(variable.name())
+            }
+            Designation::Doubtful(_) | Designation::Unknown => return None,
+        })
+    }
+}
+
+/// Returns the path that a procedure shares with its interface bodies. A separate module procedure belongs to its
+/// ancestor module.
+pub(super) fn public_path(tree: &Tree, unit: UnitId) -> UnitPath {
+    let name = tree.unit_label(unit);
+    if tree.is_separate_procedure(unit)
+        && let Some(module) = tree.owning_module(unit)
+    {
+        return UnitPath::top_level(tree.names.text(module)).child(name);
+    }
+    if tree.units[unit].kind == UnitKind::InterfaceBody {
+        return UnitPath::top_level(name);
+    }
+    match tree.units[unit].parent.and_then(|host| module_identifier(tree, host)) {
+        Some(module) => UnitPath::top_level(&module).child(name),
+        None => UnitPath::new(tree, unit),
+    }
+}

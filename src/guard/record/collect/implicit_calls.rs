@@ -1,0 +1,105 @@
+//! Finds the calls that name no procedure: defined operations, defined assignments and finalization.
+
+use camfort_project::program::calls::{Overload, assignment_overloads, operator_overloads};
+use camfort_semantics::names::{OperatorName, ProcedureInterface, SymbolType};
+use camfort_syntax::{Expression, ExpressionKind, Name, Reference, StatementId, StatementKind};
+
+use super::{UseCollector, has_defined_operator};
+use crate::snapshot::MentionKind;
+use crate::snapshot::designators::PartName;
+
+impl<'t> UseCollector<'_, 't> {
+    /// Returns the procedures that may define the outermost operators of an expression, or `None` if these work element
+    /// by element.
+    pub(super) fn defined_operations(&self, kind: &ExpressionKind) -> Option<Vec<Overload<'t>>> {
+        let context = self.recorder.context(self.id);
+        let is_object = |operand: &Expression| context.derived_type(operand).is_some();
+        let mut is_defined = has_defined_operator(kind);
+        let mut overloads = Vec::new();
+        if let ExpressionKind::Unary(operator, operand) = kind {
+            is_defined |= is_object(operand);
+            if is_defined {
+                overloads = operator_overloads(context, OperatorName::unary(*operator), &[Some(operand)]);
+            }
+        } else if let ExpressionKind::Binary(chain) = kind {
+            is_defined |= chain.operands().any(is_object);
+            // A program may also define `matrix * vector`.
+            let mut ranks = chain.operands().filter_map(|operand| context.rank(operand)).filter(|&rank| rank > 0);
+            if is_defined || ranks.next().is_some_and(|first| ranks.any(|rank| rank != first)) {
+                let mut left = Some(&chain.first);
+                for (operator, right) in &chain.rest {
+                    let operands = [left.take(), Some(right)];
+                    overloads.extend(operator_overloads(context, OperatorName::binary(*operator), &operands));
+                }
+            }
+        }
+
+        let is_call = if overloads.is_empty() { is_defined } else { !overloads.iter().all(is_elementwise) };
+        is_call.then_some(overloads)
+    }
+
+    /// Returns whether an assignment may call a procedure that does not work element by element.
+    pub(super) fn is_defined_assignment(&self, target: &Reference, value: &Expression) -> bool {
+        let context = self.recorder.context(self.id);
+        let target_type = context.declared_type(target);
+        let assigns_object = target_type.is_some_and(|type_| type_.derived().is_some());
+        if !assigns_object && context.derived_type(value).is_none() {
+            return false;
+        }
+        let overloads = assignment_overloads(context, target, value);
+        if overloads.is_empty() {
+            // The procedure is missing if the other side has an intrinsic type.
+            return if assigns_object { context.type_of(value).is_some() } else { target_type.is_some() };
+        }
+        !overloads.iter().all(is_elementwise)
+    }
+
+    /// Mentions the procedures whose interface bodies are in the generic interface that the statement opens.
+    pub(super) fn mention_interface_bodies(&mut self) {
+        let tree = self.recorder.tree;
+        let Some(block) = tree.constructs_around(self.id).next() else { return };
+        for statement in (self.id.index()..=block.last.index()).map(StatementId::new) {
+            if let Some(id) = tree.unit_of[statement]
+                && tree.units[id].parent == Some(block.unit)
+                && tree.units[id].opening == Some(statement)
+                && let Some(body) = tree.subprogram(id)
+            {
+                self.mention(MentionKind::Procedure, tree.unit_label(id), body.name.span);
+            }
+        }
+    }
+
+    /// Mentions each array in a declaration that a final procedure may get as a whole, or would get as a scalar.
+    pub(super) fn mention_finalized_arrays(&mut self, kind: &StatementKind) {
+        let resolved = self.recorder.resolved;
+        let takes_array = |interface: &ProcedureInterface| interface.dummies.iter().any(|dummy| dummy.shape.is_some());
+        for (entity, _) in kind.shapes() {
+            let Some(type_) = self.declared_type(entity.name.name).and_then(|type_| type_.derived()) else { continue };
+            let types = std::iter::once(type_).chain(resolved.ancestors(type_).filter_map(|table| table.parent));
+            let is_component = self.recorder.defined_type(self.id).is_some();
+            let name = PartName::new(self.recorder.text(entity.name.name), is_component);
+            for procedure in types.flat_map(|type_| resolved.final_procedures(type_)) {
+                let kind = match procedure.and_then(|known| known.interface) {
+                    Some(interface) if interface.is_elemental => continue,
+                    Some(interface) if !takes_array(interface) => MentionKind::FinalizedAsScalar,
+                    _ => MentionKind::Finalized,
+                };
+                self.mention(kind, name, entity.name.span);
+            }
+        }
+    }
+
+    /// Returns the type of a variable or a component that the statement declares.
+    fn declared_type(&self, name: Name) -> Option<SymbolType> {
+        let file = self.recorder;
+        let Some(owner) = file.resolved.enclosing_type(file.tree, self.id) else {
+            return file.symbol(self.id, name)?.type_;
+        };
+        let owner = file.symbol(self.id, owner)?.type_?.derived()?;
+        file.resolved.component_with_owner(owner, file.text(name))?.0.type_
+    }
+}
+
+fn is_elementwise(overload: &Overload<'_>) -> bool {
+    overload.interface().is_some_and(|interface| interface.is_elemental && interface.is_pure)
+}

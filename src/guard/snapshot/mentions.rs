@@ -1,0 +1,43 @@
+//! The places that may depend on an array, but hold no use that can be compared.
+
+use std::sync::Arc;
+
+use camfort_semantics::identity::{DerivedTypeId, EntityId, UnitPath};
+
+use super::Provenance;
+use super::affine::SymbolicSubscript;
+use super::designators::PartName;
+use super::storage::StorageAccess;
+
+/// A name that may stand for a changed array, or for something that contains one.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Mention {
+    pub(crate) kind: MentionKind,
+    pub(crate) name: PartName,
+    pub(crate) provenance: Provenance,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum MentionKind {
+    /// An array with its subscripts in an OpenMP or OpenACC directive.
+    Directive(EntityId, Arc<[SymbolicSubscript]>),
+    /// A COMMON block in a COMMON statement.
+    CommonBlock,
+    /// A derived type whose components are stored or transferred together.
+    Structure(DerivedTypeId),
+    /// A derived type in a namelist group.
+    Namelist(DerivedTypeId),
+    /// A component to which a structure constructor may give a value, with the rank of that value if it is known.
+    Constructor(EntityId, Option<u8>),
+    /// A procedure that gets arguments which cannot be compared, for example through a generic name.
+    Procedure,
+    /// A call that may invoke the array function with this [public path](super::UnitSnapshot::public_path).
+    FunctionResult(UnitPath),
+    /// The declaration of an array that a final procedure may get as a whole.
+    Finalized,
+    /// The declaration of an array whose type has a final procedure that gets only scalars.
+    FinalizedAsScalar,
+    Storage(StorageAccess),
+    /// An allocatable array that may be allocated without bounds, so that its indices start at 1.
+    Reallocation(EntityId),
+}

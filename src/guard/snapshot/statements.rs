@@ -1,0 +1,107 @@
+//! The recorded statements, with the blocks around them and the loops that they open.
+
+use std::sync::Arc;
+
+use thin_vec::ThinVec;
+
+use super::affine::SymbolicSubscript;
+use super::{ArrayUse, Provenance};
+
+/// A statement that uses arrays or opens a loop.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct StatementSnapshot {
+    /// A short description of the statement: `b=`, `call step`, `do`.
+    pub head: Arc<str>,
+    pub action: Action,
+    /// Whether this is a DO or FORALL statement.
+    pub opens_loop: bool,
+    /// A hash of the statement's text, excluding array subscripts and loop bounds.
+    pub hash: u64,
+    /// A hash of the directives that select the innermost preprocessor branch around the statement, or 0.
+    pub branch: u64,
+    /// The blocks of the IF and SELECT constructs around the statement, if it uses a whole array or a section.
+    pub blocks: Blocks,
+    /// The number of enclosing loops.
+    pub depth: u32,
+    /// The loops that the statement opens. For a one-line FORALL or an I/O list, they enclose the statement itself.
+    pub loops: ThinVec<LoopBounds>,
+    /// The array uses in the statement, from left to right.
+    pub uses: ThinVec<ArrayUse>,
+    pub provenance: Provenance,
+}
+
+/// The kind of a statement, or of the action of an IF, WHERE or FORALL statement.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Action {
+    Assignment,
+    PointerAssignment,
+    /// DEALLOCATE or NULLIFY.
+    Release,
+    Data,
+    Other,
+}
+
+impl StatementSnapshot {
+    /// Returns whether this is a DO or FORALL statement that opens a counted loop.
+    pub(crate) fn is_loop_header(&self) -> bool {
+        !self.loops.is_empty() && self.opens_loop
+    }
+
+    /// Returns whether this is an assignment, or an IF, WHERE or FORALL statement with one.
+    pub(crate) fn is_assignment(&self) -> bool {
+        self.action == Action::Assignment
+    }
+
+    /// Returns whether this is a DEALLOCATE or NULLIFY statement, or an IF statement with one.
+    pub(crate) fn is_deallocation(&self) -> bool {
+        self.action == Action::Release
+    }
+
+    pub(crate) fn is_pointer_assignment(&self) -> bool {
+        self.action == Action::PointerAssignment
+    }
+
+    pub(crate) fn is_data(&self) -> bool {
+        self.action == Action::Data
+    }
+}
+
+/// The conditional blocks around a statement, outermost first.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Blocks(pub(crate) ThinVec<Block>);
+
+/// One block of an IF or SELECT construct, or the action of an IF statement.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Block {
+    /// The offset of the statement that opens the construct.
+    pub construct: u32,
+    /// The offset of the statement that opens the block, such as an ELSE.
+    pub header: u32,
+}
+
+impl PartialEq for Blocks {
+    /// Always returns true, so that offsets do not affect the comparison of snapshots.
+    fn eq(&self, _: &Blocks) -> bool {
+        true
+    }
+}
+
+impl Blocks {
+    /// Returns whether two statements are in different blocks of one construct.
+    pub(crate) fn excludes(&self, other: &Blocks) -> bool {
+        self.0.iter().zip(&other.0).any(|(left, right)| left.construct == right.construct && left != right)
+    }
+
+    /// Returns whether each of these blocks is around another statement too.
+    pub(crate) fn encloses(&self, other: &Blocks) -> bool {
+        other.0.starts_with(&self.0)
+    }
+}
+
+/// The variable and bounds of a loop.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct LoopBounds {
+    pub variable: Arc<str>,
+    /// The values of the loop bounds, as `lower:upper:step`.
+    pub bounds: Arc<SymbolicSubscript>,
+}

@@ -1,0 +1,40 @@
+//! Tests that `guard` reports each mention of a changed array that it cannot account for, and no other.
+
+use std::collections::BTreeSet;
+
+use crate::common::Folder;
+use crate::common::guarded::guard;
+
+/// Returns the old or the new version of a text with choices `{old|new}`.
+fn version(text: &str, side: usize) -> String {
+    let parts = text.split(['{', '}']).enumerate();
+    parts.map(|(index, part)| if index % 2 == 0 { part } else { part.split('|').nth(side).unwrap() }).collect()
+}
+
+#[test]
+fn the_marked_lines_are_reported() {
+    let mut failures = String::new();
+    for case in include_str!("../../fixtures/guard/changes/account.txt").split("\n\n") {
+        let mut parts = case.split("! file ");
+        let title = parts.next().unwrap();
+        let mut files = vec![("new/camfort.toml".to_owned(), String::new())];
+        let mut expected = BTreeSet::new();
+        for (name, text) in parts.map(|part| part.split_once('\n').unwrap()) {
+            files.extend([(format!("old/{name}"), version(text, 0)), (format!("new/{name}"), version(text, 1))]);
+            for (line, number) in text.lines().zip(1..) {
+                expected.extend(line.split_once(" ! ").map(|(_, code)| format!("{name}:{number} {code}")));
+            }
+        }
+
+        let folder = Folder::with(&Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))));
+        let run = guard(&folder, &["--format", "concise", "--verbose"]);
+        let errors = run.output.lines().filter_map(|line| {
+            let (place, code) = line.split_once(" error: ")?.0.split_once(": ")?;
+            Some(format!("{} {code}", place.trim_start_matches("./").rsplit_once(':')?.0))
+        });
+        if BTreeSet::from_iter(errors) != expected || run.status != i32::from(!expected.is_empty()) {
+            failures += &format!("{title}{}{}\n", run.output, run.notes);
+        }
+    }
+    assert!(failures.is_empty(), "{failures}");
+}
