@@ -5,6 +5,7 @@ use camfort_syntax::{Reference, StatementKind};
 use super::units::FileRecorder;
 use crate::snapshot::Action;
 
+#[expect(clippy::wildcard_enum_match_arm, reason = "the comparison treats all other statements alike")]
 pub(super) fn statement_action(kind: &StatementKind) -> Action {
     match kind {
         StatementKind::Assignment { .. } => Action::Assignment,
@@ -22,6 +23,7 @@ pub(super) fn opens_loop(kind: &StatementKind) -> bool {
 }
 
 /// Returns a short description of a statement, such as `b=`, `call step` or `do`.
+#[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements")]
 pub(crate) fn statement_head(kind: &StatementKind, file: &FileRecorder<'_>) -> String {
     let path = |reference: &Reference| file.path(&reference.parts);
     match kind {

@@ -42,6 +42,7 @@ impl UseCollector<'_, '_> {
     }
 
     /// Mentions the arrays that a declaration exposes with BIND.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "no other statement gives a variable a binding label")]
     pub(super) fn mention_binding_labels(&mut self, kind: &StatementKind) {
         let resolved = self.recorder.resolved;
         let (entities, blocks) = match kind {
