@@ -1,29 +1,29 @@
 //! `camfort-rs infer PATH…`: builds an [`InferTask`] from the arguments, and runs it on each file.
 
-use std::collections::{HashMap, HashSet};
-use std::fs;
-use std::ops::{ControlFlow, RangeInclusive};
-use std::path::{Component, Path, PathBuf};
+mod arguments;
+mod copies;
+
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-use anyhow::{Context, anyhow, bail, ensure};
+use anyhow::{anyhow, bail};
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::{self, LineInsertion};
 use camfort_diagnostics::render::quotation::{self, printable};
-use camfort_diagnostics::{Contents, Entry, Format, Report, Severity, paths};
+use camfort_diagnostics::{Contents, Entry, Format, Report, Severity};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::discovery::{DiscoveredFiles, Submodules};
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::edits::{Edit, EditChecker, EditKind};
-use camfort_stencil::infer::{
-    IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, without_covered,
-};
+use camfort_stencil::infer::{IncludedInsertions, ListedComputation, ReportSelection, without_covered};
 use camfort_stencil::upkeep::{ChangedClaim, ClaimChange, CommentedText};
 use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
-use clap::Args;
 
+pub(super) use self::arguments::{INFER_EXAMPLES, InferArguments};
+use self::arguments::{inference_filter, lists_every_specification};
+use self::copies::{copy_path, refuse_clashes, unchanged_fragments, write_copy};
 use super::Exit;
-use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::flags::Flags;
 use super::narrowing::FindingFilter;
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
@@ -31,84 +31,6 @@ use super::settings::Settings;
 use super::summary::{Summary, joined_clauses};
 use super::terminal::{Terminal, confirm, is_interactive};
 use super::upkeep::{Revision, Revisions, Upkeep};
-
-pub(super) const INFER_EXAMPLES: &str = "\
-Examples:
-  camfort-rs infer --diff src/             show the comments that would be inserted
-  camfort-rs infer src/laplace.f90         insert the comments
-  camfort-rs infer --update src/           make the comments true again after deliberate edits
-  camfort-rs infer --report src/           count the specifications of each file (--list shows them)
-  camfort-rs infer --why a.f90             show why an array gets no specification
-
-Exit status: 0 no error found, 1 an error in the code or its specifications, 2 the run itself failed.";
-
-/// Arguments of `infer`.
-#[derive(Args, Debug)]
-pub(super) struct InferArguments {
-    #[command(flatten)]
-    pub paths: PathArguments,
-
-    /// Print the changes as a unified diff, without modifying any file
-    ///
-    /// Apply it with `patch -p1`, or with `patch -p1 -d /` if the paths are absolute or outside the working directory.
-    #[arg(long, group = "mode")]
-    pub diff: bool,
-    /// List the specifications without modifying any file; for directories or several files, print only counts per
-    /// file, unless you add --list, --why, --procedure, --lines or --array
-    #[arg(long, group = "mode")]
-    pub report: bool,
-    /// With --report, list the specifications even for directories or several files
-    #[arg(long, requires = "report", hide_short_help = true)]
-    pub list: bool,
-    /// Write annotated copies of the files to DIR, under their relative paths, and leave the originals unchanged
-    #[arg(long, group = "mode", value_name = "DIR", hide_short_help = true)]
-    pub output: Option<PathBuf>,
-    /// Trust the code: also rewrite or delete the specifications that `check` does not verify, and list these changes
-    #[arg(long, conflicts_with_all = ["report", "procedure", "lines", "array"])]
-    pub update: bool,
-    /// Delete all specification comments, and insert none
-    #[arg(long, conflicts_with_all = ["update", "report", "procedure", "lines", "array"])]
-    pub remove: bool,
-    /// Infer only in this procedure (`name` or `module::name`)
-    #[arg(long, value_name = "NAME")]
-    pub procedure: Option<String>,
-    /// Infer only for the statements in these lines; requires a single file
-    #[arg(long, value_name = "A-B", value_parser = parse_line_range, hide_short_help = true)]
-    pub lines: Option<RangeInclusive<u32>>,
-    /// Infer only for this array
-    #[arg(long, value_name = "NAME", hide_short_help = true)]
-    pub array: Option<String>,
-    /// Also annotate the statements that read no neighbour, such as `b(i) = 2*a(i)`
-    #[arg(long, hide_short_help = true)]
-    pub all: bool,
-    /// Write only regions, which state the offsets that are read and `readOnce`, and no operators, which state weights
-    #[arg(long)]
-    pub regions: bool,
-    /// Also write `fixed` for a dimension in which all reads have a fixed subscript, such as the second dimension of
-    /// `a(i,1) + a(i,2)`; by default, the specification omits that dimension
-    #[arg(long, hide_short_help = true)]
-    pub fixed: bool,
-    /// Like --report, and also list the arrays that get no specification, each with the reason
-    #[arg(long, conflicts_with_all = ["output", "update", "remove"])]
-    pub why: bool,
-    /// Insert more than 1000 lines without asking (the question appears only on a terminal)
-    #[arg(long, conflicts_with_all = ["diff", "report"], hide_short_help = true)]
-    pub yes: bool,
-
-    #[command(flatten)]
-    pub source: SourceArguments,
-    #[command(flatten)]
-    pub output_options: OutputArguments,
-}
-
-/// Parses the value of `--lines`: `7` or `7-12`.
-fn parse_line_range(text: &str) -> Result<RangeInclusive<u32>, String> {
-    let (first, last) = text.split_once('-').unwrap_or((text, text));
-    match (first.parse(), last.parse()) {
-        (Ok(first), Ok(last)) if 0 < first && first <= last => Ok(first..=last),
-        _ => Err("expected a line number or a range, such as 7-12".into()),
-    }
-}
 
 /// The way in which `infer` writes or prints its specifications.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -537,17 +459,6 @@ fn account(ChangedClaim { array, old, change, .. }: &ChangedClaim) -> String {
     }
 }
 
-/// Returns whether the report lists every specification. It does so for a single file, or if an option selects
-/// particular specifications.
-fn lists_every_specification(arguments: &InferArguments) -> bool {
-    let is_narrowed = arguments.procedure.is_some() || arguments.array.is_some();
-    arguments.list || arguments.why || is_narrowed || names_one_file(arguments)
-}
-
-fn names_one_file(arguments: &InferArguments) -> bool {
-    matches!(&arguments.paths.paths[..], [path] if !path.is_dir())
-}
-
 /// Formats the counts of a file as one line, or nothing if it has no relevant computations.
 fn digest_line(path: &Path, result: &InferOutcome, counts: &InferenceCounts) -> String {
     let computations = &result.inference.computations;
@@ -570,54 +481,4 @@ fn digest_line(path: &Path, result: &InferOutcome, counts: &InferenceCounts) -> 
         true => String::new(),
         false => format!("{}: {text}\n", quotation::path(path)),
     }
-}
-
-/// Builds the filter for procedures, lines and arrays.
-fn inference_filter(arguments: &InferArguments) -> anyhow::Result<InferenceFilter> {
-    ensure!(arguments.lines.is_none() || names_one_file(arguments), "--lines needs exactly one file");
-    let InferArguments { procedure, lines, array, .. } = arguments;
-    Ok(InferenceFilter { procedure: procedure.clone(), lines: lines.clone(), array: array.clone() })
-}
-
-/// Returns the path of a file's copy below `folder`. The file's path relative to the working directory is appended, or
-/// else its whole path without `..`.
-fn copy_path(folder: &Path, path: &Path) -> PathBuf {
-    let working_directory = std::env::current_dir().unwrap_or_default();
-    let relative_path = path.strip_prefix(&working_directory).unwrap_or(path);
-    let names = relative_path.components().filter(|component| matches!(component, Component::Normal(_)));
-    folder.join(names.collect::<PathBuf>())
-}
-
-/// Returns an empty edit for each input file that is analysed through its hosts and has no edit, so that it is copied.
-fn unchanged_fragments(project: &Project, edits: &[FileEdit]) -> Vec<FileEdit> {
-    let edited_paths: HashSet<PathBuf> = edits.iter().map(|edit| paths::canonical(&edit.path)).collect();
-    let empty_edit = |path: &PathBuf| {
-        let old = project.options().files.read(path).ok()?;
-        Some(FileEdit { path: path.clone(), new: old.clone(), old, insertion_count: 0, changed_claims: Vec::new() })
-    };
-    let fragments = project.fragments().paths();
-    fragments.filter(|path| !edited_paths.contains(&paths::canonical(path))).filter_map(empty_edit).collect()
-}
-
-fn write_copy(path: &Path, text: &[u8]) -> anyhow::Result<()> {
-    if let Some(parent) = path.parent() {
-        let result = edit::refuse_escaping_links(parent).and_then(|()| fs::create_dir_all(parent));
-        result.with_context(|| format!("'{}' could not be created", parent.display()))?;
-    }
-    edit::write_new(path, text).with_context(|| format!("'{}' could not be written", path.display()))
-}
-
-/// Fails if two files would get the same copy, or if a copy would overwrite its original.
-fn refuse_clashes(folder: &Path, files: &[PathBuf]) -> anyhow::Result<()> {
-    let mut originals: HashMap<PathBuf, &PathBuf> = HashMap::new();
-    for file in files {
-        let copy = copy_path(folder, file);
-        if copy.exists() && copy.canonicalize().ok() == file.canonicalize().ok() {
-            bail!("--output '{}' would overwrite '{}' itself", folder.display(), file.display());
-        }
-        if let Some(other_file) = originals.insert(copy, file) {
-            bail!("--output would write '{}' and '{}' to the same file", other_file.display(), file.display());
-        }
-    }
-    Ok(())
 }
