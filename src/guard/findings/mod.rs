@@ -56,7 +56,7 @@ pub fn compare_versions(
 ) -> GuardOutcome {
     let mut comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot));
     // If some users were not recorded, `Scope::widen` has the comparison repeated.
-    if !recordings.has_unchanged_file || !comparison.needs_words_beyond(&recordings.wanted_words) {
+    if has_all_users(recordings, &comparison) {
         account_for_names(driver, recordings, versions, &mut comparison);
     }
     withhold_shifts(driver, recordings, versions, &mut comparison);
@@ -93,6 +93,11 @@ pub fn compare_versions(
     GuardOutcome { comparison, groups, causes, footprints, comments, syntax_errors, unused_suppressions }
 }
 
+/// Returns whether the users of all names that a comparison needs were recorded.
+fn has_all_users(recordings: &RecordedVersions, comparison: &ProgramComparison) -> bool {
+    !recordings.has_unchanged_file || !comparison.needs_words_beyond(&recordings.wanted_words)
+}
+
 /// Compares only the layouts of two versions. Returns the findings that no comment suppresses, without any fixes.
 pub fn compare_layouts(driver: &Driver, versions: &Versions, options: GuardOptions) -> Vec<ArrayFindings> {
     let word_cache = &WordCache::default();
@@ -108,7 +113,7 @@ pub fn compare_layouts(driver: &Driver, versions: &Versions, options: GuardOptio
         };
         let mut recordings = recorder.record_with_base(versions);
         let comparison = compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot);
-        if !recordings.has_unchanged_file || !comparison.needs_words_beyond(&words) {
+        if has_all_users(&recordings, &comparison) {
             break (recordings, comparison);
         }
         words.extend(comparison.wanted_words);

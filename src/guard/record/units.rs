@@ -96,7 +96,7 @@ pub(super) fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
 pub(crate) struct FileRecorder<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
-    pub(super) procedures: FileProcedures<'t>,
+    pub procedures: FileProcedures<'t>,
     /// The paths of the file and of its included files, in the order of their texts.
     paths: Vec<Arc<PathBuf>>,
     /// The preprocessor branches of each of these files, which are found on first use.

@@ -13,7 +13,7 @@ use rustc_hash::FxHashSet;
 use super::observe::{Observation, Root};
 use super::source::Source;
 use super::{Arguments, Machine, Result};
-use crate::hash::{hash_text, mix};
+use crate::hash::{hash_entity, hash_text, mix};
 use crate::machine::control::Flow;
 use crate::machine::memory::SlotId;
 use crate::program::{Declaration, Entity, ProgramUnit};
@@ -77,7 +77,7 @@ impl<'p> Machine<'p> {
     /// not apply.
     pub(super) fn invent_state(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
         let name = entity.identity();
-        let source = Source::new(entity.name(), hash_text(name.to_string()));
+        let source = Source::new(entity.name(), hash_entity(name.clone()));
         let mut slot = if matches!(entity.symbol().kind, SymbolKind::Variable) {
             let empty = self.entity_slot(entity, declaration)?;
             let bounds = self.argument_bounds(entity, declaration, None, 0)?;

@@ -49,7 +49,7 @@ pub struct Project {
     real_paths: OnceLock<HashSet<PathBuf>>,
     /// Resolves symbolic links for [`Project::includers`], which is called for every file.
     resolver: Mutex<RealPaths>,
-    inclusions: Vec<(PathBuf, HashSet<PathBuf>)>,
+    inclusions: Arc<Vec<(PathBuf, HashSet<PathBuf>)>>,
     /// The files that include each included file (with links resolved), computed on first use.
     includers: OnceLock<HashMap<PathBuf, Vec<PathBuf>>>,
     pub(super) parsed: ParsedFiles,
@@ -100,7 +100,7 @@ impl Project {
             cache: None,
             real_paths: OnceLock::new(),
             resolver: Mutex::default(),
-            inclusions: Vec::new(),
+            inclusions: Arc::default(),
             includers: OnceLock::new(),
             parsed: ParsedFiles::default(),
         }
@@ -109,7 +109,7 @@ impl Project {
     /// Records which files each source file includes. `inclusions` is in path order.
     #[must_use]
     pub fn with_inclusions(mut self, inclusions: Vec<(PathBuf, HashSet<PathBuf>)>) -> Project {
-        self.inclusions = inclusions;
+        self.inclusions = Arc::new(inclusions);
         self
     }
 
@@ -137,7 +137,7 @@ impl Project {
         let mut facts = FactDigests::default();
         indices.iter().flatten().for_each(|index| index.add_digests(&mut facts));
         facts.add(files_key(), &(&self.paths, &self.other_paths));
-        for (file, included_paths) in &self.inclusions {
+        for (file, included_paths) in self.inclusions.iter() {
             included_paths.iter().for_each(|included_path| facts.add(files_key(), &(file, included_path)));
         }
         self.varying_files.iter().for_each(|file| facts.add(varying_files_key(), file));
@@ -156,7 +156,7 @@ impl Project {
     #[must_use]
     pub fn retain_included(mut self, is_in_project: impl Fn(&Path) -> bool) -> Project {
         let mut cache: HashMap<PathBuf, bool> = HashMap::new();
-        for (_, included_paths) in &mut self.inclusions {
+        for (_, included_paths) in Arc::make_mut(&mut self.inclusions) {
             included_paths.retain(|path| *cache.entry(path.clone()).or_insert_with(|| is_in_project(path)));
         }
         self
@@ -169,7 +169,7 @@ impl Project {
         let index = || {
             let mut real_paths: HashMap<&Path, Option<PathBuf>> = HashMap::new();
             let mut includers: HashMap<PathBuf, Vec<PathBuf>> = HashMap::new();
-            for (includer, paths) in &self.inclusions {
+            for (includer, paths) in self.inclusions.iter() {
                 for path in paths {
                     if let Some(real_path) = real_paths.entry(path).or_insert_with(|| path.canonicalize().ok()) {
                         includers.entry(real_path.clone()).or_default().push(includer.clone());
@@ -286,7 +286,7 @@ impl Project {
             merged_index: self.merged_index.clone(),
             varying_files: self.varying_files.clone(),
             other_paths: self.other_paths.clone(),
-            inclusions: self.inclusions.clone(),
+            inclusions: Arc::clone(&self.inclusions),
             ..Project::new(&self.paths, Vec::new(), SourceOptions { files, ..self.options.clone() })
         }
     }

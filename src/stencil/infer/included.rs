@@ -84,8 +84,12 @@ pub(super) fn inclusions(
         let mut lines: NewComments = starts.into_iter().map(line_of).collect();
         let is_in_text =
             |found: &&InferredComputation| text_base(tree.statements[found.insertion_statement].span) == base;
-        lines.extend(style.comments(tree, inference.computations.iter().filter(is_in_text), covered_arrays));
-        let selected = style.comments(tree, selection.computations.iter().filter(is_in_text), covered_arrays);
+        let comments = |inference: &Inference| {
+            style.comments(tree, inference.computations.iter().filter(is_in_text), covered_arrays)
+        };
+        let selected = comments(&selection);
+        let is_filtered = matches!(selection, Cow::Owned(_));
+        lines.extend(if is_filtered { comments(inference) } else { selected.clone() });
         Some(Inclusion { path: text.path.clone(), real_path: text.path.canonicalize().ok()?, lines, selected })
     };
     starts.into_iter().filter_map(inclusion).collect()

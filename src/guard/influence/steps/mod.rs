@@ -9,7 +9,7 @@ mod files;
 use std::sync::Arc;
 
 use camfort_project::workspace::{FileView, Side, digest};
-use camfort_semantics::flow::{is_executable, may_jump, own_statements};
+use camfort_semantics::flow::{is_executable, may_jump};
 use camfort_semantics::identity::UnitPath;
 use camfort_source::Span;
 use camfort_syntax::visit::{Access, walk_expressions};
@@ -36,7 +36,7 @@ pub(super) fn add_steps(
 ) {
     let file = &FileRecorder::new(view.tree(), view.names());
     let mut next_id = StepId { tree, number: 0 };
-    for (unit, statements) in own_statements(file.tree).into_iter_enumerated() {
+    for (unit, statements) in file.procedures.all_statements().iter_enumerated() {
         let path = file.units[unit].clone();
         let procedure = file.texts.intern(path.name());
         if file.tree.units[unit].kind == UnitKind::InterfaceBody {
@@ -48,7 +48,7 @@ pub(super) fn add_steps(
         let (steps, headers) = Default::default();
         let mut recorder =
             StepRecorder { file, side, subject, layouts, graph, path, procedure, next_id, steps, headers };
-        statements.into_iter().for_each(|id| recorder.add_statement(id));
+        statements.iter().for_each(|&id| recorder.add_statement(id));
         next_id = recorder.next_id;
         recorder.graph.steps.entry(key).or_default()[side].extend(recorder.steps);
     }
