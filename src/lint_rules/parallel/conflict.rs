@@ -76,7 +76,11 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
         start: StatementId,
         concurrency: Concurrency,
     ) -> Option<ElementConflict> {
-        if concurrency != Concurrency::Any && is_owned_by_iteration(self.invariance.nest.unit, accesses) {
+        let [first, second] = accesses;
+        if concurrency != Concurrency::Any
+            && first.loops == second.loops
+            && self.invariance.nest.unit.is_owned_by_iteration([first.access, second.access], first.loops)
+        {
             return None;
         }
         self.examined_pairs += 1;
@@ -106,19 +110,6 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
         }
         None
     }
-}
-
-/// Tests for the usual conflict-free case: both accesses use each parallel loop's variable in the same subscript, as in
-/// `a(i) = a(i) + 1`.
-fn is_owned_by_iteration(unit: &UnitAccesses, [first, second]: [ParallelAccess<'_>; 2]) -> bool {
-    let owns_element = |&id: &AccessLoopId| {
-        let counter = unit.loops[id].counter.as_ref().map(|counter| variable_term(counter.variable));
-        first.access.subscripts.iter().zip(&second.access.subscripts).any(|(left, right)| {
-            matches!((left, &counter), (AccessSubscript::Index(index), Some(counter)) if index.has_same_terms(counter))
-                && left == right
-        })
-    };
-    first.loops == second.loops && first.loops.iter().all(owns_element)
 }
 
 /// One execution of an access. Its subscripts are expressed in the number of iterations that each enclosing loop has

@@ -256,6 +256,18 @@ impl UnitAccesses {
         self.loop_and_ancestors(left).find(|&id| self.is_inside(right, Some(id)))
     }
 
+    /// Tests whether two accesses to an array can meet only within one iteration of some loops. That holds if both use
+    /// the variable of each loop in the same subscript, as in `a(i) = a(i) + 1`.
+    pub fn is_owned_by_iteration(&self, [first, second]: [&DataAccess; 2], loops: &[AccessLoopId]) -> bool {
+        loops.iter().all(|&id| {
+            let counter = self.loops[id].counter.as_ref().map(|counter| variable_term(counter.variable));
+            first.subscripts.iter().zip(&second.subscripts).any(|(left, right)| {
+                matches!((left, &counter), (AccessSubscript::Index(index), Some(counter)) if index.has_same_terms(counter))
+                    && left == right
+            })
+        })
+    }
+
     /// Returns the range of statements around `statement` that a backward jump may repeat, if there is one.
     pub fn cycle_around(&self, statement: StatementId) -> Option<&RangeInclusive<StatementId>> {
         self.cycles.iter().find(|cycle| cycle.contains(&statement))
