@@ -79,6 +79,8 @@ pub struct PrescanOptions {
     pub header_cache: HeaderCache,
     /// The preprocessor configuration, which lists the macros to override.
     pub configuration: Configuration,
+    /// Whether a configuration may override any `#define`, and not only the options in a header.
+    pub overrides_definitions: bool,
 }
 
 impl Default for PrescanOptions {
@@ -94,6 +96,7 @@ impl Default for PrescanOptions {
             find_header: Arc::new(|_: &str| None),
             header_cache: HeaderCache::default(),
             configuration: Configuration::default(),
+            overrides_definitions: false,
         }
     }
 }

@@ -94,7 +94,8 @@ impl<'o> ModuleSearch<'o> {
         let mut all_scans = included_files.iter().filter_map(|path| scans.get(path)?.as_deref()).chain([scan]);
         let is_open = overrides.expansion.is_some() || all_scans.any(|scan| scan.included_names.contains(&None));
         let name = if is_open { Some(path.as_os_str()) } else { path.file_name() };
-        digest(&(name, bytes, contents, format!("{file_options:?}"), defines, undefines, max_configurations))
+        let configurations = (max_configurations, self.options.overrides_definitions);
+        digest(&(name, bytes, contents, format!("{file_options:?}"), defines, undefines, configurations))
     }
 
     /// Returns the files that a file includes directly or indirectly, according to a quick scan of its text.

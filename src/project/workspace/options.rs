@@ -40,6 +40,9 @@ pub struct SourceOptions {
     /// The maximum number of preprocessor configurations per file in addition to the primary one. With 0, only the
     /// primary configuration is analysed.
     pub max_configurations: usize,
+    /// Whether a further configuration may override any `#define`, and not only the options in a header. Such a
+    /// configuration may be one that no build has.
+    pub overrides_definitions: bool,
     /// The included declarations that are not parsed if their procedure does not use them.
     pub omission: Omission,
     /// The directories from which files may be included.
@@ -65,6 +68,7 @@ impl Default for SourceOptions {
             build: Arc::default(),
             headers: HeaderSearch::default(),
             max_configurations: DEFAULT_MAX_CONFIGURATIONS,
+            overrides_definitions: false,
             omission: Omission::Nothing,
             roots: SourceRoots::default(),
             files: Files::default(),

@@ -185,6 +185,7 @@ impl<'f> PendingFile<'f> {
             find_header: Arc::new(move |name: &str| headers.find(&source, name)),
             header_cache: self.options.header_cache.clone(),
             configuration: self.configuration.clone(),
+            overrides_definitions: self.options.overrides_definitions,
         }
     }
 

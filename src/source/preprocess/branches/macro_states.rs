@@ -11,9 +11,9 @@ use super::condition::{BranchCondition, words};
 use super::outline::{MacroDirective, OutlineItem};
 use super::unit::UnitOutline;
 use crate::configuration::{MacroOverride, MacroSetting};
-use crate::limits;
 use crate::preprocess::expression::{evaluate, parse_integer};
 use crate::preprocess::macros::{Macro, MacroTable};
+use crate::{PrescanOptions, limits};
 
 /// Maximum number of values that are tried for one macro, and of definitions that are tracked for it.
 const MAX_VALUES: usize = 24;
@@ -56,22 +56,23 @@ pub(super) struct MacroStates<'u> {
     /// trying.
     candidates: FxHashMap<&'u [u8], Vec<MacroSetting>>,
     option_lines: FxHashMap<&'u [u8], Vec<(PathBuf, u32)>>,
+    overrides_definitions: bool,
     /// The macros that are never overridden.
     fixed_macros: FxHashSet<&'u [u8]>,
     states: FxHashMap<Vec<u8>, SymbolicMacro>,
 }
 
 impl<'u> MacroStates<'u> {
-    /// Returns the states of all macros at the start of a file. `defines` are the macros defined with `-D`.
-    pub(super) fn new(unit: &'u UnitOutline, defines: &'u [String]) -> Self {
+    /// Returns the states of all macros at the start of a file.
+    pub(super) fn new(unit: &'u UnitOutline, source_options: &'u PrescanOptions) -> Self {
+        let &PrescanOptions { ref defines, overrides_definitions, .. } = source_options;
         let defines = defines.iter().map(|define| define.split_once('=').unwrap_or((define, "1")));
         let defines: Vec<(&[u8], &[u8])> =
             defines.map(|(name, value)| (name.trim().as_bytes(), value.as_bytes())).collect();
         let mut options: FxHashMap<&[u8], Vec<(PathBuf, u32)>> = FxHashMap::default();
         for (text, item) in unit.items() {
             if let OutlineItem::Macro(directive) = item
-                && directive.is_option
-                && text > 0
+                && (overrides_definitions || directive.is_option && text > 0)
             {
                 options.entry(&directive.name).or_default().push((unit.texts[text].0.clone(), directive.offset));
             }
@@ -84,6 +85,7 @@ impl<'u> MacroStates<'u> {
             predefined: defines.iter().map(|&(name, value)| (name, text(value))).collect(),
             candidates: candidate_settings(unit, defines),
             option_lines: options,
+            overrides_definitions,
             fixed_macros: guards.chain(RESERVED_MACROS).collect(),
             states: FxHashMap::default(),
         }
@@ -93,7 +95,8 @@ impl<'u> MacroStates<'u> {
     /// active.
     pub(super) fn apply(&mut self, directive: &MacroDirective, is_in_header: bool, is_reached: Gate) {
         let is_overridden = self.state(&directive.name).is_overridden;
-        let is_skipped = if directive.is_option && is_in_header { is_overridden } else { Gate::FALSE };
+        let is_skipped =
+            if self.overrides_definitions || directive.is_option && is_in_header { is_overridden } else { Gate::FALSE };
         let circuit = &mut self.circuit;
         let is_applied = circuit.and(is_reached, !is_skipped);
         let Some(state) = self.states.get_mut(&directive.name) else { return };

@@ -81,7 +81,7 @@ impl BranchModel {
     /// Builds the model of a file in the given source form. `options` must be those of the primary configuration.
     pub fn new(path: &Path, bytes: &[u8], form: SourceForm, options: &PrescanOptions) -> Self {
         let unit = UnitOutline::new(path, bytes, form, options);
-        let mut macros = MacroStates::new(&unit, &options.defines);
+        let mut macros = MacroStates::new(&unit, options);
         let used_names = std::cell::LazyCell::new(|| words(bytes).collect::<FxHashSet<&[u8]>>());
         let (mut runs, mut errors, mut directives) = (Vec::new(), Vec::new(), Vec::new());
         let mut is_active = Gate::TRUE;
