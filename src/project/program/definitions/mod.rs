@@ -153,6 +153,16 @@ impl Definitions {
         self.allocations.get_or_trace(array, || Search { index: self, project }.allocation(array))
     }
 
+    /// Returns whether a scalar may change while a procedure, given as `module::procedure`, is running.
+    pub fn may_change_during(&self, project: &Project, variable: &Variable, procedure: &str) -> bool {
+        let search = Search { index: self, project };
+        let changes = search.changes(variable, Mention::Any).filter(|change| search.changes_value(change));
+        let changers = changes.map(|change| change.node()).collect::<Option<Vec<_>>>();
+        changers
+            .and_then(|changers| search.callers(changers.into_iter()))
+            .is_none_or(|callers| callers.may_run_within(procedure))
+    }
+
     /// Returns whether a main program of the project is known to call a procedure, given as `module::procedure`,
     /// directly or not. Otherwise it may belong to a library, whose users may set any public variable.
     pub fn is_called_by_main_program(&self, project: &Project, procedure: &str) -> bool {

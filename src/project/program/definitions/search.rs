@@ -317,6 +317,13 @@ impl Callers {
         }
     }
 
+    /// Returns whether one of these procedures is the one with a path or lies inside it, or may run at any time.
+    pub(super) fn may_run_within(&self, path: &str) -> bool {
+        let is_inside =
+            |node: &Node| node.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with("::"));
+        !self.untimed.is_empty() || self.nodes.iter().any(is_inside)
+    }
+
     /// Returns the order of the calls between these procedures.
     pub(super) fn order(&self) -> CallOrder<'_> {
         let procedures = self.nodes.iter().enumerate().map(|(caller, node)| {
