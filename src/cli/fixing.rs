@@ -46,11 +46,7 @@ impl FileFixes {
     ) -> FileFixes {
         let (repairs, has_deferred_repairs) =
             select_repairs(view, if scope == FixScope::Code { findings } else { &[] });
-        let proposed_lines: Vec<LineChange> = repairs
-            .chunk_by(|left, right| left.location.end.line == right.location.start.line)
-            .filter_map(|line_repairs| edit::repaired_lines(&view.tree().source, line_repairs))
-            .collect();
-        let in_code = without_new_errors(view, &proposed_lines, check);
+        let in_code = FileFixes::of_code(view, &repairs, check).lines;
 
         // A shorter region is not written into a comment that is wrong for another of its arrays.
         let comment_fixes = Vec::from_iter(comment_fixes(findings));
@@ -63,6 +59,17 @@ impl FileFixes {
             comment_fixes: comment_fixes.len(),
             has_deferred_repairs,
         }
+    }
+
+    /// Collects the changes for some replacements, which must be in order and must not overlap. Those that would
+    /// introduce an error are left out.
+    pub(super) fn of_code(view: &FileView<'_>, repairs: &[&Suggestion], check: &Recheck<'_>) -> FileFixes {
+        let proposed_lines: Vec<LineChange> = repairs
+            .chunk_by(|left, right| left.location.end.line == right.location.start.line)
+            .filter_map(|line_repairs| edit::repaired_lines(&view.tree().source, line_repairs))
+            .collect();
+        let lines = without_new_errors(view, &proposed_lines, check);
+        FileFixes { repairs_code: !lines.is_empty(), lines, ..FileFixes::default() }
     }
 
     /// Returns the edited text, unless the changes together would make the file worse.

@@ -16,7 +16,7 @@ use super::{Finding, Level, Levels, Location, Registry, Rule, sort_findings};
 const KEYWORD: &[u8] = b"camfort:";
 
 /// The `allow` comments of a file.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Suppressions {
     /// The suppressions, keyed by the location of the rule's name and the lines of the covered statement. Equal
     /// keys merge the duplicates from a file that is included twice.
@@ -26,7 +26,7 @@ pub struct Suppressions {
 }
 
 /// One rule that a comment allows for one statement.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Suppression {
     rule: &'static Rule,
     /// The lines of the comment block. The suppression covers this block and the statement below it, which may be in

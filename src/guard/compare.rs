@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use camfort_diagnostics::Location;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -13,7 +14,7 @@ use crate::align::{AlignedVersions, disambiguate, matching, types};
 use crate::footprint::{self, FootprintChange};
 use crate::layout::agreement::ShapeComparer;
 use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
-use crate::layout::callee_allocations::{inline_allocations, report_indirect_allocations};
+use crate::layout::callee_allocations::{IndirectAllocation, inline_allocations, report_indirect_allocations};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::contiguity::Contiguity;
 use crate::layout::edited_values::EditedValues;
@@ -23,13 +24,15 @@ use crate::layout::headers::blame_headers;
 use crate::layout::loops::UnitLoops;
 use crate::layout::mentions::report_mentions;
 use crate::layout::namesakes::{has_new_namesake, report_redirected_uses, report_twin_callees};
+use crate::layout::nests::{StridedNest, strided_nests};
 use crate::layout::new_dimensions::NewDimensions;
 use crate::layout::removed_dimensions::report_overwritten_slices;
 use crate::layout::removed_uses::RemovedUses;
+use crate::layout::replacement::SHARED_TEXT;
 use crate::layout::scalars::{FormerScalars, report_former_arrays};
 use crate::layout::statement::ComparedStatement;
 use crate::layout::storage::report_storage_accesses;
-use crate::layout::{ChangedArrays, all_bounds, allocations};
+use crate::layout::{ChangedArrays, KeptArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, names_in_sum};
 use crate::snapshot::{ArrayUse, Provenance, Snapshot};
@@ -51,6 +54,43 @@ pub struct ProgramComparison {
     pub(crate) unparsed_statements: usize,
     /// The reads, ranges and formulas that differ, for each changed unit that both versions have.
     pub(crate) footprints: Vec<Vec<FootprintChange>>,
+    /// The loop nests that a swap has made strided.
+    pub(crate) nests: Vec<StridedNest>,
+    /// Whether a line that no configuration compiles mentions a changed array.
+    pub(crate) has_uncompiled_use: bool,
+    /// The indices of the matched units, as (old, new).
+    units: Vec<(usize, usize)>,
+    indirect_allocations: Arc<[Vec<IndirectAllocation>; 2]>,
+    kept: KeptArrays,
+}
+
+/// The purpose of a comparison.
+#[derive(Clone, Copy, Debug)]
+pub enum Goal<'g> {
+    /// The findings are reported.
+    Report,
+    /// The code is or has been repaired. The layouts stop at the arrays that other code fixes.
+    Repair {
+        /// The further arrays that stay as they are, each as its name or as `owner::name`, in any letter case.
+        kept_names: &'g [String],
+    },
+}
+
+/// An array that takes the layout of another.
+#[derive(Clone, Debug)]
+pub struct Follower {
+    /// The array that follows.
+    pub array: EntityId,
+    /// The array that has the layout already, which may be a follower too.
+    pub leader: EntityId,
+    /// The place where the two meet.
+    pub place: Location,
+}
+
+/// Returns whether a name in [`Goal::Repair`] denotes an array.
+fn is_named(array: &EntityId, name: &str) -> bool {
+    let (identity, name) = (array.to_string(), name.to_ascii_lowercase());
+    identity.strip_suffix(&name).is_some_and(|owners| owners.is_empty() || owners.ends_with([':', '%', '/']))
 }
 
 impl ProgramComparison {
@@ -69,14 +109,15 @@ impl ProgramComparison {
         self.footprints.len()
     }
 
-    /// Returns the arrays whose layout has changed, each with whether it has only taken over that of another array.
-    pub fn changed_arrays(&self) -> impl Iterator<Item = (&EntityId, bool)> {
-        self.arrays.iter().filter(|array| array.is_changed()).map(|array| (&array.array, array.is_inherited))
+    /// Returns whether a name in [`Goal::Repair`] denotes an array that was compared.
+    pub fn keeps(&self, name: &str) -> bool {
+        self.kept.iter().any(|array| is_named(array, name))
     }
 
-    /// Returns whether the comparison needs the users of further names than those that were recorded.
-    pub(crate) fn needs_words_beyond(&self, recorded_words: &BTreeSet<String>) -> bool {
-        !self.wanted_words.is_subset(recorded_words)
+    /// Makes the comparison ask for all files and configurations that another one needs.
+    pub(crate) fn add_needs_of(&mut self, other: &ProgramComparison) {
+        self.wanted_words.extend(other.wanted_words.iter().cloned());
+        self.has_uncompiled_use |= other.has_uncompiled_use;
     }
 
     /// Returns whether the uses of some array have to change.
@@ -87,62 +128,120 @@ impl ProgramComparison {
 
 /// Compares two versions of a program. If several files define the same name, the entities are first given unique names
 /// in both versions.
-pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
+pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot, goal: Goal<'_>) -> ProgramComparison {
     let moved_types = types::unify_types(old, new);
     let correspondence = Correspondence::new([old, new], moved_types);
     substitute_widths(old, new);
     disambiguate::disambiguate_units(old, new);
     let units = matching::match_units(old, new, &correspondence);
     disambiguate::disambiguate_common_blocks(old, new, &units);
-    let indirect_allocations = [&mut *old, &mut *new].map(inline_allocations);
-    let old = &*old;
-    let new = &*new;
+    let indirect_allocations = Arc::new([&mut *old, &mut *new].map(inline_allocations));
 
-    let mut versions = AlignedVersions::new(old, new, &correspondence, units);
-    let mut changes = ChangedArrays::new(&versions);
-    let layouts = changes.changed_layouts();
-    if !layouts.is_empty() {
-        // The statements are matched again, now that the expected changes of their subscripts are known.
-        versions.align(Some(&layouts));
-        changes = ChangedArrays::new(&versions);
+    let mut kept = KeptArrays::default();
+    if let Goal::Repair { kept_names } = goal {
+        kept = ChangedArrays::fixed_arrays(&AlignedVersions::new(old, new, &correspondence, units.clone()));
+        let arrays = new.units.iter().flat_map(|unit| &unit.arrays).map(|declaration| &declaration.array);
+        kept.extend(arrays.filter(|array| kept_names.iter().any(|name| is_named(array, name))).cloned());
+    }
+    let matched =
+        ProgramComparison { correspondence, units, indirect_allocations, kept, ..ProgramComparison::default() };
+    let (versions, changes) = matched.deduce_layouts([old, new]);
+    let calls = ProceduresByName::new(&versions, &changes);
+    ProgramComparison {
+        footprints: footprint::compare(&versions, &changes, &calls),
+        ..matched.classify(&versions, &changes, &calls)
+    }
+}
+
+impl ProgramComparison {
+    fn deduce_layouts<'s>(&'s self, [old, new]: [&'s Snapshot; 2]) -> (AlignedVersions<'s>, ChangedArrays<'s>) {
+        let mut versions = AlignedVersions::new(old, new, &self.correspondence, self.units.clone());
+        let mut changes = ChangedArrays::new(&versions, self.kept.clone());
+        let layouts = changes.changed_layouts();
+        if !layouts.is_empty() {
+            // The statements are matched again, now that the expected changes of their subscripts are known.
+            versions.align(Some(&layouts));
+            changes = ChangedArrays::new(&versions, self.kept.clone());
+        }
+        (versions, changes)
     }
 
-    let calls = ProceduresByName::new(&versions, &changes);
-    let mut arrays: FxHashMap<EntityId, ArrayReport> = changes.reports(new);
-    let edits = EditedValues::new(&versions, &changes, &calls);
-    let scalars = FormerScalars::new(&versions, &changes);
-    let removed_uses = RemovedUses::new(&versions, &changes);
-    let (other_edits, followed_names) =
-        report_uses(&versions, &changes, &calls, &edits, &scalars, &removed_uses, &mut arrays);
+    /// Compares the layouts again, after some bounds in the new snapshot have changed.
+    pub(crate) fn repeated_with(&self, snapshots: [&Snapshot; 2]) -> ProgramComparison {
+        let (versions, changes) = self.deduce_layouts(snapshots);
+        self.classify(&versions, &changes, &ProceduresByName::new(&versions, &changes))
+    }
 
-    report_indirect_allocations(&indirect_allocations, &versions.renamings, &mut arrays);
-    changes.report_followers(&mut arrays);
-    report_stale_members(&correspondence.stale_members, &mut arrays);
-    report_mentions(&versions, &changes, &scalars, &mut arrays);
-    report_storage_accesses(new, &changes, &scalars, &mut arrays);
-    report_former_arrays(&versions, &changes, &calls, &mut arrays);
-    report_redirected_uses(&versions, &mut arrays);
-    report_twin_callees(new, &changes, &calls, &mut arrays);
-    scalars.complete_reports(new, &calls, &mut arrays);
-    report_redefined_bounds(&versions, &changes, &edits, &mut arrays);
-    arrays.values_mut().for_each(|array| array.removed_uses = removed_uses.of(&array.array).len());
+    /// Lets the layouts spread from the `first` followers to all further ones, except the `frozen` arrays. Returns the
+    /// reports of the bounds that must change, and all arrays that follow.
+    pub(crate) fn complete_groups(
+        &self,
+        snapshots: [&Snapshot; 2],
+        first: &FxHashSet<EntityId>,
+        frozen: &FxHashSet<EntityId>,
+    ) -> (Vec<(EntityId, ComparedUse)>, Vec<Follower>) {
+        let (versions, mut changes) = self.deduce_layouts(snapshots);
+        let reports = changes
+            .complete_groups(&versions, first, frozen)
+            .into_iter()
+            .map(|(array, report)| (array.clone(), report));
+        let followers = changes.leads().map(|(array, lead)| Follower {
+            array: array.clone(),
+            leader: lead.leader.clone(),
+            place: lead.place.location(),
+        });
+        (reports.collect(), followers.collect())
+    }
 
-    let arrays = sorted_reports(new, &changes, arrays);
-    let mut wanted_words = changes.wanted_words(&versions, scalars.layouts().map(|(array, _)| array));
-    wanted_words.extend(followed_names.into_iter().chain(correspondence.wanted_words.iter().cloned()));
-    wanted_words.extend(names_needed_by_twins(new, &arrays));
+    /// Returns a comparison of the same units that has a verdict on each use, and no footprints.
+    fn classify<'s>(
+        &self,
+        versions: &AlignedVersions<'s>,
+        changes: &ChangedArrays<'s>,
+        calls: &ProceduresByName<'_, 's>,
+    ) -> ProgramComparison {
+        let (old, new, correspondence) = (versions.old, versions.new, &self.correspondence);
+        let mut arrays: FxHashMap<EntityId, ArrayReport> = changes.reports(new);
+        let edits = EditedValues::new(versions, changes, calls);
+        let scalars = FormerScalars::new(versions, changes);
+        let removed_uses = RemovedUses::new(versions, changes);
+        let (other_edits, followed_names, nests) =
+            report_uses(versions, changes, calls, &edits, &scalars, &removed_uses, &mut arrays);
 
-    ProgramComparison {
-        may_concern_users: !arrays.is_empty()
-            || has_lost_global_bounds(old, new)
-            || has_new_namesake(old, new)
-            || edits.redefines_global(new),
-        wanted_words,
-        arrays,
-        other_edits,
-        unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
-        footprints: footprint::compare(&versions, &changes, &calls),
-        correspondence: correspondence.clone(),
+        report_indirect_allocations(&self.indirect_allocations, &versions.renamings, &mut arrays);
+        changes.report_followers(&mut arrays);
+        report_stale_members(&correspondence.stale_members, &mut arrays);
+        report_mentions(versions, changes, &scalars, &mut arrays);
+        report_storage_accesses(new, changes, &scalars, &mut arrays);
+        report_former_arrays(versions, changes, calls, &mut arrays);
+        report_redirected_uses(versions, &mut arrays);
+        report_twin_callees(new, changes, calls, &mut arrays);
+        scalars.complete_reports(new, calls, &mut arrays);
+        report_redefined_bounds(versions, changes, &edits, &mut arrays);
+        arrays.values_mut().for_each(|array| array.removed_uses = removed_uses.of(&array.array).len());
+
+        let arrays = sorted_reports(new, changes, arrays);
+        let mut wanted_words = changes.wanted_words(versions, scalars.layouts().map(|(array, _)| array));
+        wanted_words.extend(followed_names.into_iter().chain(correspondence.wanted_words.iter().cloned()));
+        wanted_words.extend(names_needed_by_twins(new, &arrays));
+
+        ProgramComparison {
+            may_concern_users: !arrays.is_empty()
+                || has_lost_global_bounds(old, new)
+                || has_new_namesake(old, new)
+                || edits.redefines_global(new),
+            wanted_words,
+            arrays,
+            other_edits,
+            nests,
+            unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
+            footprints: Vec::new(),
+            has_uncompiled_use: false,
+            correspondence: correspondence.clone(),
+            units: self.units.clone(),
+            indirect_allocations: Arc::clone(&self.indirect_allocations),
+            kept: self.kept.clone(),
+        }
     }
 }
 
@@ -173,7 +272,8 @@ fn names_needed_by_twins(new: &Snapshot, arrays: &[ArrayReport]) -> BTreeSet<Str
 }
 
 /// Classifies the uses that a changed layout concerns, and reports the stale interface bodies and loop terms.
-/// Returns the new and the edited uses in the other statements, and the names that strided sections reach.
+/// Returns the new and the edited uses in the other statements, the names that strided sections reach, and the strided
+/// nests.
 fn report_uses<'s>(
     versions: &AlignedVersions<'s>,
     changes: &ChangedArrays<'s>,
@@ -182,8 +282,8 @@ fn report_uses<'s>(
     scalars: &FormerScalars<'s>,
     removed_uses: &RemovedUses<'s>,
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
-) -> (Vec<Provenance>, BTreeSet<String>) {
-    let mut other_edits = Vec::new();
+) -> (Vec<Provenance>, BTreeSet<String>, Vec<StridedNest>) {
+    let (mut other_edits, mut nests) = (Vec::new(), Vec::new());
     let contiguity = &Contiguity::new(calls);
     let shapes = &ShapeComparer::new([versions.old, versions.new], edits);
     for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
@@ -214,6 +314,7 @@ fn report_uses<'s>(
                 new_dimensions,
                 removed_uses,
                 index,
+                statement,
             };
             if statement.uses.iter().any(is_concerned) || loops.is_in_shifted_loop(index) {
                 compared.classify_uses(arrays);
@@ -226,8 +327,9 @@ fn report_uses<'s>(
         blame_headers(loops, changes, arrays);
         report_overwritten_slices(loops, changes, arrays);
         scalars.report_uses(loops, calls, arrays);
+        nests.extend(strided_nests(loops, changes));
     }
-    (other_edits, contiguity.take_wanted_words())
+    (other_edits, contiguity.take_wanted_words(), nests)
 }
 
 /// Reports the units that still use a variable in COMMON, although others have replaced it by a module variable.
@@ -295,8 +397,6 @@ fn report_redefined_bounds(
         }
     }
 }
-
-const SHARED_TEXT: &str = "this code means something different in another configuration or procedure";
 
 /// Sorts the uses of an array. If configurations read one use differently, only its worst verdict is retained.
 pub(crate) fn merge_meanings(array: &mut ArrayReport) {

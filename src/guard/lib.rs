@@ -19,16 +19,18 @@
 //! 2. `snapshot`: the recorded data and its algebra.
 //! 3. `record`: builds the snapshots from files.
 //! 4. `align`: finds what was renamed or moved, and matches the units, statements and dimensions of the two versions.
-//! 5. `layout`: finds the changed arrays, and classifies and repairs their uses (G001 to G006).
+//! 5. `layout`: finds the changed arrays, classifies their uses (G001 to G006), and decides their replacements.
 //! 6. `footprint`: compares the reads, ranges and formulas of assignments (G008 to G011).
 //! 7. `compare`: runs steps 4 to 6 on two snapshots.
 //! 8. `account`: reports each occurrence of a changed array's name that the comparison has not covered.
 //! 9. `influence`: follows the author's other edits, and withholds the repairs that they make unsafe.
 //! 10. `comments`: finds and updates the specification comments that are out of date (G007).
-//! 11. `findings`: runs steps 7 to 10, and turns the results into findings.
-//! 12. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
-//! 13. `index_changes`: selects the code in which the command looks for new overruns.
-//! 14. [`pairing`]: exports the pairs of steps 4 and 5.
+//! 11. `rewrite`: turns replacements into text, and interchanges loops.
+//! 12. `findings`: runs steps 7 to 11, and turns the results into findings.
+//! 13. `plan`: decides all edits of a repair before any is made ([`plan_repair`]).
+//! 14. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
+//! 15. `index_changes`: selects the code in which the command looks for new overruns.
+//! 16. [`pairing`]: exports the pairs of steps 4 and 5.
 
 mod account;
 mod align;
@@ -42,7 +44,9 @@ mod influence;
 mod layout;
 mod message;
 pub mod pairing;
+mod plan;
 mod record;
+mod rewrite;
 mod rules;
 mod scope;
 mod snapshot;
@@ -50,11 +54,12 @@ mod snapshot;
 mod unit_tests;
 
 pub use base::open_base;
-pub use compare::ProgramComparison;
+pub use compare::{Follower, Goal, ProgramComparison};
 pub use findings::by_array::{ArrayFindings, ArrayRecord, UseRecord, closing_text};
 pub use findings::causes::{Causes, add_places};
 pub use findings::{EquivalentProcedure, GuardOutcome, compare_layouts, compare_versions};
 pub use index_changes::{IndexChange, IndexChanges};
+pub use plan::{RepairLimits, RepairPlan, plan_repair};
 pub use record::affected::Reach;
 pub use record::{Guard, GuardOptions, ProgramRecorder, RecordedProgram, RecordedVersions};
 pub use rules::{STENCIL_RULES, USE_NOT_COMPARED};

@@ -105,7 +105,7 @@ them. It also reports a procedure that still takes a variable from COMMON after 
 but they do not catch swapped dimensions or shifted bounds.
 
 **Options.** `--fix --fix-code` rewrites the uses that were not edited, and the bounds of the arrays that must follow.
-It leaves a use unchanged if the order of its elements may matter.",
+`--keep NAME` stops the change at an array. Each use that is left says why.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j)") },
     good_example: UPDATED_LOOP,
     commands: &["guard"],

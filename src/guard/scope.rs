@@ -74,18 +74,27 @@ impl Scope {
         if let ProjectRest::Known { project, .. } = &self.rest { project } else { &self.named }
     }
 
-    /// Extends the scope to the users of the changed files, if a comparison without them may concern them. Returns
-    /// whether the versions must be compared again.
-    pub fn widen(&mut self, comparison: &ProgramComparison) -> bool {
-        let has_new_words = comparison.needs_words_beyond(&self.wanted_words);
-        self.wanted_words.extend(comparison.wanted_words.iter().cloned());
-        if !comparison.may_concern_users && !has_new_words {
-            return false;
+    /// Extends the scope to the users of the changed files, if a comparison without them may concern them, and then to
+    /// the branches that a `#define` turns off, if these mention a changed array. Returns whether the versions must be
+    /// compared again.
+    pub fn widen(&mut self, comparison: &ProgramComparison, recordings: &RecordedVersions) -> bool {
+        let has_new_words = !recordings.has_users_of(&comparison.wanted_words);
+        let lacks_users = recordings.has_unchanged_file && comparison.may_concern_users && self.reach != Reach::Users;
+        if has_new_words || lacks_users {
+            self.wanted_words.extend(comparison.wanted_words.iter().cloned());
+            self.reach = Reach::Users;
+            return true;
         }
 
-        let had_users = self.reach == Reach::Users;
-        self.reach = Reach::Users;
-        has_new_words || !had_users
+        let lacks_branches = comparison.has_uncompiled_use && !self.named.new.options.overrides_definitions;
+        if lacks_branches {
+            let project =
+                if let ProjectRest::Known { project, .. } = &mut self.rest { Some(&mut **project) } else { None };
+            for Versions { old, new } in project.into_iter().chain([&mut self.named]) {
+                (old.options.overrides_definitions, new.options.overrides_definitions) = (true, true);
+            }
+        }
+        lacks_branches
     }
 
     /// Replaces the current text of each file for which `overlay` returns one.

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use camfort_project::analysis::{Analysis, AnalysisState};
 use camfort_project::workspace::FileView;
+use camfort_syntax::{StatementKind, Tree};
 
 use crate::upkeep::CommentedText;
 use crate::{Check, CheckOptions, StencilOptions};
@@ -118,8 +119,12 @@ impl EditChecker {
     }
 }
 
-/// Returns whether each configuration of a file has as many statements after an edit, and no new syntax error.
+/// Returns whether each configuration of a file has no new syntax error after an edit, and as many statements. Only
+/// declarations may be added.
 fn parses_as_well(old: &FileView<'_>, new: &FileView<'_>) -> bool {
+    let others = |tree: &Tree| {
+        tree.statements.iter().filter(|statement| !matches!(statement.kind, StatementKind::TypeDeclaration(_))).count()
+    };
     old.configurations().iter().all(|old| {
         let new = if old.configuration().is_primary() {
             new.clone()
@@ -127,7 +132,8 @@ fn parses_as_well(old: &FileView<'_>, new: &FileView<'_>) -> bool {
             new.in_configuration(new.branch_model().equivalent_configuration(old.configuration()))
         };
         let (old, new) = (old.tree(), new.tree());
-        new.statements.len() == old.statements.len()
+        new.statements.len() >= old.statements.len()
+            && others(new) == others(old)
             && new.unparsed_statements().count() <= old.unparsed_statements().count()
             && new.nesting_errors.len() <= old.nesting_errors.len()
     })

@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::{self, LineChange};
-use camfort_diagnostics::{Finding, Output, Severity, paths};
-use camfort_guard::ArrayFindings;
+use camfort_diagnostics::{Finding, paths};
+use camfort_guard::RepairPlan;
 use camfort_project::workspace::{Driver, Project};
 use camfort_stencil::StencilOptions;
 use camfort_stencil::edits::{Edit, EditChecker, EditKind};
 
 use super::GuardArguments;
-use crate::fixing::{FileFixes, FixScope, accepted_by_bisection, with_fixes};
+use crate::fixing::{FileFixes, accepted_by_bisection, with_fixes};
 use crate::run::OutputSettings;
 use crate::terminal::Terminal;
 
@@ -89,40 +89,19 @@ impl EditedFiles {
             .or_insert(text);
     }
 
-    /// Applies the replacements of the findings that the user would see. Returns whether any text changed.
-    pub(super) fn repair(
-        &mut self,
-        project: &Project,
-        groups: &[ArrayFindings],
-        output: &Output,
-        is_editable: IsEditable<'_>,
-    ) -> anyhow::Result<bool> {
-        let uses = groups.iter().flat_map(|group| &group.uses);
-        let mut stale_uses: Vec<Finding> = uses.filter(|finding| finding.replacement().is_some()).cloned().collect();
-        output.levels.apply(&mut stale_uses);
-        stale_uses.retain(|finding| finding.severity >= output.lowest_severity.min(Severity::Warning));
-        // A use inside subscripts is repaired before these subscripts move.
-        stale_uses.sort_by_cached_key(|finding| (finding.location.path.clone(), finding.location.end));
-
-        let mut is_changed = false;
-        for findings in stale_uses.chunk_by(|left, right| left.location.path == right.location.path) {
-            let path = &findings[0].location.path;
-            if !is_editable(path) {
-                self.skipped_paths.insert(path.clone());
-                continue;
-            }
+    /// Makes the edits of a plan.
+    pub(super) fn repair(&mut self, project: &Project, mut plan: RepairPlan) -> anyhow::Result<()> {
+        self.skipped_paths.append(&mut plan.skipped_paths);
+        for (path, replacements) in &plan.replacements {
             let view = project.read(path)?;
             let check = |text: &[u8]| view.with_text(text.to_vec()).front_end_findings();
-            let fixes = FileFixes::new(FixScope::Code, &view, findings, &self.checker, &check);
+            let fixes = FileFixes::of_code(&view, &Vec::from_iter(replacements), &check);
             if !fixes.lines.is_empty() {
-                self.add(
-                    view.path(),
-                    EditedText { old: view.bytes().to_vec(), new: fixes.applied_to(&view, &self.checker)? },
-                );
-                is_changed = true;
+                let new = fixes.applied_to(&view, &self.checker)?;
+                self.add(view.path(), EditedText { old: view.bytes().to_vec(), new });
             }
         }
-        Ok(is_changed)
+        Ok(())
     }
 
     /// Applies the fixes of the findings about specification comments, and removes the findings that are fixed.

@@ -9,10 +9,10 @@ pub(super) mod document_schema;
 mod edits;
 mod new_findings;
 mod overruns;
+mod repair;
 mod report;
 mod same_results;
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
@@ -22,12 +22,11 @@ use camfort_diagnostics::render::quotation::printable;
 use camfort_diagnostics::{Contents, Level, Rule, Severity};
 use camfort_equivalence::ComparedResults;
 use camfort_guard::{
-    GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, STENCIL_RULES, Scope,
+    Goal, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, STENCIL_RULES, Scope,
 };
 use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
 use camfort_project::workspace::revision::{self, CloneGaps, Revision};
 use camfort_project::workspace::{Driver, Side, SourceOptions, SummaryCache};
-use camfort_semantics::identity::EntityId;
 use camfort_stencil::CheckOptions;
 use clap::{Args, ValueEnum};
 
@@ -58,13 +57,11 @@ Examples:
   camfort-rs guard --base main --fix src/   update the specifications to the new layouts
   camfort-rs guard --base main --diff --fix-code
                                             show the new subscripts of the stale uses as a diff
+  camfort-rs guard --fix --fix-code --keep buffer
+                                            repair them, and let the change stop at one array
 
 Exit status: 0 no error found, 1 an error such as a stale use, 2 the run itself failed.
 With --same-results, any change that differs or is not compared is an error.";
-
-/// The maximum number of times that the code is repaired. A use inside the subscripts of another needs its own round,
-/// and so does each link through which a layout passes.
-const MAX_REPAIR_ROUNDS: usize = 64;
 
 /// Arguments of `guard`.
 #[derive(Args, Debug)]
@@ -101,6 +98,13 @@ pub(super) struct GuardArguments {
     /// With --fix or --diff, also repair the stale uses, and the bounds of the arrays that must follow
     #[arg(long, requires = "mode")]
     pub fix_code: bool,
+    /// With --fix-code, leave an array as it is, and convert the values that meet it; NAME may be `procedure::array` or
+    /// `type%array`
+    #[arg(long, value_name = "NAME", value_delimiter = ',', requires = "fix_code")]
+    keep: Vec<String>,
+    /// With --fix-code, do not ask for confirmation if more than 20 arrays would follow
+    #[arg(long, requires = "fix_code")]
+    yes: bool,
     #[command(flatten)]
     pub exclude: ExcludeArguments,
 
@@ -246,16 +250,6 @@ fn refuse_partial_selection(option: &str, rules: &[&'static Rule], options: &Out
     Ok(())
 }
 
-/// Returns the note that lists the arrays whose layout has followed that of the `edited` ones, or an empty string.
-fn followers_note(comparison: &ProgramComparison, edited: &BTreeSet<EntityId>) -> String {
-    let arrays = comparison.changed_arrays().map(|(array, _)| array);
-    let followers = Vec::from_iter(arrays.filter(|array| !edited.contains(array)).map(EntityId::to_string));
-    if followers.is_empty() {
-        return String::new();
-    }
-    format!("note: {} followed the new layout: {}", counted(followers.len(), "array"), followers.join(", "))
-}
-
 /// A run of `guard` whose versions have been opened.
 struct GuardRun<'a> {
     driver: Driver,
@@ -274,29 +268,13 @@ impl GuardRun<'_> {
         let GuardArguments { diff, fix, fix_code, same_stencils, same_results, ref output_options, .. } =
             *self.arguments;
         let output_settings = OutputSettings::new(output_options, &self.settings, Contents::Findings, diff, fix)?;
-        let (mut recordings, mut outcome) = self.record_and_compare();
-
-        // A file that a sparse checkout omits cannot be edited.
-        let is_named = self.scope.is_named(&recordings);
-        let (exclusions, named_paths) = (self.exclusions, self.named_paths.clone());
-        let is_generated = |path: &Path| exclusions.is_generated(&named_paths, path);
-        let is_editable = |path: &Path| is_named(path) && !is_generated(path) && (diff || path.exists());
         // The repairs stay in memory until the comments have been updated for the repaired code.
         let mut edits = EditedFiles::new(&self.settings.stencils);
-        let mut edited_arrays = BTreeSet::new();
-        if fix_code {
-            let arrays = outcome.comparison.changed_arrays().filter(|&(_, is_inherited)| !is_inherited);
-            edited_arrays.extend(arrays.map(|(array, _)| array.clone()));
-            for _ in 0..MAX_REPAIR_ROUNDS {
-                let is_changed =
-                    edits.repair(&recordings.project, &outcome.groups, &output_settings.output, &is_editable)?;
-                if !is_changed {
-                    break;
-                }
-                self.scope.add_overlay(edits.overlay());
-                (recordings, outcome) = self.record_and_compare();
-            }
-        }
+        let (recordings, mut outcome) = if fix_code {
+            self.repair(&mut edits, &output_settings.output, terminal)?
+        } else {
+            self.record_and_compare()
+        };
 
         let mut results =
             same_results.map(|sameness| self.compare_results(sameness, &recordings, &mut outcome)).transpose()?;
@@ -306,14 +284,16 @@ impl GuardRun<'_> {
         let is_incomplete = self.report_gaps(&recordings, &outcome.comparison, terminal) || has_unreadable_file;
         let has_pending_repairs = diff && !edits.is_empty();
         if fix || diff {
-            edits.update_comments(&self.driver, &recordings.project, &mut outcome.comments, &is_editable)?;
+            edits.update_comments(
+                &self.driver,
+                &recordings.project,
+                &mut outcome.comments,
+                &self.editable_files(&recordings),
+            )?;
             edits.write(&output_settings, terminal)?;
         }
 
         let mut closing_lines = self.closing_lines(&outcome, &recordings, results.as_ref(), &edits);
-        if fix_code {
-            closing_lines.insert(0, followers_note(&outcome.comparison, &edited_arrays));
-        }
         let mut advice = Vec::new();
         if same_stencils && results.is_none() && outcome.comparison.changed_procedure_count() > 0 {
             advice.push("help: --same-results also tests the formulas without neighbours".to_owned());
@@ -356,6 +336,16 @@ impl GuardRun<'_> {
         })
     }
 
+    /// Returns a test for whether a file may be edited. One that a sparse checkout omits cannot be.
+    fn editable_files(&self, recordings: &RecordedVersions) -> impl Fn(&Path) -> bool {
+        let is_named = self.scope.is_named(recordings);
+        move |path| {
+            is_named(path)
+                && !self.exclusions.is_generated(&self.named_paths, path)
+                && (self.arguments.diff || path.exists())
+        }
+    }
+
     /// Records both versions and compares them, in the whole project if necessary.
     fn record_and_compare(&mut self) -> (RecordedVersions, GuardOutcome) {
         let driver = &self.driver;
@@ -378,12 +368,11 @@ impl GuardRun<'_> {
 
         self.progress.show("comparing the versions");
         let options = CheckOptions { stencils: stencils.clone(), ..CheckOptions::default() };
-        let mut outcome = camfort_guard::compare_versions(driver, &mut recordings, versions, options);
-        if recordings.has_unchanged_file {
-            let is_widened = self.scope.widen(&outcome.comparison);
-            if is_widened {
-                return self.record_and_compare();
-            }
+        let goal =
+            if self.arguments.fix_code { Goal::Repair { kept_names: &self.arguments.keep } } else { Goal::Report };
+        let mut outcome = camfort_guard::compare_versions(driver, &mut recordings, versions, options, goal);
+        if self.scope.widen(&outcome.comparison, &recordings) {
+            return self.record_and_compare();
         }
         self.scope.narrow(&mut outcome, &recordings);
         (recordings, outcome)

@@ -49,6 +49,8 @@ enum Verdict {
     Compared,
     /// The name may denote the array or this twin. If `is_nearest`, some build has the array.
     Ambiguous { twin: EntityId, is_nearest: bool },
+    /// None of the analysed configurations compiles the line.
+    Uncompiled,
     /// There is no proof for any other verdict.
     NotCompared(Message),
 }
@@ -77,6 +79,14 @@ pub(crate) fn account_for_names(
         let (doubt, message) = match verdict {
             Verdict::AnotherEntity | Verdict::Independent | Verdict::Compared => continue,
             Verdict::NotCompared(message) => (Doubt::Mention, message),
+            Verdict::Uncompiled => {
+                comparison.has_uncompiled_use = true;
+                let name = quoted(array.name());
+                (
+                    Doubt::Mention,
+                    message!("This line mentions ", name, ", but none of the analysed configurations compiles it"),
+                )
+            }
             Verdict::Ambiguous { twin, is_nearest } => {
                 // An error or a repair must not rest on a guess.
                 let is_here = |other: &Provenance| other.start == provenance.start && other.path == provenance.path;
@@ -287,15 +297,16 @@ impl SoughtArray<'_> {
         if recorded.iter().any(|other| covers_all || evidence.layouts.get(other) == Some(&layout)) {
             return Verdict::Compared;
         }
-        Verdict::NotCompared(self.doubt(occurrence))
+        if occurrence.text_kind == TextKind::Uncompiled {
+            Verdict::Uncompiled
+        } else {
+            Verdict::NotCompared(self.doubt(occurrence))
+        }
     }
 
     fn doubt(&self, occurrence: &Occurrence) -> Message {
         let name = quoted(self.array.name());
         match (occurrence.text_kind, &occurrence.referent) {
-            (TextKind::Uncompiled, _) => {
-                message!("This line mentions ", name, ", but none of the analysed configurations compiles it")
-            }
             (TextKind::Directive, _) => directive_doubt(self.array),
             (TextKind::Unparsed, _) => message!("This statement mentions ", name, " in text that is not parsed"),
             (_, Referent::Unknown) => message!("This may be a use of ", name, ", but its declaration was not found"),

@@ -451,6 +451,6 @@ pub(crate) fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) 
 }
 
 /// Returns whether the extents of two dimensions differ at most by a constant, as they do after a new halo.
-fn has_similar_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
+pub(crate) fn has_similar_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
     extent(old).zip(extent(new)).is_some_and(|(old, new)| old.has_same_terms(&new))
 }

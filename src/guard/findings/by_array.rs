@@ -7,17 +7,18 @@ use camfort_project::workspace::program::Versions;
 use camfort_semantics::identity::EntityId;
 use serde::Serialize;
 
-use super::causes::add_places;
+use super::causes::{MAX_NAMED_PLACES, add_places};
 use crate::compare::ProgramComparison;
 use crate::footprint::FootprintChange;
 use crate::footprint::edit::EditFinder;
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+use crate::layout::nests::StridedNest;
 use crate::message::{Message, fortran, message, quoted};
 use crate::record::spelling::Speller;
 use crate::rules;
 use crate::snapshot::{ArrayDeclaration, subscripts_text};
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Location, Mark, Rule, Suppressions};
+use camfort_diagnostics::{Finding, Location, Mark, Rule, Suppressions, paths};
 
 /// The description of a compared array. It accompanies the finding that precedes the array's uses.
 #[derive(Serialize, Debug)]
@@ -116,10 +117,10 @@ pub(crate) fn findings_by_array(comparison: &ProgramComparison, speller: Speller
     let worst_class =
         |array: &ArrayReport| array.uses.iter().map(|array_use| array_use.class).min().unwrap_or(UseClass::UpToDate);
     arrays.sort_by(|left, right| (worst_class(left), &left.array).cmp(&(worst_class(right), &right.array)));
-    arrays.into_iter().filter_map(|array| array_findings(array, speller)).collect()
+    arrays.into_iter().filter_map(|array| array_findings(array, &comparison.nests, speller)).collect()
 }
 
-fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
+fn array_findings(array: &ArrayReport, nests: &[StridedNest], speller: Speller<'_>) -> Option<ArrayFindings> {
     let allocation_location = array.allocation.as_ref().map(|allocation| &allocation.location);
     let declaration_location = array.new_declaration.as_ref().map(|declaration| &declaration.provenance);
     let location = allocation_location
@@ -131,10 +132,24 @@ fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFind
     let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
     heading.add_remark(use_counts_text(array));
     heading.add_record("array", &record);
+    point_to_strided_loops(&mut heading, nests.iter().filter(|nest| nest.arrays.contains(&array.array)));
     let mut uses = Vec::from_iter(array.uses.iter().map(|array_use| use_finding(array, array_use, speller)));
     // A use that is accepted for one change of its array is not accepted for the next.
     uses.iter_mut().for_each(|finding| finding.add_change(digest(&(&heading.message, &finding.message))));
     Some(ArrayFindings { array: array.array.clone(), heading: Some(heading), uses, is_harmless: array.is_harmless() })
+}
+
+/// Names the loops that run against the new layout of an array in the finding about its change.
+fn point_to_strided_loops<'n>(heading: &mut Finding, nests: impl Iterator<Item = &'n StridedNest>) {
+    let headers = BTreeSet::from_iter(nests.map(|nest| nest.innermost().location()));
+    let place =
+        |Location { path, start, .. }: &Location| format!("{}:{}:{}", paths::text(path), start.line, start.column);
+    let mut places = Vec::from_iter(headers.iter().take(MAX_NAMED_PLACES).map(place));
+    places.extend((headers.len() > MAX_NAMED_PLACES).then(|| "…".to_owned()));
+    if !headers.is_empty() {
+        let (count, places) = (counted(headers.len(), "inner loop"), places.join(", "));
+        heading.add_remark(format!("The new layout gives {count} a stride in memory, which may be slow: {places}"));
+    }
 }
 
 /// Describes the change of an array.

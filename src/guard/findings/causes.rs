@@ -17,7 +17,7 @@ use crate::rules;
 use crate::snapshot::designators::PartName;
 
 /// The number of further places that a merged finding names in its text. The JSON document has all.
-const MAX_NAMED_PLACES: usize = 3;
+pub(super) const MAX_NAMED_PLACES: usize = 3;
 
 /// The findings with equal keys are merged.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -76,6 +76,11 @@ impl Causes {
             }
         }
         causes
+    }
+
+    /// Returns the findings about wrong loop headers.
+    pub(super) fn headers(&mut self) -> impl Iterator<Item = &mut Finding> {
+        self.headers.values_mut()
     }
 
     /// Records the indices or arrays in which the footprints of a finding differ.

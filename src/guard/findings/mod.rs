@@ -8,24 +8,26 @@ pub(crate) mod causes;
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::fingerprint::without_layout;
-use camfort_diagnostics::{Finding, Location, Severity, sort_findings};
+use camfort_diagnostics::{Finding, Location, Severity, Suppressions, sort_findings};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Versions;
 use camfort_project::workspace::words::WordCache;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_stencil::CheckOptions;
+use rustc_hash::FxHashMap;
 
 use self::by_array::{ArrayFindings, changed_footprints, findings_by_array};
 use self::causes::Causes;
 use crate::account::account_for_names;
 use crate::comments::CommentChecker;
-use crate::compare::{ProgramComparison, compare};
+use crate::compare::{Goal, ProgramComparison, compare};
 use crate::influence::withhold_shifts;
-use crate::layout::repair;
+use crate::layout::array_report::{UseClass, WRONG_HEADER};
 use crate::record::affected::Reach;
 use crate::record::spelling::Speller;
 use crate::record::{Guard, GuardOptions, ProgramRecorder, RecordedVersions};
+use crate::rewrite::Rewriter;
 use crate::rules;
 
 /// The result of `guard`, without the findings that comments suppress.
@@ -53,31 +55,24 @@ pub fn compare_versions(
     recordings: &mut RecordedVersions,
     versions: &Versions,
     options: CheckOptions,
+    goal: Goal<'_>,
 ) -> GuardOutcome {
-    let mut comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot));
-    // If some users were not recorded, `Scope::widen` has the comparison repeated.
-    if has_all_users(recordings, &comparison) {
-        account_for_names(driver, recordings, versions, &mut comparison);
-    }
-    withhold_shifts(driver, recordings, versions, &mut comparison);
+    let mut comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot, goal));
+    complete_comparison(driver, recordings, versions, &mut comparison);
     let checker = CommentChecker { driver, recordings, versions, options };
     let mut comments = checker.out_of_date_findings(&comparison);
 
     let speller = Speller { new: &recordings.new.spellings, old: &recordings.old.spellings };
-    let mut groups = findings_by_array(&comparison, speller);
-    let use_findings = groups.iter_mut().flat_map(|group| &mut group.uses);
-    repair::suggest_replacements(driver, &recordings.project, &comparison.arrays, speller, use_findings);
-
     let suppressions = &mut recordings.new.suppressions;
+    let (mut groups, mut causes) = unsuppressed_findings(&comparison, speller, suppressions);
+    add_repairs(&Rewriter::new(driver, &recordings.project, speller), &comparison, goal, &mut groups, &mut causes);
+
     let mut syntax_errors = new_syntax_errors(&recordings.old.syntax_errors, &recordings.new.syntax_errors);
     if recordings.old.long_lines.is_empty() && !recordings.new.long_lines.is_empty() && !versions.old.has_long_lines() {
         syntax_errors.append(&mut recordings.new.long_lines);
     }
     syntax_errors.retain(|finding| !suppressions.suppress(finding, None));
     comments.retain(|finding| !suppressions.suppress(finding, None));
-    let mut groups = Vec::from_iter(groups.into_iter().map(|group| group.without_suppressed(suppressions)));
-    let mut causes = Causes::new(&comparison.arrays, speller);
-    causes.remove_suppressed(&mut groups, suppressions);
     let mut footprints = Vec::new();
     for (finding, difference) in changed_footprints(&comparison, speller, versions) {
         causes.add_difference(&finding, difference);
@@ -93,9 +88,63 @@ pub fn compare_versions(
     GuardOutcome { comparison, groups, causes, footprints, comments, syntax_errors, unused_suppressions }
 }
 
-/// Returns whether the users of all names that a comparison needs were recorded.
-fn has_all_users(recordings: &RecordedVersions, comparison: &ProgramComparison) -> bool {
-    !recordings.has_unchanged_file || !comparison.needs_words_beyond(&recordings.wanted_words)
+/// Adds the uses that a comparison has missed, and withholds the repairs that other edits make unsafe.
+pub(crate) fn complete_comparison(
+    driver: &Driver,
+    recordings: &RecordedVersions,
+    versions: &Versions,
+    comparison: &mut ProgramComparison,
+) {
+    // If some users were not recorded, `Scope::widen` has the comparison repeated.
+    if recordings.has_users_of(&comparison.wanted_words) {
+        account_for_names(driver, recordings, versions, comparison);
+    }
+    withhold_shifts(driver, recordings, versions, comparison);
+}
+
+/// Returns the findings about arrays and uses that no comment suppresses, and their causes.
+pub(crate) fn unsuppressed_findings(
+    comparison: &ProgramComparison,
+    speller: Speller<'_>,
+    suppressions: &mut Suppressions,
+) -> (Vec<ArrayFindings>, Causes) {
+    let groups = findings_by_array(comparison, speller).into_iter();
+    let mut groups = Vec::from_iter(groups.map(|group| group.without_suppressed(suppressions)));
+    let causes = Causes::new(&comparison.arrays, speller);
+    causes.remove_suppressed(&mut groups, suppressions);
+    (groups, causes)
+}
+
+/// Adds a replacement, or a remark that names the obstacle, to each finding whose right text is known. If the goal is
+/// a repair, the other faults get such a remark too.
+fn add_repairs(
+    rewriter: &Rewriter<'_>,
+    comparison: &ProgramComparison,
+    goal: Goal<'_>,
+    groups: &mut [ArrayFindings],
+    causes: &mut Causes,
+) {
+    let reports = || comparison.arrays.iter().flat_map(|array| &array.uses);
+    let is_repair = matches!(goal, Goal::Repair { .. });
+    let explained =
+        reports().filter(|report| report.repair.is_some() || is_repair && report.class != UseClass::UpToDate);
+    let explained = FxHashMap::from_iter(explained.map(|report| (report.location.location(), report)));
+    let rewriting = rewriter.write(reports(), &[]);
+    let obstacle = rewriting.obstacles(reports());
+
+    for finding in
+        groups.iter_mut().flat_map(|group| &mut group.uses).filter(|finding| finding.rule != &rules::USE_FOLLOWS)
+    {
+        let Some(report) = explained.get(&finding.location) else { continue };
+        match (obstacle(report), rewriting.suggestion(report)) {
+            (Some(obstacle), _) => finding.add_remark(format!("No automatic fix: {obstacle}")),
+            (None, Some(suggestion)) => finding.suggestions.push(suggestion.clone()),
+            (None, None) => finding.set_help("`--fix --fix-code` repairs this use"),
+        }
+    }
+    if is_repair {
+        causes.headers().for_each(|finding| finding.add_remark(format!("No automatic fix: {WRONG_HEADER}")));
+    }
 }
 
 /// Compares only the layouts of two versions. Returns the findings that no comment suppresses, without any fixes.
@@ -112,8 +161,8 @@ pub fn compare_layouts(driver: &Driver, versions: &Versions, options: GuardOptio
             progress: &mut |_, _, _| (),
         };
         let mut recordings = recorder.record_with_base(versions);
-        let comparison = compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot);
-        if has_all_users(&recordings, &comparison) {
+        let comparison = compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot, Goal::Report);
+        if recordings.has_users_of(&comparison.wanted_words) {
             break (recordings, comparison);
         }
         words.extend(comparison.wanted_words);

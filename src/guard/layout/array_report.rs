@@ -5,7 +5,7 @@ use camfort_semantics::code::Code;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use rustc_hash::FxHashMap;
 
-use super::repair::UseRepair;
+use super::replacement::{Obstacle, UseEdit, UseRepair};
 use crate::align::dimensions::LayoutChange;
 use crate::message::Message;
 use crate::snapshot::affine::SymbolicSubscript;
@@ -71,6 +71,26 @@ pub(crate) enum Doubt {
     Twin,
 }
 
+impl Doubt {
+    fn obstacle(self) -> Obstacle {
+        match self {
+            Doubt::Layout => "the new layout is not known",
+            Doubt::MovedUse | Doubt::Subscripts => "the subscripts may already suit the new layout",
+            Doubt::Reach => "the elements that it needs may no longer exist",
+            Doubt::Elements | Doubt::Intrinsic => "no section or conversion can take the place of the array here",
+            Doubt::Iterations => "the new layout does not show which values the iterations must share",
+            Doubt::Shapes | Doubt::SharedBounds => "the bounds of the arrays that meet here could not be compared",
+            Doubt::Strides => "the elements may have to stay next to each other in memory",
+            Doubt::Callee => "the callee may depend on the order of the elements in memory",
+            Doubt::Mention => "this is not a use whose subscripts can be rewritten",
+            Doubt::Twin => "the name may denote another array",
+        }
+    }
+}
+
+/// The obstacle to the repair of a loop whose header is to blame.
+pub(crate) const WRONG_HEADER: Obstacle = "either the range of the loop or its subscripts must change";
+
 /// A cause that several reports may share. They then become one finding.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Cause {
@@ -101,7 +121,7 @@ pub(crate) struct ComparedUse {
     pub evidence: Vec<(Provenance, Message)>,
     pub(crate) cause: Option<Cause>,
     pub statement_location: Provenance,
-    /// The repair of a stale use, if all its new subscripts are known.
+    /// The repair of the fault or the obstacle to it, if the right text is known.
     pub repair: Option<UseRepair>,
     /// The preprocessor branch of a declaration, or of a use with subscripts.
     pub(crate) branch: Option<u64>,
@@ -133,6 +153,26 @@ impl ComparedUse {
     pub(crate) fn has_stale_subscripts(&self) -> bool {
         let is_stale = self.class == UseClass::Stale && !self.wrong_subscripts.is_empty();
         is_stale || self.cause == Some(Cause::Doubt(Doubt::Subscripts))
+    }
+
+    /// Returns the edits of the repair. There are none if it has an obstacle.
+    pub(crate) fn edits(&self) -> &[UseEdit] {
+        self.repair.iter().flatten().next().map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the reason why a fault has no [`repair`](Self::repair) at all.
+    pub(crate) fn missing_repair(&self) -> Obstacle {
+        match (self.class, &self.cause) {
+            (UseClass::UnexplainedChange, _) => "the use was edited, and only its author knows what was meant",
+            (_, Some(Cause::Callee(_))) => {
+                "the callee has no source or is not determined, so the layout that it expects is unknown"
+            }
+            (_, Some(Cause::Header { .. })) => WRONG_HEADER,
+            (_, Some(Cause::Bounds(_))) => "the arrays that meet here cannot be given one layout",
+            (_, Some(Cause::Doubt(doubt))) => doubt.obstacle(),
+            (UseClass::ArgumentMismatch, None) => "the argument and its dummy array cannot be given one layout",
+            (_, None) => "the new layout does not determine the right text",
+        }
     }
 
     pub(crate) fn not_compared<'u>(
@@ -178,8 +218,6 @@ pub(crate) struct ArrayReport {
     /// Whether the new layout says which elements are the old ones. For a dummy array, its callers or its bounds must
     /// confirm that.
     pub(crate) is_settled: bool,
-    /// Whether the array has its old bounds, and takes its new layout from an array that it meets.
-    pub(crate) is_inherited: bool,
     /// Whether a list gives the elements their initial values.
     pub(crate) has_table: bool,
 }
@@ -216,7 +254,6 @@ impl ArrayReport {
             uses: Vec::new(),
             removed_uses: 0,
             is_settled: false,
-            is_inherited: false,
             has_table: false,
         })
     }

@@ -61,13 +61,17 @@ impl NewExtent<'_, '_> {
         }
 
         // Dimension 2 of `x` is the first of the value `x(i,:)`.
-        let dimension = (0..self.dimension).filter(|&earlier| array_use.spans(earlier)).count();
+        let Some(dimension) = array_use.axes().iter().position(|&axis| axis == self.dimension) else { return false };
         match &array_use.role {
             // `x = 2*x` gives each old element the same value as before.
             UseKind::Read | UseKind::Write => {
                 let mut operands = statement.uses.iter().filter(|other| array_use.is_combined_with(other));
-                !array_use.operands.has_unknown_shape
-                    && operands.all(|other| other.array == array_use.array && other.subscripts == array_use.subscripts)
+                let is_same = |other: &ArrayUse| {
+                    other.array == array_use.array
+                        && other.subscripts == array_use.subscripts
+                        && other.axis_order == array_use.axis_order
+                };
+                !array_use.operands.has_unknown_shape && operands.all(is_same)
             }
             UseKind::Inquiry(name, number) => {
                 let is_constant = *number != 0;

@@ -24,6 +24,7 @@ use crate::snapshot::{ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind};
 const MAX_DEPTH: usize = 4;
 
 /// A call that may allocate an array, and that is not treated as an allocation.
+#[derive(Debug)]
 pub(crate) struct IndirectAllocation {
     array: EntityId,
     unit: UnitPath,

@@ -7,7 +7,6 @@ use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
 use super::array_report::{Cause, ComparedUse, UseClass};
-use super::repair::Replacement;
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::nearest_file;
@@ -145,16 +144,10 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         }
 
         let Some([procedure]) = self.definitions.get(&body.public_path).map(Vec::as_slice) else { return Vec::new() };
-        let names = procedure.dummies.iter().zip(&body.dummies).chain(procedure.result.iter().zip(&body.result));
-        let mut reports = Vec::new();
-        for (name, name_in_body) in names {
-            if let Some(declaration) = body.declaration(&body.path.entity(name_in_body))
-                && let Some(report) = self.stale_interface_array((body, declaration), procedure, name)
-            {
-                reports.push((&declaration.array, report));
-            }
-        }
-        reports
+        let report = |(name, declaration): (&str, &'s ArrayDeclaration)| {
+            Some((&declaration.array, self.stale_interface_array((body, declaration), procedure, name)?))
+        };
+        interface_arrays(procedure, body).filter_map(report).collect()
     }
 
     /// Compares an array of an interface body with the array `name` of its procedure.
@@ -197,14 +190,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             " in ",
             quoted(body.path.name())
         );
-        let has_names = layout
-            .bounds
-            .iter()
-            .any(|change| change.constant_growth().is_none() || change.shift.as_constant().is_none());
-        let is_exact = body_layout.is_identity() && !has_names && self.changes.is_implied_by_bounds(array);
-        let bounds = if is_exact { required } else { None };
-        let repair = bounds.map(|bounds| Ok(Replacement::of_bounds(&layout, [&declaration.bounds, &bounds])));
-        Some(ComparedUse { repair, ..ComparedUse::new(UseClass::Stale, &declaration.provenance, &body.path, reason) })
+        Some(ComparedUse::new(UseClass::Stale, &declaration.provenance, &body.path, reason))
     }
 
     /// Returns whether a use is passed to a dummy array that takes only its elements, and not its bounds.
@@ -216,6 +202,15 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     pub(crate) fn dummy_layout(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> Option<LayoutChange> {
         Some(self.changes.layout(&self.dummy(unit, array_use)?.1.array, 0))
     }
+}
+
+/// Returns the dummy arrays and the result that an interface body declares, each with its name in the procedure.
+pub(super) fn interface_arrays<'s>(
+    procedure: &'s UnitSnapshot,
+    body: &'s UnitSnapshot,
+) -> impl Iterator<Item = (&'s str, &'s ArrayDeclaration)> {
+    let names = procedure.dummies.iter().zip(&body.dummies).chain(procedure.result.iter().zip(&body.result));
+    names.filter_map(|(name, name_in_body)| Some((name.as_str(), body.declaration(&body.path.entity(name_in_body))?)))
 }
 
 pub(super) fn procedures_by_name(snapshot: &Snapshot) -> Procedures<'_> {

@@ -4,7 +4,7 @@ use camfort_semantics::identity::EntityId;
 
 use super::ChangedArrays;
 use super::array_report::{ComparedUse, UseClass};
-use super::repair::Replacement;
+use super::replacement::{Purpose, Replacement, UseEdit};
 use crate::align::dimensions::LayoutChange;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::SymbolicSubscript;
@@ -36,7 +36,8 @@ pub(super) fn compare_directive(
     let message = message!(new_text, " was not updated: the new layout requires ", expected_text);
     let is_exact =
         changes.is_implied_by_bounds(array) && layout.bounds.iter().all(|change| change.shift.as_constant().is_some());
-    let repair = is_exact.then(|| Ok(Replacement::of_subscripts(layout, [old, expected])));
+    let replacement = Replacement::of_list(layout, [old, expected]);
+    let repair = is_exact.then(|| Ok(vec![UseEdit::new(array, &mention.provenance, Purpose::Subscripts, replacement)]));
     (new == old).then(|| ComparedUse { repair, ..report(UseClass::Stale, message) })
 }
 

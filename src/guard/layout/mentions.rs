@@ -10,6 +10,7 @@ use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
 use super::array_report::{ArrayReport, ComparedUse, Doubt};
+use super::callers::IndirectCalls;
 use super::directives::compare_directive;
 use super::scalars::FormerScalars;
 use crate::align::AlignedVersions;
@@ -18,7 +19,7 @@ use crate::align::disambiguate::shared_identity;
 use crate::align::twins::TwinIndex;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::designators::PartName;
-use crate::snapshot::{Mention, MentionKind, UnitSnapshot};
+use crate::snapshot::{ArrayUse, Mention, MentionKind, UnitSnapshot};
 
 /// Reports each mention that may concern a changed array.
 pub(crate) fn report_mentions(
@@ -38,11 +39,16 @@ pub(crate) fn report_mentions(
         }
     }
 
+    if by_name.is_empty() {
+        return;
+    }
+
     let mut twins = TwinIndex::new(program);
+    let indirect_calls = &IndirectCalls::new(program);
     for (unit, pairs) in program.units.iter().zip(&versions.statements) {
         for mention in &unit.mentions {
             for changed_array in by_name.get(&mention.name.borrowed()).into_iter().flatten() {
-                if let Some(message) = changed_array.doubt(mention, unit, changes) {
+                if let Some(message) = changed_array.doubt(mention, unit, changes, indirect_calls) {
                     let ChangedArray { array, layout, .. } = *changed_array;
                     if twins.declaring(array).hides(array, &unit.file) {
                         continue;
@@ -108,7 +114,13 @@ impl ChangedArray<'_> {
     }
 
     /// Returns the message for a mention in a unit, if the mention may depend on the old layout.
-    fn doubt(&self, mention: &Mention, unit: &UnitSnapshot, changes: &ChangedArrays<'_>) -> Option<Message> {
+    fn doubt<'s>(
+        &self,
+        mention: &'s Mention,
+        unit: &UnitSnapshot,
+        changes: &ChangedArrays<'_>,
+        indirect_calls: &IndirectCalls<'s>,
+    ) -> Option<Message> {
         let name = self.array.name();
         if !self.may_be_meant(&mention.kind) {
             return None;
@@ -154,33 +166,44 @@ impl ChangedArray<'_> {
             MentionKind::Finalized if has_same_name && is_reshaped && unit.declares(self.array) => {
                 message!(quoted(&name), " may be passed to a final procedure, which may depend on the old layout")
             }
-            MentionKind::Procedure | MentionKind::FunctionResult(_)
-                if is_owner && (is_reshaped || changes.has_deferred_shape(self.array)) =>
-            {
-                self.doubt_about_call(&mention.kind, is_reshaped)?
+            _ if !is_owner || !is_reshaped && !changes.has_deferred_shape(self.array) => return None,
+            MentionKind::FunctionResult(function) if self.is_result() && self.unit?.public_path == *function => {
+                if self.is_compared_at(mention, unit, changes) {
+                    return None;
+                }
+                message!(
+                    "The result of ",
+                    quoted(owner),
+                    if is_reshaped { " has a new shape" } else { " has new bounds" }
+                )
+            }
+            kind if kind.is_indirect_call() && indirect_calls.exposes(mention, self.unit?, self.array, self.layout) => {
+                self.doubt_about_call()?
             }
             _ => return None,
         })
     }
 
-    /// Returns the message for a mention of the array's procedure, if the array is a dummy argument or the result.
-    fn doubt_about_call(&self, kind: &MentionKind, is_reshaped: bool) -> Option<Message> {
-        let procedure = self.unit?;
-        let name = self.array.name();
-        let owner = quoted(self.array.owner_name());
-        let is_result = procedure.result.as_deref() == Some(name);
-        if let MentionKind::FunctionResult(function) = kind {
-            let change = if is_reshaped { " has a new shape" } else { " has new bounds" };
-            return (is_result && procedure.public_path == *function)
-                .then(|| message!("The result of ", owner, change));
-        }
+    fn is_result(&self) -> bool {
+        self.unit.is_some_and(|procedure| procedure.result.as_deref() == Some(self.array.name()))
+    }
 
-        // The calls through a procedure variable or an overridden binding cannot all be found.
-        let subject = message!("This may lead to a call of ", owner);
-        if procedure.has_dummy(name) {
+    /// Returns whether the call in a mention is a use that has the layout of this result.
+    fn is_compared_at(&self, call: &Mention, unit: &UnitSnapshot, changes: &ChangedArrays<'_>) -> bool {
+        let mut results = unit.uses().filter(|result| result.is_result && result.public_name() == call.name.text());
+        let is_here = |result: &ArrayUse| result.provenance.location().encloses(&call.provenance.location());
+        self.layout.old_rank > 0
+            && results.any(|result| is_here(result) && changes.layout(&result.array, 0) == *self.layout)
+    }
+
+    /// Returns the message for a call that is not compared, if the array is a dummy argument or the result.
+    fn doubt_about_call(&self) -> Option<Message> {
+        let name = self.array.name();
+        let subject = message!("This may lead to a call of ", quoted(self.array.owner_name()));
+        if self.unit?.has_dummy(name) {
             return Some(message!(subject, ", whose argument for ", quoted(&name), " could not be compared"));
         }
-        is_result.then(|| message!(subject, ", whose result has a new layout"))
+        self.is_result().then(|| message!(subject, ", whose result has a new layout"))
     }
 }
 

@@ -12,12 +12,14 @@
 //! 3. [`scalars`] checks the scalars that became arrays, [`removed_uses`] the new uses, and [`directives`] the
 //!    subscripts in directives. [`mentions`], [`storage`], [`namesakes`] and [`removed_dimensions`] report the places
 //!    that cannot be compared.
-//! 4. [`headers`] finds the loop headers that explain several faults, and [`repair`] writes the replacements.
+//! 4. [`headers`] finds the loop headers that explain several faults, and [`nests`] the loops that a swap has made
+//!    strided. A fault gets a [`replacement`] if one is known to remove it.
 
 pub(crate) mod agreement;
 pub(crate) mod array_report;
 mod assumed_shapes;
 pub(crate) mod callee_allocations;
+mod callers;
 pub(crate) mod calls;
 mod changes;
 mod constants;
@@ -30,19 +32,20 @@ pub(crate) mod headers;
 pub(crate) mod loops;
 pub(crate) mod mentions;
 pub(crate) mod namesakes;
+pub(crate) mod nests;
 pub(crate) mod new_dimensions;
 mod ranges;
 pub(crate) mod removed_dimensions;
 pub(crate) mod removed_uses;
-pub(crate) mod repair;
+pub(crate) mod replacement;
 pub(crate) mod scalars;
 mod sections;
 mod shape;
 pub(crate) mod statement;
 pub(crate) mod storage;
-mod subscripts;
+pub(crate) mod subscripts;
 
-pub(crate) use self::changes::ChangedArrays;
+pub(crate) use self::changes::{ChangedArrays, KeptArrays};
 use camfort_semantics::identity::EntityId;
 
 use crate::snapshot::affine::SymbolicSubscript;

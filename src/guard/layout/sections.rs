@@ -7,10 +7,11 @@ use std::sync::Arc;
 
 use super::array_report::{Doubt, UseClass};
 use super::subscripts::{UseMessage, UsePair, UseVerdict};
+use crate::align::dimensions::Growth;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, last_index, minus, plus_scaled};
-use crate::snapshot::footprints::{inquiry_atom, swept_range};
-use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
+use crate::snapshot::footprints::{inquiry_atom, swept_range, triplet};
+use crate::snapshot::{ArrayUse, ImpliedLoop, LoopBounds, UseKind};
 
 /// An old use in the form of its new version.
 pub(super) struct ConvertedUse {
@@ -70,7 +71,7 @@ struct SectionAxis {
 
 /// Returns the axes of an old use, unless one of them is a vector subscript or was removed.
 fn section_axes(pair: UsePair<'_>) -> Option<Vec<SectionAxis>> {
-    let spanned_dimensions = (0..pair.layout.old_rank).filter(|&dimension| pair.old.spans(dimension));
+    let spanned_dimensions = pair.old.axes().into_iter().filter(|&dimension| dimension < pair.layout.old_rank);
     spanned_dimensions.map(|dimension| section_axis(pair, dimension)).collect()
 }
 
@@ -102,9 +103,50 @@ fn loop_index<'u>(
     Some((index, loops.iter().find(|around| index.atoms().any(|atom| atom.as_variable() == Some(&*around.variable)))?))
 }
 
+/// Returns the new loops around a use, outermost first. The items of an I/O list may give one variable several ranges.
+fn added_loops(pair @ UsePair { new, loop_change, .. }: UsePair<'_>) -> Vec<LoopBounds> {
+    let outer = loop_change.added_loops.iter().filter(|around| !has_implied_loop(new, around));
+    outer.chain(added_implied_loops(pair).map(|around| &around.control)).cloned().collect()
+}
+
+fn has_implied_loop(array_use: &ArrayUse, around: &LoopBounds) -> bool {
+    array_use.implied_loops.iter().any(|other| other.control.variable == around.variable)
+}
+
+fn added_implied_loops(UsePair { old, new, .. }: UsePair<'_>) -> impl Iterator<Item = &ImpliedLoop> {
+    new.implied_loops.iter().filter(|around| !has_implied_loop(old, &around.control))
+}
+
+/// Returns whether the new `loops` around an I/O item transfer its elements as its section did: the first dimension
+/// in the innermost loop, in the same direction, once each, and with no other item between them.
+fn keeps_order_of_transfer(pair: UsePair<'_>, axes: &[SectionAxis], loops: &[LoopBounds]) -> bool {
+    let one = SymbolicSum::constant(1);
+    let mut depths = Vec::new();
+    for axis in axes.iter().rev() {
+        let indexing = loop_index(pair.new, axis.new_dimension, loops);
+        if let Some((index, LoopBounds { variable, bounds })) = indexing
+            && let SymbolicSubscript::Section(.., step) = &**bounds
+        {
+            let factor = index.coefficient(&Atom::variable(variable));
+            if plus_scaled(&SymbolicSum::default(), factor, step.as_ref().unwrap_or(&one))
+                != *axis.stride.as_ref().unwrap_or(&one)
+            {
+                return false;
+            }
+        }
+        depths.push(
+            indexing.and_then(|(_, indexing)| loops.iter().position(|around| around == indexing)).unwrap_or(usize::MAX),
+        );
+    }
+    let is_used = |around: &ImpliedLoop| depths.iter().any(|&depth| loops.get(depth) == Some(&around.control));
+    let mut inner_loops =
+        pair.new.implied_loops.iter().skip_while(|around| has_implied_loop(pair.old, &around.control));
+    depths.is_sorted() && added_implied_loops(pair).all(is_used) && inner_loops.all(|around| around.has_one_item)
+}
+
 /// Rewrites the sections of an old use as the indices that the guide's new loops give them.
 fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse> {
-    let loops = &pair.loop_change.added_loops;
+    let loops = &added_loops(pair);
     let axes = section_axes(pair)?;
     if axes.is_empty() || loops.is_empty() || pair.is_bounds() {
         return None;
@@ -151,14 +193,7 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
             converted.range_verdict = Some(UseVerdict::not_compared(Doubt::Subscripts, message));
         }
     }
-    // I/O transfers a section with its first dimension in the innermost loop.
-    let depth = |axis: &SectionAxis| {
-        let (_, indexing_loop) = loop_index(pair.new, axis.new_dimension, loops)?;
-        loops.iter().position(|around| around == indexing_loop)
-    };
-    if pair.new.role == UseKind::InputOutput
-        && !axes.iter().rev().map(|axis| depth(axis).unwrap_or(usize::MAX)).is_sorted()
-    {
+    if pair.new.role == UseKind::InputOutput && !keeps_order_of_transfer(pair, &axes, loops) {
         let message = message!("I/O of ", quoted(&pair.new.text()), " now transfers the elements in another order");
         converted.range_verdict = Some(UseVerdict::not_compared(Doubt::Elements, message));
     }
@@ -174,8 +209,10 @@ fn range_verdict(
 ) -> Option<UseVerdict> {
     let SymbolicSubscript::Section(Some(first), Some(last), stride) = range else { return None };
     let is_same = *first == axis.first && *stride == axis.stride && lengths.contains(&&minus(last, first));
+    let is_same = is_same
+        || *range == triplet(axis.first.clone(), plus_scaled(&axis.first, 1, &axis.length), axis.stride.clone());
     // Further statements may assign the other elements. The footprints compare the range of an unchanged array.
-    if is_same || !pair.layout.moves_indices() {
+    if is_same || !pair.layout.moves_indices() || covers_section(pair, axis, range) {
         return None;
     }
     let message = message!(
@@ -189,6 +226,15 @@ fn range_verdict(
         wrong_subscripts: vec![(axis.new_dimension, Message::default())],
         ..UseVerdict::not_compared(Doubt::Subscripts, message)
     })
+}
+
+/// Returns whether a range of old indices has the elements of a section, although it is written with LBOUND or UBOUND.
+fn covers_section(pair: UsePair<'_>, axis: &SectionAxis, range: &SymbolicSubscript) -> bool {
+    let shift = &pair.layout.bounds[axis.new_dimension].shift;
+    let Some(mut subscripts) = pair.new.values.as_deref().map(<[_]>::to_vec) else { return false };
+    subscripts[axis.new_dimension] = range.map(&|index| plus_scaled(index, 1, shift));
+    let new = &ArrayUse { subscripts: Some(subscripts.into()), ..pair.new.clone() };
+    UsePair { new, ..pair }.growth(axis.new_dimension) == Some(Growth::default())
 }
 
 /// A dimension that a removed loop indexed, and that the new use spans.
@@ -210,6 +256,7 @@ fn swept_dimensions<'u>(pair: UsePair<'u>, removed_loops: &'u [LoopBounds]) -> V
             dimensions.push(SweptDimension { old_dimension, new_dimension, loop_variable: variable, range });
         }
     }
+    dimensions.sort_by_key(|swept| pair.new.axes().iter().position(|&axis| axis == swept.new_dimension));
     dimensions
 }
 

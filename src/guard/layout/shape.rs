@@ -6,7 +6,7 @@
 use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass, ResultShape};
 
 use super::array_report::{Doubt, UseClass};
-use super::repair::Replacement;
+use super::replacement::Replacement;
 use super::subscripts::{LoopChange, UsePair, UseVerdict};
 use crate::align::dimensions::{BoundsChange, Growth, LayoutChange};
 use crate::message::{message, quoted};
@@ -49,7 +49,7 @@ pub(super) struct ShapeChange {
 impl ShapeChange {
     pub(super) fn new(pair: UsePair<'_>) -> Self {
         let UsePair { old, new, layout, .. } = pair;
-        let old_dimensions: Vec<usize> = (0..layout.old_rank).filter(|&dimension| old.spans(dimension)).collect();
+        let old_dimensions = Vec::from_iter(old.axes().into_iter().filter(|&dimension| dimension < layout.old_rank));
         let axis = |dimension: usize| {
             let old_dimension = layout.old_dimensions[dimension];
             let change = &layout.bounds[dimension];
@@ -66,19 +66,19 @@ impl ShapeChange {
                 bounds: change.clone(),
             }
         };
-        let axes = (0..layout.rank()).filter(|&dimension| new.spans(dimension)).map(axis).collect();
+        let axes = new.axes().into_iter().filter(|&dimension| dimension < layout.rank()).map(axis).collect();
         let loses_slices = layout.loses_slices && layout.dropped_dimensions().iter().any(|&lost| old.spans(lost));
         ShapeChange { axes, old_rank: old_dimensions.len(), loses_slices }
     }
 
-    /// Returns the change that a stale use will have once its subscripts have moved, unless its array is resized.
+    /// Returns the change that a stale use will have once its subscripts have moved.
     pub(super) fn after_repair(old: &ArrayUse, layout: &LayoutChange) -> Option<Self> {
         let values = old.subscripts.as_deref().and_then(|subscripts| layout.moved_subscripts(subscripts))?;
         let spanned = layout.common_dimensions().into_iter().filter(|&(dimension, _)| old.spans(dimension));
         let spanned_dimensions = spanned.map(|(_, dimension)| 1_u16.unbounded_shl(dimension as u32)).sum();
         let new = &ArrayUse { subscripts: Some(values.into()), spanned_dimensions, ..old.clone() };
-        let pair = UsePair { old, new, layout, bounds: None, loop_change: &LoopChange::default(), may_resize: false };
-        (!layout.is_resized()).then(|| ShapeChange::new(pair))
+        let pair = UsePair { old, new, layout, bounds: None, loop_change: &LoopChange::default(), may_resize: true };
+        Some(ShapeChange::new(pair))
     }
 
     /// Returns the change of a whole array with some layout.
@@ -257,7 +257,8 @@ impl ShapeChange {
             Some(position) if dimension == *old_dimension => {
                 // The result of `sum(a, 2)` has another rank if `a` has.
                 let is_enough = is_inquiry(name) || self.axes.len() == self.old_rank;
-                let repair = is_enough.then_some(Replacement::Dimension(position + 1));
+                let dimension = Some(position as u32 + 1);
+                let repair = is_enough.then(|| Replacement { dimension, ..Replacement::default() });
                 return UseVerdict { repair, ..stale(format!("is now dimension {}", position + 1)) };
             }
             None if dimension == *old_dimension && old_position < self.old_rank => {

@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 
 use super::BoundsPair;
 use super::array_report::{Cause, Doubt, UseClass};
-use super::repair::{NewSubscript, Replacement};
+use super::replacement::{NewSubscript, Replacement};
 use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{
@@ -19,7 +19,7 @@ use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind, subscripted};
 
 /// The intrinsic functions that give the lower and the upper end of a dimension.
-pub(super) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
+pub(crate) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
 
 /// The explanation of a verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -437,17 +437,10 @@ impl<'s> UsePair<'s> {
     ) -> Option<Replacement> {
         let subscript = |(dimension, expected): (usize, &Option<SymbolicSubscript>)| {
             let position = if is_in_old_order { self.layout.old_dimensions[dimension]? } else { dimension };
-            let current_subscript = new_subscripts.get(position)?;
-            let expected = expected.as_ref()?;
-            if current_subscript == expected {
-                return Some(NewSubscript { stale_position: Some(position), text: None });
-            }
-            // The expected text comes from the old version, and has lost the blanks of any character constant.
-            let text = Code::new(expected);
-            let is_valid = self.loop_change.renamings.is_empty() && !text.as_str().contains(['\'', '"']);
-            is_valid.then_some(NewSubscript { stale_position: Some(position), text: Some(text) })
+            Some(NewSubscript::between(position, [new_subscripts.get(position)?, expected.as_ref()?]))
         };
-        expected.iter().enumerate().map(subscript).collect::<Option<_>>().map(Replacement::Subscripts)
+        let list = expected.iter().enumerate().map(subscript).collect::<Option<_>>()?;
+        Some(Replacement { list, ..Replacement::default() })
     }
 }
 

@@ -100,7 +100,7 @@ pub(crate) fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &F
         UseKind::Argument(procedure, _) if changed_words.defines(procedure.text()) => true,
         // The bounds may depend on a changed file.
         UseKind::Allocate => true,
-        _ if changed_words.defines(array_use.array.name()) => true,
+        _ if changed_words.defines(array_use.public_name()) => true,
         _ => {
             let is_local = array_use.array.unit().is_some_and(|owner| roots.contains(owner.root()));
             !is_local && changed_words.contains(array_use.array.name())

@@ -2,7 +2,7 @@
 
 use camfort_project::program::calls::{Designation, designate_specific};
 use camfort_semantics::identity::UnitPath;
-use camfort_semantics::names::{SpecificProcedure, module_identifier};
+use camfort_semantics::names::{SpecificName, SpecificProcedure, SymbolId, module_identifier};
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_syntax::{Tree, UnitId, UnitKind};
 
@@ -20,12 +20,25 @@ impl FileRecorder<'_> {
                 UnitPath::top_level(name)
             }
             // At most an interface body has this path, so a namesake is not taken for the target.
-            Designation::Variable(symbol) => {
-                let variable = self.identity(symbol);
-                variable.unit()?.child(variable.name())
-            }
+            Designation::Variable(symbol) => self.interface_body_path(symbol)?,
             Designation::Doubtful(_) | Designation::Unknown => return None,
         })
+    }
+
+    /// Returns the path of the unit that declares the arrays of a procedure for its callers: the procedure itself, or
+    /// an interface body. Returns `None` for a dummy procedure or a pointer.
+    pub(super) fn declaring_path(&self, procedure: SpecificProcedure<'_>) -> Option<UnitPath> {
+        match (procedure.name, designate_specific(&self.procedures, procedure)) {
+            (_, Designation::Variable(_)) => None,
+            (SpecificName::Symbol(symbol), _) if procedure.interface?.is_external => self.interface_body_path(symbol),
+            _ if procedure.interface?.is_external => None,
+            _ => self.callee_path(procedure),
+        }
+    }
+
+    fn interface_body_path(&self, procedure: SymbolId) -> Option<UnitPath> {
+        let entity = self.identity(procedure);
+        Some(entity.unit()?.child(entity.name()))
     }
 }
 

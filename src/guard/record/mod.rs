@@ -268,6 +268,11 @@ impl RecordedVersions {
         [&self.old, &self.new].iter().any(|version| version.configurations.contains_key(&file.name))
     }
 
+    /// Returns whether the users of some names were all recorded.
+    pub(crate) fn has_users_of(&self, words: &BTreeSet<String>) -> bool {
+        !self.has_unchanged_file || words.is_subset(&self.wanted_words)
+    }
+
     /// Returns a `Speller`, which restores the letter case of names from both program versions.
     pub(crate) fn speller(&self) -> Speller<'_> {
         Speller { new: &self.new.spellings, old: &self.old.spellings }

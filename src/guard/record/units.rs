@@ -163,7 +163,7 @@ impl<'t> FileRecorder<'t> {
     }
 
     /// Returns the names in some parts of a reference, without their subscripts: `grid%t`.
-    pub(super) fn path(&self, parts: &[Part]) -> String {
+    pub(crate) fn path(&self, parts: &[Part]) -> String {
         Vec::from_iter(parts.iter().map(|part| self.text(part.name.name))).join("%")
     }
 

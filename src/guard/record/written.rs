@@ -126,7 +126,21 @@ impl FileRecorder<'_> {
         let file = texts.text_at(span.start);
         let line = text_hash(file.line(file.line_at(span.start)));
         let constants = names_in_list(bounds).filter_map(|name| self.integer_constant(id, name)).collect();
-        WrittenBounds { text: self.texts.intern(text), line, branch: self.branch_at(span.start), constants }
+        let entity = |name| {
+            let symbol = self.resolved.symbol_at(id, self.tree.names.get(name)?)?;
+            Some((self.texts.intern(name), self.identity(symbol)))
+        };
+        let entities = names_in_list(bounds).filter_map(entity).collect();
+        let may_have_macro =
+            self.tree.is_from_macro(id) && !text.eq_ignore_ascii_case(subscripts_text(bounds).as_str());
+        WrittenBounds {
+            text: self.texts.intern(text),
+            may_have_macro,
+            line,
+            branch: self.branch_at(span.start),
+            constants,
+            entities,
+        }
     }
 
     /// Returns a name with its value, if it is an integer constant in a statement.

@@ -286,6 +286,15 @@ impl SymbolicSubscript {
         }
     }
 
+    /// Returns the expressions before and after the colon, where they are written. A single index counts as the second.
+    pub(crate) fn ends(&self) -> [Option<&SymbolicSum>; 2] {
+        match self {
+            SymbolicSubscript::Index(index) => [None, Some(index)],
+            SymbolicSubscript::Section(lower, upper, _) => [lower.as_ref(), upper.as_ref()],
+            SymbolicSubscript::Star(lower) => [lower.as_ref(), None],
+        }
+    }
+
     /// Returns a declared or allocated dimension as `lower:upper`.
     pub(crate) fn with_lower_bound(&self) -> Self {
         SymbolicSubscript::Section(Some(self.lower()), self.upper().cloned(), None)

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use camfort_semantics::identity::{DerivedTypeId, EntityId, UnitPath};
 
-use super::Provenance;
 use super::affine::SymbolicSubscript;
 use super::designators::PartName;
 use super::storage::StorageAccess;
+use super::{ArgumentPosition, Provenance};
 
 /// A name that may stand for a changed array, or for something that contains one.
 #[derive(Clone, Debug, PartialEq)]
@@ -29,8 +29,14 @@ pub(crate) enum MentionKind {
     Namelist(DerivedTypeId),
     /// A component to which a structure constructor may give a value, with the rank of that value if it is known.
     Constructor(EntityId, Option<u8>),
-    /// A procedure that gets arguments which cannot be compared, for example through a generic name.
+    /// A procedure, a binding or a generic name with calls that cannot be resolved, as through a pointer.
     Procedure,
+    /// A procedure that this binding invokes.
+    Binding(PartName),
+    /// A procedure or a binding that this generic name may select.
+    Generic(PartName),
+    /// A procedure that gets an array which is not a use, such as an array constructor, as this argument.
+    UnknownArgument(ArgumentPosition),
     /// A call that may invoke the array function with this [public path](super::UnitSnapshot::public_path).
     FunctionResult(UnitPath),
     /// The declaration of an array that a final procedure may get as a whole.
@@ -40,4 +46,12 @@ pub(crate) enum MentionKind {
     Storage(StorageAccess),
     /// An allocatable array that may be allocated without bounds, so that its indices start at 1.
     Reallocation(EntityId),
+}
+
+impl MentionKind {
+    /// Returns whether the mention is of a procedure whose arguments are not all found under its own name.
+    pub(crate) fn is_indirect_call(&self) -> bool {
+        use MentionKind::{Binding, Generic, Procedure, UnknownArgument};
+        matches!(self, Procedure | Binding(_) | Generic(_) | UnknownArgument(_))
+    }
 }

@@ -10,14 +10,12 @@ pub(crate) mod footprints;
 mod mentions;
 pub(crate) mod nonlinear;
 pub(crate) mod outline;
+mod sharing;
 mod statements;
 pub(crate) mod storage;
 pub(crate) mod written;
 
-use std::borrow::Borrow;
-use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::hash::Hash;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -26,7 +24,7 @@ use camfort_semantics::code::{Code, Fortran};
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_source::LineColumn;
 use camfort_syntax::UnitKind;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;
 
 use self::affine::{Atom, SymbolicSubscript, SymbolicSum, is_inquiry, names_in_list};
@@ -34,7 +32,8 @@ pub(crate) use self::definitions::{IntegerDefinition, Target};
 use self::footprints::{CounterTerm, UnitFootprints};
 pub(crate) use self::mentions::{Mention, MentionKind};
 use self::outline::UnitOutline;
-pub(crate) use self::statements::{Action, Block, Blocks, LoopBounds, StatementSnapshot};
+pub(crate) use self::sharing::{Interner, collect_exact};
+pub(crate) use self::statements::{Action, Block, Blocks, ImpliedLoop, LoopBounds, StatementSnapshot};
 use self::written::{UnexpandedSource, WrittenBounds};
 use crate::snapshot::designators::PartName;
 
@@ -126,9 +125,9 @@ impl UnitSnapshot {
         self.declaration(array).is_some()
     }
 
-    /// Returns the names of the procedures that get arguments which cannot be compared.
+    /// Returns the names of the procedures that may be called by another name, or get arguments which are not uses.
     pub(crate) fn indirect_callees(&self) -> impl Iterator<Item = &str> {
-        let procedures = self.mentions.iter().filter(|mention| mention.kind == MentionKind::Procedure);
+        let procedures = self.mentions.iter().filter(|mention| mention.kind.is_indirect_call());
         procedures.filter_map(|mention| mention.name.borrowed().plain())
     }
 
@@ -263,6 +262,13 @@ pub(crate) struct ArrayUse {
     pub written_bounds: Option<Box<WrittenBounds>>,
     /// The dimensions that a section or a vector subscript spans, with bit 0 for the first. A whole array spans all.
     pub spanned_dimensions: u16,
+    /// For each dimension of the value, its position among the spanned ones: `[1,0]` in `transpose(a)`. The list is
+    /// empty if the order is that of the array.
+    pub axis_order: ThinVec<u8>,
+    /// The implied DO loops of an I/O list around the use, outermost first.
+    pub implied_loops: ThinVec<ImpliedLoop>,
+    /// Whether the use is the call of a function, whose result is the array.
+    pub is_result: bool,
     /// The use as it is written, if it is inside a subscript: `map(i)`, or the whole call in `size(a,1)`.
     pub nested_reference: Option<Atom>,
     pub operands: OperandSet,
@@ -311,8 +317,10 @@ pub(crate) struct CallArgument {
 pub(crate) struct OperandSet {
     /// The number of the set in its statement.
     pub number: u32,
-    /// Whether the set has an operand that is not a variable and may be an array, such as a function result.
+    /// Whether the set has an operand that may be an array and is not a use, such as an array constructor.
     pub has_unknown_shape: bool,
+    /// Whether one of its uses is the result of a function.
+    pub has_result: bool,
     /// Whether one array may take its bounds from another, as in `p => a`.
     pub shares_bounds: bool,
     /// Whether the operands are a pointer and its target.
@@ -322,34 +330,11 @@ pub(crate) struct OperandSet {
     pub may_pass_descriptor: bool,
 }
 
-/// An interner that stores each value once.
-pub(crate) struct Interner<T: ?Sized>(RefCell<FxHashSet<Arc<T>>>);
-
-impl<T: ?Sized> Default for Interner<T> {
-    fn default() -> Self {
-        Interner(RefCell::default())
+impl OperandSet {
+    /// Returns whether the value may have any extents, which an assignment would give to an allocatable array.
+    pub(crate) fn has_unknown_extents(self) -> bool {
+        self.has_unknown_shape || self.has_result
     }
-}
-
-impl<T: ?Sized + Hash + Eq> Interner<T> {
-    /// Returns the shared copy of a value.
-    pub(crate) fn intern<V: Borrow<T> + Into<Arc<T>>>(&self, value: V) -> Arc<T> {
-        let mut pool = self.0.borrow_mut();
-        if let Some(shared_value) = pool.get(value.borrow()) {
-            return Arc::clone(shared_value);
-        }
-        let shared_value = value.into();
-        pool.insert(Arc::clone(&shared_value));
-        shared_value
-    }
-}
-
-/// Collects items into a vector without spare capacity. This saves memory, because a snapshot has many lists and none
-/// of them grows.
-pub(crate) fn collect_exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinVec<T> {
-    let mut vector = ThinVec::with_capacity(items.len());
-    vector.extend(items);
-    vector
 }
 
 /// The ways in which an array can be used. The operands of an array expression are used as the expression is.
@@ -402,6 +387,33 @@ impl ArrayUse {
     /// Returns whether the use has several elements in a dimension, counted from 0.
     pub(crate) fn spans(&self, dimension: usize) -> bool {
         dimension < 16 && self.spanned_dimensions >> dimension & 1 == 1
+    }
+
+    /// Arranges one item for each spanned dimension in the order of the dimensions of the value.
+    pub(crate) fn in_value_order<T: Clone>(&self, items: Vec<T>) -> Vec<T> {
+        if self.axis_order.len() != items.len() {
+            return items;
+        }
+        self.axis_order.iter().map(|&axis| items[usize::from(axis)].clone()).collect()
+    }
+
+    /// Returns the spanned dimensions, from 0, in the order of the dimensions of the value.
+    pub(crate) fn axes(&self) -> Vec<usize> {
+        self.in_value_order(Vec::from_iter((0..u16::BITS as usize).filter(|&dimension| self.spans(dimension))))
+    }
+
+    /// Records that the value is rearranged, so that its dimension `order[k]` comes in position `k`.
+    pub(crate) fn reorder(&mut self, order: &[usize]) {
+        let axes = self.in_value_order(Vec::from_iter(0..order.len() as u8));
+        self.axis_order = order.iter().map(|&axis| axes[axis]).collect();
+        if self.axis_order.is_sorted() {
+            self.axis_order.clear();
+        }
+    }
+
+    /// Returns the name under which other files find the array, which for a result is that of its function.
+    pub(crate) fn public_name(&self) -> &str {
+        if self.is_result { self.array.owner_name() } else { self.array.name() }
     }
 
     /// Returns whether the list after the name holds bounds or extents, and not subscripts.

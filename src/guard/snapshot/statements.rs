@@ -98,6 +98,14 @@ impl Blocks {
     }
 }
 
+/// An implied DO in the list of an I/O statement.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct ImpliedLoop {
+    pub control: LoopBounds,
+    /// Whether it repeats only one item, which may be another loop.
+    pub has_one_item: bool,
+}
+
 /// The variable and bounds of a loop.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct LoopBounds {

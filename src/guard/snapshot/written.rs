@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashSet;
 
 use super::designators::PartName;
@@ -15,12 +16,16 @@ use super::designators::PartName;
 pub(crate) struct WrittenBounds {
     /// The bounds in parentheses and without blanks, or the whole statement if a macro supplies the parentheses.
     pub(crate) text: Arc<str>,
+    /// Whether a macro may supply a part of the bounds, whose value then holds in only one configuration.
+    pub(crate) may_have_macro: bool,
     /// A hash of the line on which the bounds start.
     pub(crate) line: u64,
     /// A hash of the directives that select the innermost preprocessor branch around the bounds.
     pub(crate) branch: u64,
     /// The integer constants that the bounds name, with their values.
     pub(crate) constants: Box<[(String, i64)]>,
+    /// The variables and constants that the bounds name, each with its name there.
+    pub(crate) entities: Box<[(Arc<str>, EntityId)]>,
 }
 
 impl WrittenBounds {

@@ -26,7 +26,7 @@ fn snapshot(files: &[(&str, &str)]) -> Snapshot {
 }
 
 fn compare(mut before: Snapshot, mut after: Snapshot) -> ProgramComparison {
-    super::compare::compare(&mut before, &mut after)
+    super::compare::compare(&mut before, &mut after, super::Goal::Report)
 }
 
 fn compare_sources(before: &str, after: &str) -> ProgramComparison {

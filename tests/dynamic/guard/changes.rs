@@ -22,6 +22,7 @@ pub fn trials() -> Vec<Trial> {
         table("repairs.txt", |case| assert_lines(case, &["--fix", "--fix-code", "--verbose"], is_repair_or_fault)),
         oracle_table("moves.txt", agrees_with_the_compiled_programs),
         oracle_table("finished.txt", passes_only_if_finished),
+        table("migration.txt", is_repaired_in_one_run),
         table("ranks.txt", has_the_expected_errors),
         table("storage.txt", has_the_expected_errors),
         table("calls.txt", has_the_expected_errors),
@@ -153,6 +154,33 @@ fn passes_only_if_finished(case: &str) {
             assert_eq!(guard(&folder, &[]).status, repair.status, "{report}");
             assert!(if repair.status == 0 { is_right() } else { verdict == "unfinished" }, "{report}");
         }
+    }
+}
+
+/// One run must do all that it can. Unless a use is left, the result must pass and print the old output.
+fn is_repaired_in_one_run(case: &str) {
+    let folder = program_versions(&lines_with(case, &[' ', '-']), &lines_with(case, &[' ', '+']));
+    let expectations = lines_with(case, &['>']);
+    let parts = |keyword| Vec::from_iter(expectations.lines().filter_map(|line| line.strip_prefix(keyword)));
+    let mut options = vec!["--fix", "--fix-code", "--format", "concise"];
+    options.extend(parts(" with ").into_iter().flat_map(str::split_whitespace));
+
+    let repair = guard(&folder, &options);
+    let text = folder.text("new/f0.f90");
+    let report = format!("{text}{}{}", repair.output, repair.notes);
+    let code = Vec::from_iter(text.replace('\n', "| ").split_whitespace().map(str::to_owned)).join(" ");
+    parts(" has ").iter().for_each(|part| assert!(code.contains(part), "{part}\n{report}"));
+    parts(" says ").iter().for_each(|part| assert!(report.contains(part), "{part}\n{report}"));
+    let obstacles = parts(" left");
+    obstacles.iter().for_each(|part| assert!(report.contains(&format!("No automatic fix:{part}")), "{report}"));
+
+    assert_eq!(guard(&folder, &options).status, repair.status, "{report}");
+    assert_eq!(folder.text("new/f0.f90"), text, "a second run must change nothing");
+    let verdict = guard(&folder, &[]);
+    assert_eq!([repair.status, verdict.status], [i32::from(!obstacles.is_empty()); 2], "{report}{}", verdict.output);
+    if obstacles.is_empty() {
+        let output = |side| checked_output(&folder, side, "-cpp f*.f90").unwrap_or_else(|| panic!("{side}: {report}"));
+        assert_eq!(output("new"), output("old"), "{report}");
     }
 }
 

@@ -54,7 +54,8 @@ fn code_is_written_only_with_fix_and_fix_code() {
     assert_eq!(folder.text("new/a.f90"), original);
     let fixed = guard(&folder, "json", &["--fix", "--fix-code"]);
     assert!(fixed.status == 0 && fixed.output.starts_with('{'), "{}", fixed.output);
-    assert_eq!(folder.text("new/a.f90"), original.replace("q(i,j)", "q(j,i)"));
+    let interchanged = original.replace("do j = 1, n\n      do i = 1, m", "do i = 1, m\n      do j = 1, n");
+    assert_eq!(folder.text("new/a.f90"), interchanged.replace("q(i,j)", "q(j,i)"));
 }
 
 #[test]
@@ -102,6 +103,6 @@ fn an_array_is_followed_to_the_specific_procedure_of_its_type() {
             |bounds: &str| format!("{module}subroutine step\nuse halos\n{type_} u({bounds})\ncall fill(u)\nend\n");
         let folder = Folder::with(&[("old/a.f90", &version("4,3")), ("new/a.f90", &version("3,4"))]);
         let output = guard(&folder, "concise", &[]).output;
-        assert!(output.contains(&format!("no longer match the dummy argument 'a(4,3)' of '{callee}'")), "{output}");
+        assert!(output.contains(&format!("'halos::{callee}::a' is declared as before; uses: 1 cannot")), "{output}");
     }
 }

@@ -529,14 +529,15 @@ fn the_subscripts_in_a_directive_follow() {
 
 #[test]
 fn an_operator_follows_an_array_that_is_transposed_against_the_left_side() {
-    let program = |bounds: &str, operator: &str, difference: &str| {
+    let program = |bounds: &str, [outer, inner]: [&str; 2], operator: &str, difference: &str| {
         format!(
-            "subroutine tilt(n, m, s, g)\nreal :: s({bounds}), g(n,m)\ndo j = 1, m - 1\ndo i = 1, n\n\
+            "subroutine tilt(n, m, s, g)\nreal :: s({bounds}), g(n,m)\ndo {outer}\ndo {inner}\n\
              != stencil {operator} :: s\ng(i,j) = {difference}\nend do\nend do\nend\n"
         )
     };
-    let plain = program("n,m", "diff(dim=2, at=1/2)", "s(i,j+1) - s(i,j)");
-    let transposed = program("m,n", "diff(dim=1, along=2, at=1/2)*value(dim=2, along=1)", "s(j+1,i) - s(j,i)");
+    let (i, j) = ("i = 1, n", "j = 1, m - 1");
+    let plain = program("n,m", [j, i], "diff(dim=2, at=1/2)", "s(i,j+1) - s(i,j)");
+    let transposed = program("m,n", [i, j], "diff(dim=1, along=2, at=1/2)*value(dim=2, along=1)", "s(j+1,i) - s(j,i)");
     assert_eq!(repaired("a.f90", &plain, ["s(n,m)", "s(m,n)"]), transposed);
     assert_eq!(repaired("a.f90", &transposed, ["s(m,n)", "s(n,m)"]), plain);
 }
@@ -546,5 +547,18 @@ fn a_note_lists_the_arrays_that_followed() {
     let text = "real :: a(4,2), b(4,2)\nb = a\ncall show(a)\nend\nsubroutine show(x)\nreal :: x(4,2)\nend\n";
     let refactoring = Refactoring::of(&[("a.f90", text, &text.replace("a(4,2)", "a(2,4)"))]);
     let notes = refactoring.guard(&["--fix", "--fix-code"]).notes;
-    assert!(notes.contains("note: 2 arrays followed the new layout: main program::b, show::x\n"), "{notes}");
+    let followers =
+        "  main program::b follows main program::a at now/a.f90:2\n  show::x follows main program::a at now/a.f90:3\n";
+    assert!(
+        notes.contains("note: 2 arrays follow the new layout, and 0 places") && notes.contains(followers),
+        "{notes}"
+    );
+}
+
+#[test]
+fn nothing_is_edited_if_a_kept_name_is_misspelt() {
+    let text = "real :: a(4,2), buffer(4,2)\nbuffer = a\nend\n";
+    let refactoring = Refactoring::of(&[("a.f90", text, &text.replace("a(4,2)", "a(2,4)"))]);
+    let outcome = refactoring.guard(&["--fix", "--fix-code", "--keep", "bufer"]);
+    assert!(outcome.status == 2 && outcome.output.is_empty() && outcome.notes.contains("'bufer'"), "{}", outcome.notes);
 }

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 /// The folders and top-level files of `src/guard`, in the order that its `lib.rs` documents.
-const STEPS: [&str; 16] = [
+const STEPS: [&str; 18] = [
     "rules",
     "base",
     "message",
@@ -17,7 +17,9 @@ const STEPS: [&str; 16] = [
     "account",
     "influence",
     "comments",
+    "rewrite",
     "findings",
+    "plan",
     "scope",
     "index_changes",
     "pairing",

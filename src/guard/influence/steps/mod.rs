@@ -22,8 +22,8 @@ use super::{Layouts, Subject};
 use crate::record::collect::{UseCollector, has_defined_operator};
 use crate::record::footprints::IndexValue;
 use crate::record::units::FileRecorder;
+use crate::snapshot::ArrayUse;
 use crate::snapshot::affine::sum_of;
-use crate::snapshot::{ArrayUse, MentionKind};
 
 /// Adds the steps of one configuration of a file. `tree` distinguishes them from all other steps.
 pub(super) fn add_steps(
@@ -160,7 +160,7 @@ impl<'t> StepRecorder<'_, 't> {
         let evaluate = |index: &Expression| IndexValue { plain: sum_of(index, file.context(id)), inlined: None };
         let UseCollector { uses, mentions, layout_spans, .. } = UseCollector::collect(file, id, &evaluate);
         if !matches!(kind, StatementKind::Use { .. }) {
-            let procedures = mentions.into_iter().filter(|mention| mention.kind == MentionKind::Procedure);
+            let procedures = mentions.into_iter().filter(|mention| mention.kind.is_indirect_call());
             self.graph.indirect_procedures.extend(procedures.filter_map(|mention| mention.name.plain()));
         }
 

@@ -90,7 +90,7 @@ impl<'s> Shape<'s> {
             inquiries.insert(inquiry("lbound"), lower);
             inquiries.insert(inquiry("ubound"), upper);
         }
-        Shape { dimensions, origin, inquiries }
+        Shape { dimensions: array_use.in_value_order(dimensions), origin, inquiries }
     }
 
     /// Returns the shape that a dummy array gets in a call, in terms of the actual arguments.
@@ -184,7 +184,9 @@ impl<'s> Shapes<'s> {
     }
 
     fn shapes_at(&self, site: Site<'s, '_>, depth: usize) -> Vec<Shape<'s>> {
-        let origins = if limits::exceeds!(depth, MAX_POINTER_DEPTH) { Vec::new() } else { self.origins(site, depth) };
+        // The bounds of a result are in terms of the function's own variables.
+        let is_hidden = site.array_use.is_result || limits::exceeds!(depth, MAX_POINTER_DEPTH);
+        let origins = if is_hidden { Vec::new() } else { self.origins(site, depth) };
         if origins.is_empty() || limits::exceeds!(origins.len(), MAX_ORIGINS) {
             return vec![Shape::of_use(site.array_use, None)];
         }
@@ -256,7 +258,7 @@ impl<'s> Shapes<'s> {
         let uses = &site.statement().uses;
         let is_assignment = uses.iter().any(ArrayUse::may_take_shape);
         uses.iter().filter(|whole| whole.array == site.array_use.array && whole.subscripts.is_none()).any(|whole| {
-            whole.may_take_shape() && whole.operands.has_unknown_shape
+            whole.may_take_shape() && whole.operands.has_unknown_extents()
                 || whole.operands.shares_bounds && !is_assignment
                 || dummy_declaration(&self.procedures, site.unit, whole)
                     .is_some_and(|(_, dummy)| dummy.has_deferred_shape())

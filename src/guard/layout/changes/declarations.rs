@@ -10,7 +10,7 @@ use super::written::SourceVersions;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 use crate::layout::constants::Constants;
-use crate::layout::repair::Replacement;
+use crate::layout::replacement::{BoundsOrigin, UseEdit};
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{
@@ -146,6 +146,20 @@ impl<'s> DeclarationPair<'s> {
         self.new.allocations.get(bounds).copied().or(Some(&self.changed_declaration()?.provenance))
     }
 
+    /// Returns the new bounds with their place, if they are written in only one.
+    pub(super) fn origin(&self) -> Option<BoundsOrigin> {
+        let [_, bounds] = self.bounds()?;
+        let (written, is_allocation) = match (&self.new.written_allocations[..], &self.new.declarations[..]) {
+            ([written], _) => ((*written)?, true),
+            ([], [declaration]) => (&declaration.written_bounds, false),
+            _ => return None,
+        };
+        let location = self.location_of_bounds()?.clone();
+        let origin =
+            BoundsOrigin { bounds: bounds.to_vec(), entities: written.entities.clone(), location, is_allocation };
+        (!written.may_have_macro).then_some(origin)
+    }
+
     /// Returns the index of the only element in a dimension of one version, if that is a known constant.
     fn only_index(&self, side: Side, dimension: usize) -> Option<i64> {
         let version = [&self.old, &self.new][side];
@@ -235,7 +249,14 @@ impl<'s> DeclarationPair<'s> {
         // An ALLOCATE statement with the wrong rank may itself be the slip.
         let follows_callee = self.new.written_allocations.iter().all(Option::is_none);
         Some(ComparedUse {
-            repair: follows_callee.then(|| Ok(Replacement::of_bounds(&layout, [&declaration.bounds, &required]))),
+            repair: follows_callee.then(|| {
+                UseEdit::of_bounds(
+                    &declaration.array,
+                    &declaration.provenance,
+                    &layout,
+                    [&declaration.bounds, &required],
+                )
+            }),
             ..ComparedUse::new(UseClass::Stale, &declaration.provenance, declaration.array.unit(), message)
         })
     }
@@ -262,10 +283,11 @@ impl<'s> DeclarationPair<'s> {
             // Another preprocessor branch may be meant to keep the old layout, but another unit with a COMMON block is
             // not.
             let must_follow = declaration.written_bounds.branch == changed.written_bounds.branch;
-            let repair = Replacement::of_bounds(&array.layout, [&declaration.bounds, &changed.bounds]);
+            let lists = [&*declaration.bounds, &changed.bounds];
             ComparedUse {
                 branch: Some(declaration.written_bounds.branch),
-                repair: must_follow.then_some(Ok(repair)),
+                repair: must_follow
+                    .then(|| UseEdit::of_bounds(&array.array, &declaration.provenance, &array.layout, lists)),
                 ..ComparedUse::new(class, &declaration.provenance, None, message)
             }
         };

@@ -1,26 +1,47 @@
 //! Reports the arrays that need new bounds to follow an array that they meet, each with its repair.
 
 use camfort_diagnostics::Location;
+use camfort_project::workspace::Side::New;
 use camfort_semantics::code::Code;
 use camfort_semantics::identity::EntityId;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ChangedArrays;
 use super::declarations::BoundsPlace;
 use super::links::{End, Link};
 use crate::align::dimensions::LayoutChange;
 use crate::layout::array_report::{ArrayReport, Cause, ComparedUse, UseClass};
-use crate::layout::repair::{Replacement, bounds_text};
+use crate::layout::replacement::UseEdit;
 use crate::message::{message, quoted};
-use crate::snapshot::subscripted;
+use crate::snapshot::affine::{SymbolicSubscript, is_zero, minus, written};
+use crate::snapshot::{Provenance, subscripted};
+
+/// The reason why an array takes a layout.
+#[derive(Clone, Copy)]
+pub(crate) struct Lead<'s> {
+    /// The array that has the layout already.
+    pub leader: &'s EntityId,
+    /// The place where the two meet.
+    pub place: &'s Provenance,
+}
+
+impl<'s> Lead<'s> {
+    pub(super) fn new(link: Option<Link<'s>>, [leader, follower]: [End<'s>; 2]) -> Self {
+        let place = match (link, follower) {
+            (Some(Link { first: uses, .. }), _) | (None, End::Use(uses)) => &uses[New].provenance,
+            (None, End::Dummy((_, declaration))) => &declaration.provenance,
+        };
+        Lead { leader: leader.array(), place }
+    }
+}
 
 /// An array whose bounds were not edited, although it meets a changed array.
 pub(super) struct Follower<'s> {
     /// The change that it needs.
     pub layout: LayoutChange,
     /// One of the arrays that require that change.
-    pub leader: &'s EntityId,
-    /// The places where it meets these arrays.
+    pub lead: Lead<'s>,
+    /// The places where it meets these arrays. There are none if it follows its interface body or its procedure.
     pub links: Vec<Link<'s>>,
     /// Whether the layout of the leader is more than a guess.
     pub is_certain: bool,
@@ -50,10 +71,21 @@ impl ChangedArrays<'_> {
             }
         }
 
-        // An old section is the repair only where no array follows, and that is known once all have followed.
-        if reports.iter().any(|(_, report)| matches!(report.repair, Some(Ok(_)))) {
-            let resized = arrays.values_mut().filter(|array| !array.layout.moves_indices());
-            resized.flat_map(|array| &mut array.uses).for_each(|report| report.repair = None);
+        // A conversion is the repair only where no array has to follow.
+        let statements = FxHashSet::from_iter(
+            arrays
+                .values()
+                .flat_map(|array| &array.uses)
+                .filter(|report| causes.contains_key(&report.location.location()))
+                .map(|report| report.statement_location.location()),
+        );
+        for report in arrays.values_mut().flat_map(|array| &mut array.uses) {
+            if report.edits().iter().any(UseEdit::is_at_border)
+                && statements.contains(&report.statement_location.location())
+            {
+                report.repair =
+                    report.has_stale_subscripts().then_some(Err("an array that it meets must follow first"));
+            }
         }
         for (array, report) in reports {
             let uses = &mut ArrayReport::entry(arrays, array).uses;
@@ -88,7 +120,7 @@ impl Follower<'_> {
     }
 
     /// Reports one declaration or allocation, unless it needs no edit.
-    fn report(&self, array: &EntityId, place: &BoundsPlace<'_>, class: UseClass) -> Option<ComparedUse> {
+    pub(super) fn report(&self, array: &EntityId, place: &BoundsPlace<'_>, class: UseClass) -> Option<ComparedUse> {
         let required = self.layout.moved_bounds(place.bounds, place.is_deferred).filter(|new| new != place.bounds)?;
         let name = array.name();
         let texts = Vec::from_iter(self.layout.old_dimensions.iter().zip(&required).map(|(old, new)| match old {
@@ -98,7 +130,7 @@ impl Follower<'_> {
         let message = message!(
             quoted(&subscripted(name, place.bounds)),
             " was not updated: it must match ",
-            quoted(self.leader.name()),
+            quoted(self.lead.leader.name()),
             if class == UseClass::NotCompared { ", which may now require " } else { ", which now requires " },
             quoted(&subscripted(name, &texts))
         );
@@ -108,7 +140,7 @@ impl Follower<'_> {
         } else if !place.is_written {
             Err("the bounds are arguments of a call")
         } else {
-            Ok(Replacement::of_bounds(&self.layout, [place.bounds, &required]))
+            UseEdit::of_bounds(array, place.location, &self.layout, [place.bounds, &required])
         };
         Some(ComparedUse {
             repair: Some(repair),
@@ -116,4 +148,21 @@ impl Follower<'_> {
             ..ComparedUse::new(class, place.location, array.unit(), message)
         })
     }
+}
+
+/// Returns the text of new bounds, with the terms of the old ones first: `1-h:n+h`.
+fn bounds_text([old, new]: [&SymbolicSubscript; 2]) -> Code {
+    let Some((old_upper, upper)) = old.upper().zip(new.upper()) else { return Code::new(new) };
+    let size = old_upper.clone().with_constant(0);
+    let margin = minus(upper, &size);
+    let only_adds_width = margin.as_constant().is_none() && margin.terms().all(|(_, factor)| factor > 0);
+    if is_zero(&size) || !only_adds_width {
+        return Code::new(new);
+    }
+    let lower = if let SymbolicSubscript::Index(_) = new {
+        Code::default()
+    } else {
+        Code::new(written(&new.lower())).then_verbatim(":")
+    };
+    lower.then(written(&size)).then_verbatim("+").then(written(&margin))
 }

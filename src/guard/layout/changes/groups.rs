@@ -4,16 +4,17 @@
 //! new dimension pass only where an array takes the bounds of another, and a halo also where a dummy array needs it.
 //!
 //! An array whose bounds already fit, such as `x(:,:)` or `x(n,n)` after a swap, *inherits* the layout and passes it
-//! on. Any other array is a [follower](super::followers), and passes it on once its bounds have been repaired.
+//! on. Any other array is a [follower](super::followers), and passes it on only in a [plan](super::plan).
 
 use std::collections::VecDeque;
 
 use camfort_project::workspace::Side::{New, Old};
 use camfort_semantics::identity::{EntityId, UnitPath};
+use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ChangedArrays;
-use super::followers::Follower;
+use super::followers::{Follower, Lead};
 use super::links::{End, Link, Links};
 use super::votes::count_votes;
 use crate::align::AlignedVersions;
@@ -24,7 +25,7 @@ use crate::layout::shape::ShapeChange;
 use crate::layout::subscripts::{LoopChange, UsePair};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_zero, names_in_sum, renamed_sum, variable_of};
 use crate::snapshot::footprints::substituted;
-use crate::snapshot::{ArrayUse, DeclarationKind, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, UnitSnapshot, UseKind};
 
 /// The kinds of dummy arrays that serve actual arguments of several layouts.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,14 +51,21 @@ impl<'s> ChangedArrays<'s> {
             while let Some(leader) = leaders.pop_front() {
                 for link in links.of(leader) {
                     let ends @ [_, other] = link.ends_from(leader);
-                    let array = other.array();
-                    let is_decided = visited.contains(array) || self.has_certain_layout(array);
-                    if !is_decided
-                        && let Some(layout) = self.required_layout(links, versions, link, ends)
-                        && self.follow(versions, link, ends, layout)
+                    if self.may_follow(other.array(), &visited)
+                        && let Some(layout) = self.required_layout(links, link, ends)
+                        && self.follow(versions, Some(link), ends, layout)
                     {
-                        visited.insert(array);
-                        leaders.push_back(array);
+                        visited.insert(other.array());
+                        leaders.push_back(other.array());
+                    }
+                }
+                for &declarations @ [_, (_, other)] in links.counterparts(leader) {
+                    if self.may_follow(&other.array, &visited)
+                        && let Some(layout) = self.layout_of_counterpart(declarations)
+                        && self.follow(versions, None, declarations.map(End::Dummy), layout)
+                    {
+                        visited.insert(&other.array);
+                        leaders.push_back(&other.array);
                     }
                 }
             }
@@ -66,10 +74,25 @@ impl<'s> ChangedArrays<'s> {
             visited.into_iter().filter(|array| self.has_changed_as_its_arguments(links, array)).collect();
     }
 
+    /// Returns whether an array may still get a layout from another.
+    fn may_follow(&self, array: &EntityId, visited: &FxHashSet<&EntityId>) -> bool {
+        !visited.contains(array) && !self.has_certain_layout(array) && !self.kept.contains(array)
+    }
+
+    /// Returns the change that a declaration in a procedure or in an interface body requires of the other.
+    fn layout_of_counterpart(&self, [(unit, leader), (other_unit, other)]: [Dummy<'_>; 2]) -> Option<LayoutChange> {
+        let mut layout = self.layouts.get(&leader.array)?.clone();
+        let has_names = amounts(&mut layout).any(|amount| amount.as_constant().is_none());
+        // Callers see the result of an interface body, but the dummy arrays of the procedure itself.
+        let has_callers = other_unit.kind != UnitKind::InterfaceBody || !other_unit.has_dummy(other.array.name());
+        let keeps_bounds = layout.moved_bounds(&other.bounds, other.has_deferred_shape())? == *other.bounds;
+        ((has_callers || !keeps_bounds) && (!has_names || unit.dummies == other_unit.dummies)).then_some(layout)
+    }
+
     /// Returns whether an array has a new layout that its extents or another array determine.
     fn has_certain_layout(&self, array: &EntityId) -> bool {
         let has_extents = self.bounds(array).is_some_and(|[_, new]| new.iter().any(|bounds| bounds.upper().is_some()));
-        self.inherited.contains(array) || has_extents && self.is_changed(array) && self.is_implied_by_bounds(array)
+        self.inherited.contains_key(array) || has_extents && self.is_changed(array) && self.is_implied_by_bounds(array)
     }
 
     /// Returns the kind of helper that a dummy array belongs to, if it gets a changed array and does not follow it.
@@ -78,11 +101,11 @@ impl<'s> ChangedArrays<'s> {
     }
 
     /// Gives the array at the second end a layout if its bounds fit that, and else records it as a follower. Returns
-    /// whether it has got the layout.
+    /// whether it has got the layout. An interface body and its procedure have no `link`.
     fn follow(
         &mut self,
         versions: &AlignedVersions<'s>,
-        link: Link<'s>,
+        link: Option<Link<'s>>,
         ends @ [_, end]: [End<'s>; 2],
         layout: LayoutChange,
     ) -> bool {
@@ -92,11 +115,15 @@ impl<'s> ChangedArrays<'s> {
         let Some(required) = layout.moved_bounds(old, is_deferred) else { return false };
 
         // `x(1:2,0:1)` can keep its bounds in a swap, if its indices shift.
-        if old == new && layout.is_permuted() && !link.shares_bounds() && has_explicit_extents_of(new, &required) {
-            return self.inherit(versions, ends, LayoutChange::between([old, new], layout.old_dimensions));
+        if old == new
+            && layout.is_permuted()
+            && link.is_some_and(|link| !link.shares_bounds())
+            && has_explicit_extents_of(new, &required)
+        {
+            return self.inherit(versions, link, ends, LayoutChange::between([old, new], layout.old_dimensions));
         }
         if are_same_bounds(&required, new) {
-            return self.inherit(versions, ends, layout);
+            return self.inherit(versions, link, ends, layout);
         }
         if old == new {
             self.add_follower(link, ends, layout);
@@ -106,7 +133,13 @@ impl<'s> ChangedArrays<'s> {
 
     /// Gives the array at the second end a layout that fits its bounds, unless its own layout is more likely. Returns
     /// whether it has got the layout.
-    fn inherit(&mut self, versions: &AlignedVersions<'s>, [leader, end]: [End<'s>; 2], layout: LayoutChange) -> bool {
+    fn inherit(
+        &mut self,
+        versions: &AlignedVersions<'s>,
+        link: Option<Link<'s>>,
+        ends @ [leader, end]: [End<'s>; 2],
+        layout: LayoutChange,
+    ) -> bool {
         let array = end.array();
         // A section does not show all dimensions, and the subscripts of an array may tell more than its link.
         if let Some(rival) = self.rival_layout(array, &layout) {
@@ -117,23 +150,23 @@ impl<'s> ChangedArrays<'s> {
         }
 
         if self.has_certain_layout(leader.array()) {
-            self.inherited.insert(array);
+            self.inherited.insert(array, Lead::new(link, ends));
         }
         self.layouts.insert(array.clone(), layout);
         true
     }
 
     /// Records that the array at the second end needs new bounds for a layout, if it can take that layout.
-    fn add_follower(&mut self, link: Link<'s>, [leader, end]: [End<'s>; 2], layout: LayoutChange) {
+    fn add_follower(&mut self, link: Option<Link<'s>>, ends @ [leader, end]: [End<'s>; 2], layout: LayoutChange) {
         if layout.loses_slices || self.rival_layout(end.array(), &layout).is_some() {
             return;
         }
 
         let is_certain = self.has_certain_layout(leader.array());
-        let follower = Follower { layout: layout.clone(), leader: leader.array(), links: Vec::new(), is_certain };
+        let follower = Follower { layout: layout.clone(), lead: Lead::new(link, ends), links: Vec::new(), is_certain };
         let follower = self.followers.entry(end.array()).or_insert(follower);
         if follower.layout == layout {
-            follower.links.push(link);
+            follower.links.extend(link);
         }
     }
 
@@ -146,7 +179,6 @@ impl<'s> ChangedArrays<'s> {
     fn required_layout(
         &mut self,
         links: &Links<'s>,
-        versions: &AlignedVersions<'s>,
         link: Link<'s>,
         ends @ [leader, follower]: [End<'s>; 2],
     ) -> Option<LayoutChange> {
@@ -160,14 +192,18 @@ impl<'s> ChangedArrays<'s> {
         let mut takes_extents = link.shares_bounds() || is_edited;
         let mut takes_rank = takes_extents;
         match ends {
-            [_, End::Dummy(dummy)] if links.has_unknown_callers(dummy) => return None,
+            [_, End::Dummy(dummy)] if !links.has_body(dummy.0) || links.has_unknown_callers(dummy, &layout) => {
+                return None;
+            }
             // If all actual arguments have one halo, new bounds are a smaller edit than a section in each call.
             [_, End::Dummy(dummy)] if self.change_of_arguments(links, dummy).is_some() => {
                 takes_extents |= !needs_old_extents(links, dummy, &layout);
                 takes_rank |= layout.added_dimensions().is_empty();
             }
             [_, End::Dummy(dummy)] => {
-                if !takes_extents && let Some(helper) = self.helper_kind(links, versions, dummy) {
+                let helper =
+                    if takes_extents { storage_helper(links, dummy.1) } else { self.helper_kind(links, dummy.1) };
+                if !is_edited && let Some(helper) = helper {
                     self.helpers.insert(follower.array(), helper);
                     return None;
                 }
@@ -209,6 +245,9 @@ impl<'s> ChangedArrays<'s> {
         let pair = UsePair { old, new, layout, bounds: self.bounds(&new.array), loop_change, may_resize: true };
         if !layout.is_known {
             None
+        } else if new.subscripts.is_none() && new.axes().len() != layout.rank() {
+            // A plan has given the array its layout, but not yet its bounds.
+            Some(ShapeChange::of_array(layout))
         } else if !layout.moves_indices() || pair.verdict().class == UseClass::UpToDate {
             Some(ShapeChange::new(pair))
         } else {
@@ -231,7 +270,7 @@ impl<'s> ChangedArrays<'s> {
         let change = |link: Link<'_>| in_terms_of_callee(self.change_at(End::Use(link.first))?.layout()?, link, callee);
         let mut changes = links.calls(&declaration.array).map(change);
         let first = changes.next()?.filter(|first| !first.is_identity() && !first.loses_slices)?;
-        (links.has_all_calls(dummy) && changes.all(|other| other.as_ref() == Some(&first))).then_some(first)
+        (links.has_all_calls(dummy, &first) && changes.all(|other| other.as_ref() == Some(&first))).then_some(first)
     }
 
     fn has_changed_as_its_arguments(&self, links: &Links<'s>, array: &EntityId) -> bool {
@@ -244,18 +283,12 @@ impl<'s> ChangedArrays<'s> {
 
     /// Decides whether a dummy array belongs to a general helper, given that its actual arguments differ in their
     /// change.
-    fn helper_kind(
-        &self,
-        links: &Links<'s>,
-        versions: &AlignedVersions<'_>,
-        (callee, dummy): Dummy<'_>,
-    ) -> Option<Helper> {
+    fn helper_kind(&self, links: &Links<'s>, dummy: &ArrayDeclaration) -> Option<Helper> {
         if let Some(helper) = self.helper(&dummy.array) {
             return Some(helper);
         }
         if dummy.kind == DeclarationKind::AssumedShape {
-            let units = versions.new.units.iter().filter(|unit| callee.path.encloses(&unit.path));
-            let uses = Vec::from_iter(units.flat_map(UnitSnapshot::uses).filter(|used| used.array == dummy.array));
+            let uses = Vec::from_iter(links.uses_of(&dummy.array));
             let is_whole = |array_use: &&ArrayUse| {
                 array_use
                     .subscripts
@@ -265,7 +298,9 @@ impl<'s> ChangedArrays<'s> {
                     .all(|index| *index == SymbolicSubscript::WHOLE)
             };
             let is_elementwise = |array_use: &&ArrayUse| {
-                matches!(array_use.role, UseKind::Read | UseKind::Write) && !array_use.operands.has_unknown_shape
+                matches!(array_use.role, UseKind::Read | UseKind::Write)
+                    && !array_use.operands.has_unknown_shape
+                    && array_use.axis_order.is_empty()
             };
             let meets_only_arguments = links.of(&dummy.array).count() == links.calls(&dummy.array).count();
             if uses.iter().all(is_whole) && uses.iter().all(is_elementwise) && meets_only_arguments {
@@ -283,11 +318,11 @@ impl<'s> ChangedArrays<'s> {
         let mut first_extents: FxHashMap<(&UnitPath, usize), SymbolicSum> = FxHashMap::default();
         for Link { unit, first: [old, new], .. } in links.calls(dummy) {
             let Some([bounds, _]) = self.bounds(&new.array) else { continue };
-            for (position, dimension) in (0..bounds.len()).filter(|&dimension| old.spans(dimension)).enumerate() {
+            for (position, dimension) in old.axes().into_iter().enumerate() {
                 if !is_open(old, dimension) {
                     continue;
                 }
-                let Some(extent) = extent(&bounds[dimension]) else { continue };
+                let Some(extent) = bounds.get(dimension).and_then(extent) else { continue };
                 if !first_extents
                     .entry((&unit.path, position))
                     .or_insert_with(|| extent.clone())
@@ -299,6 +334,12 @@ impl<'s> ChangedArrays<'s> {
         }
         false
     }
+}
+
+/// Returns the kind of helper that only allocates or frees its dummy array. Such a helper connects no arrays.
+fn storage_helper(links: &Links<'_>, dummy: &ArrayDeclaration) -> Option<Helper> {
+    let allocates = links.uses_of(&dummy.array).any(|array_use| array_use.role == UseKind::Allocate);
+    links.only_manages_storage(dummy).then_some(if allocates { Helper::General } else { Helper::Indifferent })
 }
 
 /// Returns whether some bounds are explicit, and give the same extents as `other`.
@@ -340,7 +381,7 @@ fn needs_old_extents(links: &Links<'_>, (procedure, dummy): Dummy<'_>, layout: &
         return true;
     }
 
-    procedure.uses().filter(|array_use| array_use.array == dummy.array).any(|array_use| {
+    links.uses_of(&dummy.array).any(|array_use| {
         // `x(2:)` has other elements after a change of size, but `x(2:n)` does not.
         let has_open_end = |&dimension: &usize| {
             let subscript = array_use.subscripts.as_deref().and_then(|subscripts| subscripts.get(dimension));
@@ -364,22 +405,26 @@ fn whole_layout(value: LayoutChange, uses: [&ArrayUse; 2]) -> Option<LayoutChang
     if End::Use(uses).is_whole() {
         return Some(value);
     }
-    let rank = uses[Old].subscripts.as_deref()?.len();
-    let spanned = Vec::from_iter((0..rank).filter(|&dimension| uses[Old].spans(dimension)));
-    if spanned.len() != value.rank() {
+    let old_axes = uses[Old].axes();
+    let rank = uses[Old].subscripts.as_deref().map_or(old_axes.len(), <[_]>::len);
+    if old_axes.len() != value.rank() {
         return None;
     }
 
+    // The section spans the same dimensions as before, but a TRANSPOSE around it may have come or gone.
+    let mut sorted_axes = old_axes.clone();
+    sorted_axes.sort_unstable();
+    let axes = uses[New].in_value_order(sorted_axes);
     let mut layout = LayoutChange::identity(rank);
-    for ((&dimension, position), change) in spanned.iter().zip(value.old_dimensions).zip(value.bounds) {
-        let old_dimension = *spanned.get(position?)?;
+    for ((dimension, position), change) in axes.into_iter().zip(value.old_dimensions).zip(value.bounds) {
+        let old_dimension = *old_axes.get(position?)?;
         if change.is_resized() && !uses.iter().all(|array_use| is_open(array_use, old_dimension)) {
             return None;
         }
         layout.old_dimensions[dimension] = Some(old_dimension);
         layout.bounds[dimension] = change;
     }
-    Some(layout)
+    (!layout.is_identity()).then_some(layout)
 }
 
 /// Returns the shifts and the widths in a layout.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use camfort_semantics::identity::EntityId;
 
 use super::ChangedArrays;
+use super::followers::Lead;
 use super::votes::count_votes;
 use crate::align::dimensions::{LayoutChange, deduce_layout};
 use crate::align::{AlignedVersions, StatementPairs};
@@ -40,7 +41,8 @@ impl<'s> ChangedArrays<'s> {
             // stored size has other uses too, so only swapped subscripts show that it is meant to change.
             let required_votes = votes(&self.layout(array, new.len())) + usize::from(!inquiries.stored.is_empty());
             if !layout.is_resized() && votes(&layout) >= required_votes {
-                self.inherited.insert(array);
+                let inquiry = inquiries.uses[0];
+                self.inherited.insert(array, Lead { leader: &inquiry.array, place: &inquiry.provenance });
                 self.layouts.insert(array.clone(), layout);
                 self.following_inquiries.extend(inquiries.uses.iter().map(|inquiry| &inquiry.provenance));
             }
@@ -54,7 +56,9 @@ impl<'s> ChangedArrays<'s> {
             if !unit.uses().any(|array_use| self.is_inquiry_about_swap(array_use)) {
                 continue;
             }
-            for (array, bounds, location) in all_bounds(unit).filter(|(array, ..)| !self.inherited.contains(array)) {
+            for (array, bounds, location) in
+                all_bounds(unit).filter(|(array, ..)| !self.inherited.contains_key(array) && !self.kept.contains(array))
+            {
                 let mut inquiries = self.stored_inquiries(unit, old, bounds);
                 if names_in_list(bounds).any(is_inquiry) {
                     inquiries.uses.extend(self.inquiries_about_swaps(unit, location, bounds));

@@ -4,13 +4,15 @@
 use std::collections::BTreeSet;
 
 use camfort_project::workspace::Side::{New, Old};
-use camfort_semantics::identity::EntityId;
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::AlignedVersions;
-use crate::layout::calls::{Dummy, Procedures, dummy_declaration, procedures_by_name};
-use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind};
+use crate::align::dimensions::LayoutChange;
+use crate::layout::callers::IndirectCalls;
+use crate::layout::calls::{Dummy, Procedures, dummy_declaration, interface_arrays, procedures_by_name};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// One of two arrays that meet.
 #[derive(Clone, Copy)]
@@ -28,10 +30,12 @@ impl<'s> End<'s> {
         }
     }
 
-    /// Returns whether the end has all dimensions of its array, and no subscripts.
+    /// Returns whether the end has all dimensions of its array in their order, and no subscripts.
     pub(super) fn is_whole(self) -> bool {
         match self {
-            End::Use(uses) => uses.iter().all(|array_use| array_use.subscripts.is_none() || array_use.has_bounds()),
+            End::Use(uses) => uses.iter().all(|array_use| {
+                array_use.axis_order.is_empty() && (array_use.subscripts.is_none() || array_use.has_bounds())
+            }),
             End::Dummy(_) => true,
         }
     }
@@ -81,15 +85,20 @@ pub(super) struct Links<'s> {
     by_array: FxHashMap<&'s EntityId, Vec<Link<'s>>>,
     /// The dummy arrays with an actual argument that the old version did not pass to them.
     newly_passed: FxHashSet<&'s EntityId>,
-    /// The plain names of the procedures that are passed on or have a generic name.
-    indirect_procedures: FxHashSet<&'s str>,
+    pub indirect_calls: IndirectCalls<'s>,
+    /// The public paths of the procedures whose dummy arrays are declared only by an interface body.
+    separate_bodies: FxHashSet<&'s UnitPath>,
+    /// The declarations of the same dummy array or result, in a procedure and in its interface bodies.
+    counterparts: FxHashMap<&'s EntityId, Vec<[Dummy<'s>; 2]>>,
+    /// The uses of each dummy array, with their statements.
+    dummy_uses: FxHashMap<&'s EntityId, Vec<(&'s StatementSnapshot, &'s ArrayUse)>>,
 }
 
 impl<'s> Links<'s> {
     pub(super) fn new(versions: &AlignedVersions<'s>) -> Self {
         let procedures = [versions.old, versions.new].map(procedures_by_name);
-        let indirect_procedures = versions.new.units.iter().flat_map(UnitSnapshot::indirect_callees).collect();
-        let mut links = Links { indirect_procedures, ..Links::default() };
+        let mut links = Links { indirect_calls: IndirectCalls::new(versions.new), ..Links::default() };
+        links.add_procedures(versions.new);
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
             for (index, statement) in unit.statements.iter().enumerate() {
                 let may_meet = |array_use: &ArrayUse| {
@@ -122,6 +131,37 @@ impl<'s> Links<'s> {
         links
     }
 
+    /// Pairs the arrays of each interface body with those of its procedure, and lists the uses of the dummy arrays.
+    fn add_procedures(&mut self, program: &'s Snapshot) {
+        let (bodies, units): (Vec<_>, Vec<_>) =
+            program.units.iter().partition(|unit| unit.kind == UnitKind::InterfaceBody);
+        let mut definitions: FxHashMap<_, Vec<_>> = FxHashMap::default();
+        for &unit in &units {
+            definitions.entry(&unit.public_path).or_default().push(unit);
+            if unit.kind == UnitKind::ModuleProcedure {
+                self.separate_bodies.insert(&unit.public_path);
+            }
+        }
+        for body in bodies {
+            let Some(&[procedure]) = definitions.get(&body.public_path).map(Vec::as_slice) else { continue };
+            for (declared, in_body) in interface_arrays(procedure, body) {
+                let Some(array) = procedure.declaration(&procedure.path.entity(declared)) else { continue };
+                self.counterparts.entry(&array.array).or_default().push([(procedure, array), (body, in_body)]);
+                self.counterparts.entry(&in_body.array).or_default().push([(body, in_body), (procedure, array)]);
+            }
+        }
+
+        let dummies = program.units.iter().flat_map(|unit| &unit.arrays).filter(|array| array.is_dummy_or_result);
+        self.dummy_uses.extend(dummies.map(|dummy| (&dummy.array, Vec::new())));
+        for statement in units.iter().flat_map(|unit| unit.statements.iter()) {
+            for array_use in &statement.uses {
+                if let Some(uses) = self.dummy_uses.get_mut(&array_use.array) {
+                    uses.push((statement, array_use));
+                }
+            }
+        }
+    }
+
     /// Links each of the whole arrays and sections of a statement with the first one that it must conform to.
     fn add_operands(&mut self, unit: &'s UnitSnapshot, values: &[[&'s ArrayUse; 2]]) {
         for (position, &second) in values.iter().enumerate() {
@@ -143,7 +183,7 @@ impl<'s> Links<'s> {
 
     /// Returns the arrays that have links, in alphabetical order.
     pub(super) fn arrays(&self) -> impl Iterator<Item = &'s EntityId> {
-        BTreeSet::from_iter(self.by_array.keys().copied()).into_iter()
+        BTreeSet::from_iter(self.by_array.keys().chain(self.counterparts.keys()).copied()).into_iter()
     }
 
     pub(super) fn of(&self, array: &EntityId) -> impl Iterator<Item = Link<'s>> {
@@ -155,14 +195,41 @@ impl<'s> Links<'s> {
         self.of(dummy).filter(move |link| matches!(link.second, End::Dummy(_)) && link.second.array() == dummy)
     }
 
-    /// Returns whether a dummy array may get actual arguments through calls that are not known.
-    pub(super) fn has_unknown_callers(&self, (procedure, _): Dummy<'_>) -> bool {
-        self.indirect_procedures.contains(procedure.path.name()) || procedure.kind == UnitKind::InterfaceBody
+    /// Returns the declaration of a dummy array or a result with each of its counterparts.
+    pub(super) fn counterparts(&self, array: &EntityId) -> &[[Dummy<'s>; 2]] {
+        self.counterparts.get(array).map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn uses_of(&self, dummy: &EntityId) -> impl Iterator<Item = &'s ArrayUse> + Clone {
+        self.dummy_uses.get(dummy).into_iter().flatten().map(|&(_, array_use)| array_use)
+    }
+
+    /// Returns whether a procedure only allocates, initialises or frees its dummy array.
+    pub(super) fn only_manages_storage(&self, dummy: &ArrayDeclaration) -> bool {
+        let is_managed = |&(statement, array_use): &(&StatementSnapshot, &ArrayUse)| {
+            let is_filled =
+                array_use.may_take_shape() && statement.uses.len() == 1 && !array_use.operands.has_unknown_shape;
+            let is_tested = matches!(&array_use.role, UseKind::Argument(name, None) if ["allocated", "associated"].contains(&name.text()));
+            statement.is_deallocation() || array_use.role == UseKind::Allocate || is_filled || is_tested
+        };
+        dummy.has_deferred_shape() && self.dummy_uses.get(&dummy.array).is_some_and(|uses| uses.iter().all(is_managed))
+    }
+
+    /// Returns whether a change of a dummy array or a result may concern calls that are not known.
+    pub(super) fn has_unknown_callers(&self, (procedure, dummy): Dummy<'_>, layout: &LayoutChange) -> bool {
+        self.indirect_calls.is_exposed(procedure, &dummy.array, layout)
+    }
+
+    /// Returns whether the statements of a procedure are known, and not only its interface.
+    pub(super) fn has_body(&self, procedure: &UnitSnapshot) -> bool {
+        procedure.kind != UnitKind::InterfaceBody || self.separate_bodies.contains(&procedure.public_path)
     }
 
     /// Returns whether each actual argument of a dummy array has a link with it.
-    pub(super) fn has_all_calls(&self, dummy: Dummy<'_>) -> bool {
-        !self.has_unknown_callers(dummy) && !self.newly_passed.contains(&dummy.1.array)
+    pub(super) fn has_all_calls(&self, dummy: Dummy<'_>, layout: &LayoutChange) -> bool {
+        self.has_body(dummy.0)
+            && !self.has_unknown_callers(dummy, layout)
+            && !self.newly_passed.contains(&dummy.1.array)
     }
 }
 

@@ -3,7 +3,7 @@
 //! The evidence is weighed in this order: the array's bounds ([`declarations`], [`written`]), its subscripts
 //! ([`votes`]), and the arrays that it meets ([`links`], [`groups`]) or that its bounds name ([`inquiries`]). An array
 //! that must follow another with new bounds is one of the [`followers`]. If the subscripts contradict the bounds, the
-//! declaration may be the [`forgotten`] edit.
+//! declaration may be the [`forgotten`] edit. A repair lets the followers pass their layouts on, in a [`plan`].
 
 mod declarations;
 mod followers;
@@ -11,6 +11,7 @@ mod forgotten;
 mod groups;
 mod inquiries;
 mod links;
+mod plan;
 mod votes;
 mod wanted;
 mod written;
@@ -22,7 +23,7 @@ use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::declarations::{BoundNames, DeclarationPair, add_declarations};
-use self::followers::Follower;
+use self::followers::{Follower, Lead};
 use self::forgotten::LayoutOfUses;
 pub(super) use self::groups::Helper;
 use self::links::Links;
@@ -31,6 +32,7 @@ use self::written::SourceVersions;
 use super::BoundsPair;
 use super::array_report::ArrayReport;
 use super::constants::Constants;
+use super::replacement::BoundsOrigin;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, Renamings};
 use crate::snapshot::affine::{is_zero, names_in_list};
@@ -39,6 +41,9 @@ use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnap
 
 /// The maximum number of times that layouts are passed on through all links and bounds.
 const MAX_PASSES: usize = 16;
+
+/// The arrays that take no layout from another array.
+pub(crate) type KeptArrays = FxHashSet<EntityId>;
 
 /// The arrays whose declarations or allocations differ between the two program versions.
 pub(crate) struct ChangedArrays<'s> {
@@ -51,7 +56,8 @@ pub(crate) struct ChangedArrays<'s> {
     /// The dummy arrays that have changed as all their actual arguments have.
     confirmed_dummies: FxHashSet<&'s EntityId>,
     /// The arrays that take their layout from others: from actual arguments, targets or the arrays in their bounds.
-    inherited: FxHashSet<&'s EntityId>,
+    inherited: FxHashMap<&'s EntityId, Lead<'s>>,
+    kept: KeptArrays,
     /// The inquiries in bounds such as `w(size(q,1),size(q,2))`, through which an array follows a swap.
     following_inquiries: Vec<&'s Provenance>,
     /// The arrays whose uses have a new layout, but whose bounds do not.
@@ -64,7 +70,7 @@ pub(crate) struct ChangedArrays<'s> {
 }
 
 impl<'s> ChangedArrays<'s> {
-    pub(crate) fn new(versions: &AlignedVersions<'s>) -> Self {
+    pub(crate) fn new(versions: &AlignedVersions<'s>, kept: KeptArrays) -> Self {
         let constants = Constants::new(versions);
         let mut declarations: FxHashMap<EntityId, DeclarationPair<'s>> = FxHashMap::default();
         let old_name = |array: &EntityId| versions.renamings.current_name(array);
@@ -84,7 +90,8 @@ impl<'s> ChangedArrays<'s> {
             followers: BTreeMap::new(),
             helpers: FxHashMap::default(),
             confirmed_dummies: FxHashSet::default(),
-            inherited: FxHashSet::default(),
+            inherited: FxHashMap::default(),
+            kept,
             following_inquiries: Vec::new(),
             forgotten: FxHashSet::default(),
             possible_swaps: FxHashSet::default(),
@@ -106,12 +113,14 @@ impl<'s> ChangedArrays<'s> {
         changes
     }
 
-    /// Gives each group of connected arrays one layout, by passing the known layouts on until no array follows.
     fn spread_layouts(&mut self, versions: &AlignedVersions<'s>) {
-        if self.changed_arrays().next().is_none() {
-            return;
+        if self.changed_arrays().next().is_some() {
+            self.spread_along(&Links::new(versions), versions);
         }
-        let links = &Links::new(versions);
+    }
+
+    /// Gives each group of connected arrays one layout, by passing the known layouts on until no array follows.
+    fn spread_along(&mut self, links: &Links<'s>, versions: &AlignedVersions<'s>) {
         for _ in 0..MAX_PASSES {
             let previous_layouts = self.layouts.clone();
             self.follow_links(links, versions);
@@ -129,13 +138,27 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns whether a use is an inquiry through which another array follows the swap of its array.
     pub(crate) fn passes_swap_on(&self, inquiry: &ArrayUse) -> bool {
-        self.following_inquiries.iter().any(|&location| std::ptr::eq(location, &inquiry.provenance))
+        let place = &inquiry.provenance;
+        self.following_inquiries.iter().any(|other| other.start == place.start && other.path == place.path)
     }
 
     /// Returns whether all declarations and allocations of an array now give it the same bounds.
     pub(crate) fn has_unique_bounds(&self, array: &EntityId) -> bool {
         self.declarations.get(array).is_some_and(|DeclarationPair { new, .. }| {
             new.allocations.len() <= 1 && new.declarations.windows(2).all(|pair| pair[0].bounds == pair[1].bounds)
+        })
+    }
+
+    /// Returns the bounds that an array has now, with their place, if they are written in only one.
+    pub(super) fn origin_of_bounds(&self, array: &EntityId) -> Option<BoundsOrigin> {
+        self.declarations.get(array)?.origin()
+    }
+
+    /// Returns whether a macro may supply a part of the bounds that an array has now.
+    pub(super) fn may_have_macro_in_bounds(&self, array: &EntityId) -> bool {
+        self.declarations.get(array).is_some_and(|DeclarationPair { new, .. }| {
+            let declared = new.declarations.iter().map(|declaration| &declaration.written_bounds);
+            declared.chain(new.written_allocations.iter().flatten().copied()).any(|bounds| bounds.may_have_macro)
         })
     }
 
@@ -230,7 +253,7 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns whether an array inherits its layout or has bounds that imply it, whatever its uses say.
     pub(crate) fn is_implied_by_bounds(&self, array: &EntityId) -> bool {
-        if self.inherited.contains(array) {
+        if self.inherited.contains_key(array) {
             return true;
         }
         let Some(bounds @ [_, new_bounds]) = self.bounds(array) else { return false };
@@ -241,7 +264,12 @@ impl<'s> ChangedArrays<'s> {
         self.declarations[array].account_for_single_elements(&mut layout);
         let keeps_order = layout.keeps_order();
         let keeps_extent = |&(old, new): &(usize, usize)| {
-            (old == new || keeps_order) && is_zero(&layout.bounds[new].shift)
+            // From `a(n,m)` to `a(m,0:n+1)`, only one old dimension has the name `n`.
+            let has_its_names = |bounds| dimensions::has_similar_extent(bounds, &new_bounds[new]);
+            let is_named = names_in_list(&old_bounds[old..=old]).next().is_some()
+                && !layout.bounds[new].is_ambiguous
+                && old_bounds.iter().enumerate().all(|(other, bounds)| has_its_names(bounds) == (other == old));
+            (old == new || keeps_order || is_named) && is_zero(&layout.bounds[new].shift)
                 || dimensions::has_same_extent(&old_bounds[old], &new_bounds[new])
         };
         self.layouts.get(array) == Some(&layout) && layout.common_dimensions().iter().all(keeps_extent)
@@ -272,8 +300,6 @@ impl<'s> ChangedArrays<'s> {
                     && (!dummies.contains(name)
                         || self.confirmed_dummies.contains(name)
                         || !layout.is_resized() && self.is_implied_by_bounds(name)),
-                is_inherited: self.inherited.contains(name)
-                    && declarations.bounds().is_some_and(|[old, new]| old == new),
                 has_table: false,
                 layout,
             };

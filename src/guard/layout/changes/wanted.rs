@@ -1,5 +1,6 @@
 //! Finds the names whose users must be recorded, so that a changed layout can spread through its whole group.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use camfort_semantics::identity::{EntityId, UnitPath};
@@ -7,6 +8,7 @@ use rustc_hash::FxHashSet;
 
 use super::ChangedArrays;
 use crate::align::AlignedVersions;
+use crate::layout::callers::IndirectCalls;
 use crate::layout::calls::{dummy_declaration, procedures_by_name};
 use crate::snapshot::{StatementSnapshot, UseKind};
 
@@ -30,12 +32,15 @@ impl ChangedArrays<'_> {
             }
         }
 
+        let indirect_calls = LazyCell::new(|| IndirectCalls::new(versions.new));
         let modules = FxHashSet::from_iter(versions.new.modules().map(|module| &module.path));
         for array in
             self.changed_arrays().map(|(array, _)| array).chain(self.followers.keys().copied()).chain(former_scalars)
         {
             let procedure = array.unit().filter(|owner| !modules.contains(owner));
             words.insert(procedure.map_or(array.name(), UnitPath::name).to_owned());
+            let other_names = procedure.into_iter().flat_map(|procedure| indirect_calls.other_names(procedure.name()));
+            words.extend(other_names.map(str::to_owned));
         }
         words
     }
@@ -60,7 +65,7 @@ impl ChangedArrays<'_> {
                         uses.iter().filter(|other| partner.is_combined_with(other)).map(|other| &other.array);
                     let dummy = dummy_declaration(&procedures, unit, partner).map(|(_, dummy)| &dummy.array);
                     if operands.chain(dummy).any(|array| self.is_changed(array)) && !unit.declares(&partner.array) {
-                        names.insert(partner.array.name().to_owned());
+                        names.insert(partner.public_name().to_owned());
                     }
                 }
             }

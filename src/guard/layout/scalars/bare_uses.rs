@@ -113,7 +113,7 @@ impl<'s> UnitUses<'_, 's> {
             // The first set of operands is that of the assignment itself.
             UseKind::Read if statement.is_assignment() && bare.operands.number == 0 => {
                 let mut targets = statement.uses.iter().filter(|target| target.role == UseKind::Write);
-                !bare.operands.has_unknown_shape && targets.all(|target| target.spanned_dimensions == 0)
+                !bare.operands.has_unknown_extents() && targets.all(|target| target.spanned_dimensions == 0)
             }
             // A procedure with an explicit interface may be elemental or generic.
             UseKind::Argument(_, Some(_)) if !bare.operands.may_pass_descriptor => {

@@ -67,7 +67,8 @@ impl<'s> FormerScalars<'s> {
     }
 
     pub(crate) fn contains(&self, array_use: &ArrayUse) -> bool {
-        self.arrays.contains_key(&array_use.array)
+        // The calls of a function are reported as mentions.
+        self.arrays.contains_key(&array_use.array) && !array_use.is_result
     }
 
     /// Returns the arrays with their layouts, in which all dimensions are new.

@@ -31,7 +31,7 @@ pub(super) struct Operand {
 impl<'s> ComparedStatement<'_, 's> {
     /// Checks that the operands of each array expression still conform.
     pub(super) fn check_conformity(&self, operands: &[Operand], context: &UseContext<'s>, verdicts: &mut [UseVerdict]) {
-        let uses = &self.statement().uses;
+        let uses = &self.statement.uses;
         let mut expressions: FxHashMap<_, Vec<&Operand>> = FxHashMap::default();
         for operand in operands {
             let key = (uses[operand.position].operands.number, operand.shape.old_rank);
@@ -57,7 +57,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Returns the fault of two operands. For example, `a = b` no longer conforms if only `a` has gained a halo.
     fn conformity(&self, operands @ [first, second]: [&Operand; 2], context: &UseContext<'s>) -> Option<UseVerdict> {
-        let uses = operands.map(|operand| &self.statement().uses[operand.position]);
+        let uses = operands.map(|operand| &self.statement.uses[operand.position]);
         let arrays = uses.map(|array_use| &array_use.array);
         let sites = [self.sites([&first.old, uses[0]], context), self.sites([&second.old, uses[1]], context)];
         let parties = [self.shapes.party(sites[0], &first.shape), self.shapes.party(sites[1], &second.shape)];
@@ -70,7 +70,11 @@ impl<'s> ComparedStatement<'_, 's> {
             ..UseVerdict::new(UseClass::Stale, message(fault))
         };
         if !first.shape.old_positions().eq(second.shape.old_positions()) {
-            if first.shape.axes.len() == second.shape.axes.len() && self.may_have_other_dimensions(arrays) {
+            // New arguments may have given the result of a function the new shape.
+            let may_be_adapted = uses.iter().any(|array_use| array_use.is_result) && self.is_edited(context);
+            if first.shape.axes.len() == second.shape.axes.len()
+                && (may_be_adapted || self.may_have_other_dimensions(arrays))
+            {
                 return Some(UseVerdict::not_compared(Doubt::Layout, message("their dimensions cannot be matched")));
             }
             return (!self.has_caught_up(meeting)).then(|| stale("their dimensions no longer correspond"));
@@ -85,6 +89,8 @@ impl<'s> ComparedStatement<'_, 's> {
         // The bounds that an array takes from a section or an expression start at 1.
         let takes_section = shares_bounds && uses[0].may_take_shape() && uses[1].subscripts.is_some();
         let takes_expression = !shares_bounds && may_reallocate && !self.changes.is_allocated(arrays[0]);
+        let is_converted = (shares_bounds || first.old.operands.shares_bounds)
+            && (first.old.axis_order != uses[0].axis_order || second.old.axis_order != uses[1].axis_order);
         let agreement = if takes_shape {
             agreement_by_growth(&first.shape, &second.shape)
         } else {
@@ -102,6 +108,12 @@ impl<'s> ComparedStatement<'_, 's> {
                     message!("This may give ", quoted(&uses[0].text()), " its old lower bounds"),
                 )
             }
+            Agreement::Kept if may_reallocate && is_converted && !self.starts_at_one(arrays[1]) => {
+                UseVerdict::not_compared(
+                    Doubt::SharedBounds,
+                    message!("This may give ", quoted(&uses[0].text()), " other lower bounds"),
+                )
+            }
             Agreement::Kept if may_reallocate && loses_bounds && self.has_caught_up(meeting) => {
                 UseVerdict::not_compared(Doubt::SharedBounds, message("may have had other extents"))
             }
@@ -114,6 +126,13 @@ impl<'s> ComparedStatement<'_, 's> {
 
             Agreement::Kept => return None,
         })
+    }
+
+    /// Returns whether all lower bounds of an array are known to be 1, as those of an expression are.
+    fn starts_at_one(&self, array: &EntityId) -> bool {
+        let is_one = |bounds: &SymbolicSubscript| bounds.lower().as_constant() == Some(1);
+        let is_known = !self.changes.has_deferred_shape(array) || self.changes.is_allocated(array);
+        is_known && self.changes.bounds(array).is_some_and(|versions| versions.into_iter().flatten().all(is_one))
     }
 
     /// Checks an actual argument of a procedure that is not intrinsic, given its old and its new version.

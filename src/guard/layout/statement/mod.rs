@@ -1,6 +1,8 @@
 //! Classifies the array uses in a statement after the dimensions of its arrays changed. The subscripts are compared
 //! first, then the shapes that the uses have for their consumers, and finally the operands with each other.
 
+mod conversions;
+mod edited_indices;
 mod equivalent_subscripts;
 mod meetings;
 mod merged_sections;
@@ -27,19 +29,21 @@ use super::edited_values::EditedValues;
 use super::loops::UnitLoops;
 use super::new_dimensions::NewDimensions;
 use super::removed_uses::RemovedUses;
+use super::replacement::UseRepair;
 use super::sections::ConvertedUse;
 use super::shape::ShapeChange;
 use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
 use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::{SymbolicSubscript, is_zero, renamed_sum, replace_references};
+use crate::snapshot::affine::{SymbolicSubscript, renamed_sum, replace_references};
 use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
 const MAX_NESTED_USES: usize = 32;
 
 /// A statement of the new version, with all that is needed to compare its uses.
+#[derive(Clone, Copy)]
 pub(crate) struct ComparedStatement<'a, 's> {
     pub changes: &'a ChangedArrays<'s>,
     pub calls: &'a ProceduresByName<'a, 's>,
@@ -52,6 +56,8 @@ pub(crate) struct ComparedStatement<'a, 's> {
     pub removed_uses: &'a RemovedUses<'s>,
     /// The index of the statement in its unit.
     pub index: usize,
+    /// The statement, or a copy in which a repair is tried.
+    pub statement: &'a StatementSnapshot,
 }
 
 /// The context that all array uses of one statement share.
@@ -73,39 +79,24 @@ struct UseContext<'s> {
     resized_sets: FxHashSet<u32>,
 }
 
-impl UseContext<'_> {
-    /// Returns the names in an index, followed by the names in the bounds of the loops that it depends on.
-    fn dependencies<'n>(&'n self, index: &'n SymbolicSubscript) -> Vec<&'n str> {
-        let mut names = Vec::from_iter(index.names());
-        for LoopBounds { variable, bounds } in self.new_loops.iter().rev() {
-            if names.contains(&&**variable) {
-                names.extend(bounds.names());
-            }
-        }
-        names
-    }
-}
-
 /// A map from the index of a new use in its statement to the index of its old version.
 type UsePairs = FxHashMap<usize, usize>;
 
 impl<'s> ComparedStatement<'_, 's> {
-    fn statement(&self) -> &'s StatementSnapshot {
-        &self.unit.statements[self.index]
-    }
-
     /// Classifies every array use in the statement. A use of an unchanged array is reported unless it is up to date.
     pub(crate) fn classify_uses(self, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
-        let statement = self.statement();
+        let statement = self.statement;
         let context = self.context();
         let verdicts = match &context {
-            Some(context) => self.with_whole_expressions(self.verdicts(context), context),
+            Some(context) => self.verdicts(context),
             None => statement.uses.iter().map(|array_use| self.new_use_verdict(array_use)).collect(),
         };
+        let mut repairs = context.map(|context| self.repairs(&verdicts, &context)).into_iter().flatten();
 
         for (array_use, verdict) in statement.uses.iter().zip(verdicts) {
+            let repair = repairs.next().flatten();
             if self.changes.is_changed(&array_use.array) || verdict.class != UseClass::UpToDate {
-                self.report(array_use, verdict, context.as_ref(), arrays);
+                self.report(array_use, verdict, repair, arrays);
             }
         }
     }
@@ -113,7 +104,7 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Reports the shapes that an edit of the statement has broken, although no layout concerns it. In
     /// `call f(a, 1-h, n+h)`, the declaration of `a` may be the edit that was forgotten.
     pub(crate) fn report_broken_shapes(self, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
-        let uses = &self.statement().uses;
+        let uses = &self.statement.uses;
         let Some((old_unit, old_index)) = self.loops.old_version(self.index) else { return };
         if uses.iter().all(|array_use| array_use.spanned_dimensions == 0)
             || old_unit.statements[old_index].uses == *uses
@@ -123,7 +114,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let Some(context) = self.context() else { return };
         for (array_use, verdict) in uses.iter().zip(self.verdicts(&context)) {
             if verdict.disagreement.is_some() {
-                self.report(array_use, verdict, Some(&context), arrays);
+                self.report(array_use, verdict, None, arrays);
             }
         }
     }
@@ -132,10 +123,9 @@ impl<'s> ComparedStatement<'_, 's> {
         &self,
         array_use: &ArrayUse,
         verdict: UseVerdict,
-        context: Option<&UseContext<'_>>,
+        repair: Option<UseRepair>,
         arrays: &mut FxHashMap<EntityId, ArrayReport>,
     ) {
-        let repair = context.and_then(|context| self.repair(array_use, &verdict, context));
         let UseVerdict { class, message, wrong_subscripts, cause, disagreement, repair: _ } = verdict;
         let locate = |(dimension, label): (usize, Message)| Some((array_use.places.get(dimension)?.clone(), label));
         let report = ArrayReport::entry(arrays, &array_use.array);
@@ -145,8 +135,8 @@ impl<'s> ComparedStatement<'_, 's> {
             evidence: disagreement.unwrap_or_default(),
             cause,
             repair,
-            statement_location: self.statement().provenance.clone(),
-            branch: array_use.subscripts.is_some().then_some(self.statement().branch),
+            statement_location: self.statement.provenance.clone(),
+            branch: array_use.subscripts.is_some().then_some(self.statement.branch),
             ..ComparedUse::new(class, &array_use.provenance, &self.unit.path, message.into_message())
         });
     }
@@ -154,7 +144,7 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Returns the context of the uses, or `None` if the statement is new.
     fn context(&self) -> Option<UseContext<'s>> {
         let (old_unit, old_index) = self.loops.old_version(self.index)?;
-        let uses = &self.statement().uses;
+        let uses = &self.statement.uses;
         let old_loops = self.loops.around_old(self.index)?;
         let new_loops = self.loops.around(self.index);
         let is_resized = |array_use: &&ArrayUse| {
@@ -181,7 +171,7 @@ impl<'s> ComparedStatement<'_, 's> {
     /// versions. The pairs that explain more are chosen.
     fn verdicts(&self, context: &UseContext<'s>) -> Vec<UseVerdict> {
         let old = context.old;
-        let new = self.statement();
+        let new = self.statement;
         let pairs = matching::match_uses(old, new, &self.changes.renamings);
         let mut pairs: UsePairs = pairs.into_iter().map(|(old, new)| (new, old)).collect();
         let in_order = self.verdicts_for(&pairs, context);
@@ -231,7 +221,7 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Classifies the uses for one choice of their old versions.
     fn verdicts_for(&self, pairs: &UsePairs, context: &UseContext<'s>) -> Vec<UseVerdict> {
         let old = context.old;
-        let uses = &self.statement().uses;
+        let uses = &self.statement.uses;
         // A use inside subscripts has its own verdict, so its new text counts as the old.
         let nested_references = uses.iter().enumerate().filter_map(|(index, new)| {
             Some([old.uses[*pairs.get(&index)?].nested_reference.clone()?, new.nested_reference.clone()?])
@@ -312,14 +302,14 @@ impl<'s> ComparedStatement<'_, 's> {
             return (UseVerdict::not_compared(Doubt::Elements, message), shape);
         }
 
-        let opens_loop = self.statement().is_loop_header();
+        let opens_loop = self.statement.is_loop_header();
         let verdict = match shape.consumer_verdict(old, new, opens_loop) {
             // An edited test of the size is new code, and has no old version to be compared with.
             Some(verdict) if verdict.class == UseClass::NotCompared && new.is_inquiry() && self.is_edited(context) => {
                 UseVerdict::up_to_date()
             }
             // Unlike an initial value, a DATA statement has no rank.
-            Some(_) if self.statement().is_data() && shape.keeps_sequence() => UseVerdict::up_to_date(),
+            Some(_) if self.statement.is_data() && shape.keeps_sequence() => UseVerdict::up_to_date(),
             Some(verdict) => verdict,
             None => self.argument_verdict([old, new], &shape, context),
         };
@@ -329,7 +319,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Returns whether the statement was edited outside its subscripts and loop bounds.
     fn is_edited(&self, context: &UseContext<'_>) -> bool {
-        context.old.hash != self.statement().hash
+        context.old.hash != self.statement.hash
     }
 
     /// Classifies the subscripts of a use by their values. The text supplies the message and the repair if it agrees.
@@ -397,42 +387,6 @@ impl<'s> ComparedStatement<'_, 's> {
         let shifts = by_value.wrong_subscripts.iter().map(|&(dimension, _)| &pair.layout.bounds[dimension].shift);
         let mut variable_shifts = shifts.filter(|shift| shift.as_constant().is_none());
         variable_shifts.any(|shift| is_in_edited_loop || self.shapes.sizes(New).may_always_be_zero(shift, &units))
-    }
-
-    /// Describes a value in the subscripts that may have been adapted elsewhere, so that the verdict `by_value` is not
-    /// certain. For example, `a(k)` may follow a shift of `a` because the caller now passes another `k`.
-    fn doubtful_value(&self, pair: UsePair<'_>, by_value: &UseVerdict, context: &UseContext<'_>) -> Option<Message> {
-        if pair.is_bounds() {
-            return None;
-        }
-        let UseContext { new_loops, loop_change, .. } = context;
-        let indices = pair.new.values.as_deref()?;
-        // `a(i,j)` follows a swap only if both `i` and `j` have other values now.
-        let is_edited =
-            |index| self.edits.changed_value(self.unit, &context.dependencies(index), new_loops, loop_change).is_some();
-        let mut wrong_indices = by_value.wrong_subscripts.iter().filter_map(|&(dimension, _)| indices.get(dimension));
-        if by_value.class == UseClass::Stale && !pair.layout.shifts_indices() && !wrong_indices.all(is_edited) {
-            return None;
-        }
-
-        for (dimension, index) in indices.iter().enumerate() {
-            let is_shifted = pair.layout.bounds.get(dimension).is_some_and(|change| !is_zero(&change.shift));
-            let is_wrong = by_value.wrong_subscripts.iter().any(|(wrong, _)| *wrong == dimension);
-            let is_doubtful = match by_value.class {
-                // The index may have been shifted twice: here, and where its variable is defined.
-                UseClass::UpToDate => is_shifted,
-                _ => pair.layout.moves_indices() && is_wrong,
-            };
-            if !is_doubtful {
-                continue;
-            }
-
-            let names = context.dependencies(index);
-            if let Some(value) = self.edits.changed_value(self.unit, &names, new_loops, loop_change) {
-                return Some(value);
-            }
-        }
-        None
     }
 
     /// Returns whether statements came or went, and another old one with the same text has this use.

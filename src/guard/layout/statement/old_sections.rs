@@ -1,137 +1,185 @@
 //! Repairs a use with the section that has its old elements, after its array has gained a halo or dimensions of one
 //! element: `a` becomes `a(1:n,:)` or `a(1,:,:)`. The arrays that it meets can then stay as they are.
 
-use camfort_semantics::code::Code;
+use std::sync::Arc;
+
 use camfort_semantics::identity::EntityId;
-use rustc_hash::FxHashSet;
+use camfort_syntax::UnitKind;
 
 use super::{ComparedStatement, UseContext};
-use crate::align::dimensions::{LayoutChange, single_element_bounds};
-use crate::layout::array_report::{Cause, Doubt, UseClass};
 use crate::layout::contiguity::lost_contiguity;
-use crate::layout::repair::{NewSubscript, Replacement, THIS_ARRAY};
-use crate::layout::subscripts::{BOUND_INQUIRIES, UseVerdict};
-use crate::message::{message, quoted};
+use crate::layout::replacement::{BoundsOrigin, NewSubscript, Replacement};
+use crate::layout::subscripts::BOUND_INQUIRIES;
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_never_negative, is_zero, names_in_sum, plus_scaled};
 use crate::snapshot::footprints::inquiry_atom;
-use crate::snapshot::{ArrayUse, OperandSet, UseKind};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, StatementSnapshot, UnitSnapshot, UseKind};
 
 impl ComparedStatement<'_, '_> {
-    /// Makes each operand stale that needs its old section because another operand of its expression gets one.
-    pub(super) fn with_whole_expressions(
-        &self,
-        mut verdicts: Vec<UseVerdict>,
-        context: &UseContext<'_>,
-    ) -> Vec<UseVerdict> {
-        let values =
-            || self.statement().uses.iter().enumerate().filter(|(_, array_use)| array_use.spanned_dimensions != 0);
-        let repaired =
-            values().filter(|&(position, value)| self.old_section(value, &verdicts[position], context).is_some());
-        let repaired_sets = FxHashSet::from_iter(repaired.map(|(_, value)| value.operands.number));
-
-        for (position, value) in values().filter(|(_, value)| repaired_sets.contains(&value.operands.number)) {
-            let culprit = values().find(|&(other, operand)| {
-                operand.is_combined_with(value) && verdicts[other].class != UseClass::UpToDate
-            });
-            if let (UseClass::UpToDate, Some((culprit, operand))) = (verdicts[position].class, culprit) {
-                let message = message!(quoted(&value.text()), " must keep the shape of ", quoted(&operand.text()));
-                let verdict = UseVerdict {
-                    cause: verdicts[culprit].cause.clone(),
-                    ..UseVerdict::new(verdicts[culprit].class, message)
-                };
-                if self.old_section(value, &verdict, context).is_some() {
-                    verdicts[position] = verdict;
-                }
-            }
-        }
-        verdicts
-    }
-
-    /// Returns the subscripts with which a faulty use that was not edited selects its old elements.
+    /// Extends the replacement that moves the subscripts of a use, so that it selects only its old elements. Returns
+    /// `None` if no section can take the place of the use.
     pub(super) fn old_section(
         &self,
         array_use: &ArrayUse,
-        verdict: &UseVerdict,
+        moved: &Replacement,
         context: &UseContext<'_>,
     ) -> Option<Replacement> {
-        let is_about_shape = verdict.class != UseClass::UpToDate
-            && verdict.wrong_subscripts.is_empty()
-            && verdict.cause != Some(Cause::Doubt(Doubt::Subscripts));
-        let is_unedited = |old: &ArrayUse| old.name == array_use.name && old.subscripts == array_use.subscripts;
-        if !is_about_shape || verdict.repair.is_some() || !context.old.uses.iter().any(is_unedited) {
-            return None;
-        }
-
         let layout = &self.changes.layout(&array_use.array, 0);
-        if !layout.keeps_order() || layout.shifts_indices() {
-            return None;
-        }
-
-        let whole = vec![SymbolicSubscript::WHOLE; layout.old_rank];
-        let old = array_use.subscripts.as_deref().unwrap_or(&whole);
-        let mut new = layout.moved_subscripts(old)?;
-        if array_use.role == UseKind::Allocate {
-            for dimension in layout.added_dimensions() {
-                new[dimension] = single_element_bounds(layout.bounds[dimension].only_index?);
-            }
-        }
-        let mut has_old_ends = false;
-        if !array_use.has_bounds() {
-            for (dimension, subscript) in new.iter_mut().enumerate() {
-                let SymbolicSubscript::Section(first, last, _) = subscript else { continue };
-                for (end, index) in [first, last].into_iter().enumerate() {
-                    if index.is_none() && !is_zero(&layout.bounds[dimension].growth[end]) {
-                        *index = Some(self.old_end(&array_use.array, layout, dimension, end)?);
-                        has_old_ends = true;
-                    }
+        let mut replacement = self.with_list(array_use, moved)?;
+        let mut is_cut = array_use.subscripts.is_none() && layout.rank() > layout.old_rank;
+        let present = replacement.new_list(array_use.subscripts.as_deref().unwrap_or_default())?;
+        for (dimension, (subscript, change)) in present.iter().zip(&layout.bounds).enumerate() {
+            let SymbolicSubscript::Section(..) = subscript else { continue };
+            for end in (0..2).filter(|&end| subscript.ends()[end].is_none() && !is_zero(&change.growth[end])) {
+                let gain = &change.growth[end];
+                let is_known = names_in_sum(gain).all(|name| self.keeps_value_of_bound(&array_use.array, name));
+                if !is_never_negative(gain) || !self.changes.has_unique_bounds(&array_use.array) {
+                    return None;
                 }
+                let index = self.inner_index(array_use, dimension, end, gain);
+                let index = index.or_else(|| is_known.then(|| inquired_index(array_use, dimension, end, gain)))?;
+                set_end(&mut replacement.list[dimension], end, index);
+                is_cut = true;
             }
         }
-
-        if array_use.subscripts.is_some() {
-            let is_valid = new != old && (!has_old_ends || self.accepts_section(array_use, &new));
-            return is_valid.then(|| Replacement::of_subscripts(layout, [old, &new]));
+        if !is_cut {
+            return Some(moved.clone());
         }
-        let items = new.iter().map(|subscript| NewSubscript { stale_position: None, text: Some(Code::new(subscript)) });
-        let is_valid = (has_old_ends || layout.rank() > layout.old_rank) && self.accepts_section(array_use, &new);
-        is_valid.then(|| Replacement::Subscripts(items.collect()))
+
+        let new = replacement.new_list(array_use.subscripts.as_deref().unwrap_or_default())?;
+        let is_valid =
+            context.has_unedited(array_use) && !array_use.is_result && self.accepts_section(array_use, &new, context);
+        is_valid.then_some(replacement)
     }
 
-    /// Returns the old lower (0) or upper (1) bound of a current dimension, if that has only gained elements. The bound
-    /// is written with LBOUND or UBOUND unless its own names are known to have their old values.
-    fn old_end(&self, array: &EntityId, layout: &LayoutChange, dimension: usize, end: usize) -> Option<SymbolicSum> {
-        let gain = &layout.bounds[dimension].growth[end];
-        if !is_never_negative(gain) || !self.changes.has_unique_bounds(array) {
-            return None;
-        }
-        let is_known = |sum: &SymbolicSum| names_in_sum(sum).all(|name| self.keeps_value_of_bound(array, name));
-        let [old_bounds, _] = self.changes.bounds(array)?;
-        let old = old_bounds.get(layout.old_dimensions[dimension]?)?;
-        let bound = old.upper().map(|upper| if end == 0 { old.lower() } else { upper.clone() });
+    /// Writes out both ends of the range in one dimension of a use. Returns `None` if it has no range there.
+    pub(super) fn write_ends(
+        &self,
+        array_use: &ArrayUse,
+        dimension: usize,
+        replacement: &mut Replacement,
+    ) -> Option<()> {
+        *replacement = self.with_list(array_use, replacement)?;
+        let list = replacement.new_list(array_use.subscripts.as_deref().unwrap_or_default())?;
+        let subscript @ SymbolicSubscript::Section(..) = list.get(dimension)? else { return None };
 
-        let inquiry = SymbolicSum::atom(inquiry_atom(BOUND_INQUIRIES[end], THIS_ARRAY, dimension));
-        let is_intrinsic = !self.unit.has_local(BOUND_INQUIRIES[end]);
-        let by_inquiry =
-            || (is_known(gain) && is_intrinsic).then(|| plus_scaled(&inquiry, if end == 0 { 1 } else { -1 }, gain));
-        let may_be_reallocated = self.changes.has_deferred_shape(array)
-            && self
-                .unit
-                .uses()
-                .any(|other| other.array == *array && other.may_take_shape() && other.operands.shares_bounds);
-        bound.filter(|bound| is_known(bound) && !may_be_reallocated).or_else(by_inquiry)
+        let starts_at_one = self.changes.declaration(&array_use.array).is_some_and(|declaration| {
+            declaration.kind == DeclarationKind::AssumedShape
+                && declaration.bounds[dimension] == SymbolicSubscript::WHOLE
+        });
+        let none = &SymbolicSum::default();
+        for end in (0..2).filter(|&end| subscript.ends()[end].is_none()) {
+            let index = match end {
+                0 if starts_at_one => SymbolicSum::constant(1),
+                _ if starts_at_one => SymbolicSum::atom(inquiry_atom("size", &array_use.name, dimension)),
+                _ => self
+                    .inner_index(array_use, dimension, end, none)
+                    .unwrap_or_else(|| inquired_index(array_use, dimension, end, none)),
+            };
+            set_end(&mut replacement.list[dimension], end, index);
+        }
+        Some(())
+    }
+
+    /// Returns a replacement that has a list, even if that changes nothing. A whole array loses its new dimensions.
+    fn with_list(&self, array_use: &ArrayUse, replacement: &Replacement) -> Option<Replacement> {
+        let mut replacement = replacement.clone();
+        if !replacement.list.is_empty() {
+            return Some(replacement);
+        }
+        let layout = self.changes.layout_of_use(array_use);
+        replacement.list = match &array_use.subscripts {
+            Some(stale) => {
+                (0..stale.len()).map(|position| NewSubscript::Moved { position, additions: [None, None] }).collect()
+            }
+            None => {
+                let whole = vec![SymbolicSubscript::WHOLE; layout.old_rank];
+                layout.moved_subscripts(&whole)?.into_iter().map(NewSubscript::Added).collect()
+            }
+        };
+        Some(replacement)
+    }
+
+    /// Returns the index that is `margin` elements inside the lower (0) or upper (1) bound of a dimension, if the
+    /// declaration has that bound, and the names in it are known to have kept their values.
+    fn inner_index(
+        &self,
+        array_use: &ArrayUse,
+        dimension: usize,
+        end: usize,
+        margin: &SymbolicSum,
+    ) -> Option<SymbolicSum> {
+        let array = &array_use.array;
+        let [old_bounds, bounds] = self.changes.bounds(array)?;
+        let bounds = bounds.get(dimension)?;
+        let upper = bounds.upper()?;
+        let index = if end == 0 { plus_scaled(&bounds.lower(), 1, margin) } else { plus_scaled(upper, -1, margin) };
+        let is_known = names_in_sum(&index).all(|name| self.keeps_value_of_bound(array, name));
+        let has_default_start = |&old: &usize| matches!(old_bounds.get(old), Some(SymbolicSubscript::Index(_)));
+        let is_default = end == 0
+            && self.changes.layout(array, 0).old_dimensions.get(dimension)?.as_ref().is_some_and(has_default_start);
+        let is_written = is_default || !self.changes.may_have_macro_in_bounds(array);
+        (is_known && is_written && self.changes.has_unique_bounds(array) && !self.changes.has_deferred_shape(array))
+            .then_some(index)
+    }
+
+    /// Returns the bounds that an array is taken to have in the statement, with their place.
+    pub(super) fn origin_of_bounds(&self, array: &EntityId) -> Option<Arc<BoundsOrigin>> {
+        if self.may_be_reallocated(array) { None } else { self.changes.origin_of_bounds(array).map(Arc::new) }
+    }
+
+    /// Returns whether a statement may give a local array other bounds than its ALLOCATE statement does. The writer
+    /// asks the whole project about the other arrays.
+    fn may_be_reallocated(&self, array: &EntityId) -> bool {
+        let is_procedure = |unit: &&UnitSnapshot| {
+            !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule) && array.unit() == Some(&unit.path)
+        };
+        let Some(owner) = self.changes.units_with_bounds(array).find(is_procedure) else { return false };
+        let takes_bounds = |unit: &UnitSnapshot, uses: &[ArrayUse], whole: &ArrayUse| {
+            let is_passed = self.calls.dummy(unit, whole).is_some_and(|(_, dummy)| dummy.has_deferred_shape());
+            let operands = Vec::from_iter(uses.iter().filter(|other| whole.is_combined_with(other)));
+            let keeps_shape = operands.iter().any(|other| {
+                other.array == *array && other.subscripts.is_none() && other.axis_order == whole.axis_order
+            });
+            let is_assigned = whole.may_take_shape()
+                && !keeps_shape
+                && (!operands.is_empty() || whole.operands.has_unknown_extents());
+            is_passed || is_assigned || whole.operands.shares_bounds && whole.role != UseKind::Read
+        };
+        let reallocates = |unit: &UnitSnapshot| {
+            unit.statements.iter().any(|StatementSnapshot { uses, .. }| {
+                uses.iter()
+                    .any(|whole| whole.array == *array && whole.subscripts.is_none() && takes_bounds(unit, uses, whole))
+            })
+        };
+        let mut units = self.calls.program.units.iter().filter(|unit| owner.path.encloses(&unit.path));
+        self.changes.has_deferred_shape(array) && (owner.has_dummy(array.name()) || units.any(reallocates))
+    }
+
+    /// Returns whether neither a section nor an expression can be passed in place of an actual argument.
+    pub(super) fn needs_whole_array(&self, argument: &ArrayUse, dummy: &ArrayDeclaration) -> bool {
+        let actual = self.changes.declaration(&argument.array);
+        let may_be_absent = actual.is_none_or(|actual| actual.is_optional || actual.has_deferred_shape());
+        dummy.has_deferred_shape() || argument.subscripts.is_none() && dummy.is_optional && may_be_absent
     }
 
     /// Returns whether a section with some subscripts can take the place of a use.
-    fn accepts_section(&self, array_use: &ArrayUse, subscripts: &[SymbolicSubscript]) -> bool {
+    fn accepts_section(
+        &self,
+        array_use: &ArrayUse,
+        subscripts: &[SymbolicSubscript],
+        context: &UseContext<'_>,
+    ) -> bool {
         if self.must_stay_contiguous(array_use, subscripts) {
             return false;
         }
         let is_whole = array_use.subscripts.is_none();
         match &array_use.role {
             UseKind::Write if is_whole && self.changes.has_deferred_shape(&array_use.array) => {
-                let OperandSet { shares_bounds, has_unknown_shape, .. } = array_use.operands;
                 // The assignment may have been meant to allocate the array.
-                self.changes.is_allocated(&array_use.array) && !shares_bounds && !has_unknown_shape
+                let operands = array_use.operands;
+                self.changes.is_allocated(&array_use.array)
+                    && !operands.shares_bounds
+                    && !operands.has_unknown_extents()
             }
             UseKind::Read | UseKind::Write | UseKind::Sequence | UseKind::InputOutput => {
                 !(is_whole && array_use.operands.shares_bounds)
@@ -142,7 +190,9 @@ impl ComparedStatement<'_, '_> {
                     && !self.calls.takes_address(self.unit, array_use)
             }
             UseKind::Argument(procedure, Some(_)) => {
-                let Some((_, dummy)) = self.calls.dummy(self.unit, array_use) else {
+                // With its old rank, the argument selects the same specific procedure as before.
+                let old_dummy = || self.calls.dummy(self.unit, self.old_use(array_use, context)?);
+                let Some((_, dummy)) = self.calls.dummy(self.unit, array_use).or_else(old_dummy) else {
                     // The other arguments may tell a library where the elements are, as a leading dimension does.
                     let is_never_copied = lost_contiguity(self.changes, None, array_use, subscripts).is_none();
                     // A binding or a procedure pointer may lead to an allocatable or optional dummy array.
@@ -150,13 +200,7 @@ impl ComparedStatement<'_, '_> {
                         || array_use.callee.as_ref().is_some_and(|callee| callee.path.host().is_some());
                     return is_never_copied && !is_indirect && self.calls.callee_of(self.unit, array_use).is_none();
                 };
-                let may_be_absent = dummy.is_optional
-                    && self
-                        .changes
-                        .declaration(&array_use.array)
-                        .is_none_or(|actual| actual.is_optional || actual.has_deferred_shape());
-                let needs_whole_array = dummy.has_deferred_shape() || is_whole && may_be_absent;
-                !needs_whole_array
+                !self.needs_whole_array(array_use, dummy)
             }
             UseKind::Allocate
             | UseKind::Namelist
@@ -165,5 +209,20 @@ impl ComparedStatement<'_, '_> {
             | UseKind::Reshape
             | UseKind::Unparsed => false,
         }
+    }
+}
+
+/// Returns the index that is `margin` elements inside a bound of a dimension, written with LBOUND (0) or UBOUND (1).
+fn inquired_index(array_use: &ArrayUse, dimension: usize, end: usize, margin: &SymbolicSum) -> SymbolicSum {
+    let bound = SymbolicSum::atom(inquiry_atom(BOUND_INQUIRIES[end], &array_use.name, dimension));
+    plus_scaled(&bound, if end == 0 { 1 } else { -1 }, margin)
+}
+
+/// Gives a value to the omitted lower (0) or upper (1) end of a section.
+fn set_end(subscript: &mut NewSubscript, end: usize, index: SymbolicSum) {
+    match subscript {
+        NewSubscript::Moved { additions, .. } => additions[end] = Some(index),
+        NewSubscript::Added(SymbolicSubscript::Section(first, last, _)) => *[first, last][end] = Some(index),
+        NewSubscript::Added(_) => {}
     }
 }

@@ -1,34 +1,153 @@
-//! Decides whether new subscripts restore the meaning of a stale use.
+//! Decides which edits restore the meaning of a statement.
+//!
+//! The stale subscripts move first. The statement is then compared as if they had moved, and each expression that
+//! still has a fault needs a [conversion](super::conversions).
+
+use std::collections::BTreeMap;
 
 use camfort_project::workspace::Side::New;
 use camfort_semantics::identity::EntityId;
 
 use super::{ComparedStatement, UseContext};
-use crate::layout::repair::UseRepair;
+use crate::align::dimensions::single_element_bounds;
+use crate::layout::array_report::{Cause, Doubt, UseClass};
+use crate::layout::replacement::{Obstacle, Purpose, Replacement, UseEdit, UseRepair};
 use crate::layout::subscripts::UseVerdict;
 use crate::snapshot::affine::names_in_sum;
 use crate::snapshot::{ArrayUse, Provenance, StatementSnapshot, UseKind};
 
-impl ComparedStatement<'_, '_> {
-    /// Returns the repair of a use or the obstacle to it, if its new subscripts are known.
-    pub(super) fn repair(
+impl<'s> ComparedStatement<'_, 's> {
+    /// Returns the repair of each use that has a fault, or the obstacle to it, if the right text is known.
+    pub(super) fn repairs(&self, verdicts: &[UseVerdict], context: &UseContext<'s>) -> Vec<Option<UseRepair>> {
+        let uses = &self.statement.uses;
+        if verdicts.iter().all(|verdict| verdict.class == UseClass::UpToDate) {
+            return Vec::new();
+        }
+        let moved = |(array_use, verdict)| self.moved_subscripts(array_use, verdict, context).unwrap_or_default();
+        let moves = Vec::from_iter(uses.iter().zip(verdicts).map(moved));
+
+        let mut conversions = BTreeMap::new();
+        for set in self.sets_to_convert(&moves, context) {
+            conversions.insert(set, self.conversion(set, &moves, context));
+        }
+
+        let repair = |(position, array_use): (usize, &ArrayUse)| {
+            let replacement = &moves[position];
+            match conversions.get(&array_use.operands.number) {
+                _ if verdicts[position].class == UseClass::UpToDate => None,
+                Some(Ok(replacements)) => Some(self.edits_at_border(array_use.operands.number, replacements, context)),
+                // The fault at a dummy array is reported once the subscripts are up to date.
+                Some(&Err(Some(obstacle)))
+                    if replacement.is_empty() || !self.calls.passes_elements(self.unit, array_use) =>
+                {
+                    Some(Err(self.repair_obstacle(array_use, replacement, context).unwrap_or(obstacle)))
+                }
+                _ if replacement.is_empty() => None,
+                _ => {
+                    let purpose = if array_use.has_bounds() { Purpose::Bounds } else { Purpose::Subscripts };
+                    Some(self.edit(array_use, replacement, purpose, context).map(|edit| vec![edit]))
+                }
+            }
+        };
+        uses.iter().enumerate().map(repair).collect()
+    }
+
+    /// Returns the replacement that gives a stale use the subscripts of its old elements.
+    fn moved_subscripts(
         &self,
         array_use: &ArrayUse,
         verdict: &UseVerdict,
         context: &UseContext<'_>,
-    ) -> Option<UseRepair> {
-        let replacement = match &verdict.repair {
-            Some(replacement) => replacement.clone(),
-            None => self.old_section(array_use, verdict, context)?,
-        };
-        Some(self.repair_obstacle(array_use, context).map_or(Ok(replacement), Err))
+    ) -> Option<Replacement> {
+        if verdict.repair.is_some() || verdict.class != UseClass::Stale {
+            return verdict.repair.clone();
+        }
+
+        // A use with another number of subscripts has no expected ones.
+        let layout = &self.changes.layout(&array_use.array, 0);
+        let stale = array_use.subscripts.as_deref()?;
+        if layout.rank() == layout.old_rank || !context.has_unedited(array_use) {
+            return None;
+        }
+        let mut new = layout.moved_subscripts(stale)?;
+        if array_use.has_bounds() {
+            for dimension in layout.added_dimensions() {
+                new[dimension] = single_element_bounds(layout.bounds[dimension].only_index?);
+            }
+            new = if layout.shifts_indices() { layout.moved_bounds(stale, false)? } else { new };
+        }
+        Some(Replacement::of_list(layout, [stale, &new]))
+    }
+
+    /// Returns the numbers of the operand sets whose values do not suit their consumers after some subscripts moved.
+    fn sets_to_convert(&self, moves: &[Replacement], context: &UseContext<'s>) -> Vec<u32> {
+        let (statement, verdicts) = self.after(moves, context);
+        let mut sets = Vec::new();
+        for ((array_use, verdict), replacement) in statement.uses.iter().zip(&verdicts).zip(moves) {
+            let is_about_shape = verdict.class != UseClass::UpToDate
+                && verdict.wrong_subscripts.is_empty()
+                && verdict.cause != Some(Cause::Doubt(Doubt::Subscripts));
+            // The comparison accepts a sum in another order, but a repair must not change its rounding.
+            let is_rounded = matches!(&array_use.role, UseKind::Argument(name, None) if ["sum", "product", "norm2"].contains(&name.text()));
+            let changes_rounding = is_rounded
+                && !replacement.is_empty()
+                && self.old_positions(array_use, context).is_some_and(|positions| !positions.is_sorted());
+            if array_use.spanned_dimensions != 0 && (is_about_shape || changes_rounding) {
+                sets.push(array_use.operands.number);
+            }
+        }
+        sets.sort_unstable();
+        sets.dedup();
+        sets
+    }
+
+    /// Returns the statement as it would be with a replacement for each use, and the verdicts on these uses.
+    pub(super) fn after(
+        &self,
+        replacements: &[Replacement],
+        context: &UseContext<'s>,
+    ) -> (StatementSnapshot, Vec<UseVerdict>) {
+        let uses =
+            self.statement.uses.iter().zip(replacements).map(|(stale, replacement)| replacement.applied_to(stale));
+        let statement = StatementSnapshot { uses: uses.collect(), ..self.statement.clone() };
+        let verdicts = ComparedStatement { statement: &statement, ..*self }.verdicts(context);
+        (statement, verdicts)
+    }
+
+    /// Returns the edits of all uses in an operand set.
+    fn edits_at_border(&self, set: u32, replacements: &[Replacement], context: &UseContext<'_>) -> UseRepair {
+        let mut edits = Vec::new();
+        for (array_use, replacement) in self.statement.uses.iter().zip(replacements) {
+            if array_use.operands.number != set || replacement.is_empty() {
+                continue;
+            }
+            let is_cut = self.changes.layout(&array_use.array, 0).is_resized();
+            let dummy = if is_cut { self.calls.dummy(self.unit, array_use) } else { None };
+            let dummy = dummy.map(|(_, dummy)| (dummy.array.clone(), dummy.provenance.clone()));
+            let edit = self.edit(array_use, replacement, Purpose::Border { dummy }, context)?;
+            edits.push(UseEdit { origin: self.origin_of_bounds(&array_use.array), ..edit });
+        }
+        Ok(edits)
+    }
+
+    fn edit(
+        &self,
+        array_use: &ArrayUse,
+        replacement: &Replacement,
+        purpose: Purpose,
+        context: &UseContext<'_>,
+    ) -> Result<UseEdit, Obstacle> {
+        match self.repair_obstacle(array_use, replacement, context) {
+            Some(obstacle) => Err(obstacle),
+            None => Ok(UseEdit::new(&array_use.array, &array_use.provenance, purpose, replacement.clone())),
+        }
     }
 
     /// Returns the locations of the uses that the old statement lacks. No fix may adapt a comment to these.
     pub(crate) fn edited_uses(&self) -> Vec<Provenance> {
         let old_uses = self.loops.old_version(self.index).map_or(&[][..], |(unit, index)| &unit.statements[index].uses);
         let is_edited = |new: &&ArrayUse| !old_uses.iter().any(|old| old.name == new.name && old.values == new.values);
-        self.statement().uses.iter().filter(is_edited).map(|array_use| array_use.provenance.clone()).collect()
+        self.statement.uses.iter().filter(is_edited).map(|array_use| array_use.provenance.clone()).collect()
     }
 
     /// Returns whether a name in the bounds of an array still has the value that it had there. That holds for a
@@ -48,7 +167,7 @@ impl ComparedStatement<'_, '_> {
         let is_alike = |other: &ArrayUse| {
             other.spanned_dimensions == array_use.spanned_dimensions && dropped(other) == dropped(array_use)
         };
-        let mut operands = self.statement().uses.iter().filter(|other| array_use.is_combined_with(other));
+        let mut operands = self.statement.uses.iter().filter(|other| array_use.is_combined_with(other));
         let accepts_any_rank =
             matches!(array_use.role, UseKind::Read | UseKind::Write | UseKind::Allocate | UseKind::InputOutput)
                 && !array_use.operands.has_unknown_shape
@@ -56,51 +175,27 @@ impl ComparedStatement<'_, '_> {
         dropped(array_use).into_iter().any(|dimension| array_use.spans(dimension)) && !accepts_any_rank
     }
 
-    /// Returns the positions of the dimensions that an old use spans, in their new order: `[1, 0]` after a swap.
-    fn new_axis_order(&self, old: &ArrayUse) -> Vec<usize> {
-        let spanned = Vec::from_iter((0..u16::BITS as usize).filter(|&dimension| old.spans(dimension)));
-        let rank = spanned.last().map_or(0, |last| last + 1);
-        let dimensions = self.changes.layout(&self.changes.renamings.current_name(&old.array), rank).old_dimensions;
-        let position_of = |dimension| spanned.iter().position(|&candidate| candidate == dimension);
-        dimensions.into_iter().flatten().filter_map(position_of).collect()
-    }
-
-    /// Returns whether a section keeps the order of its dimensions, or all that it is combined with change theirs
-    /// alike. `old` is the old statement, whose text is the same but for the subscripts.
-    fn keeps_meaning_if_transposed(&self, array_use: &ArrayUse, old: &StatementSnapshot) -> bool {
-        let operands = old.uses.iter().filter(|operand| operand.operands.number == array_use.operands.number);
-        let orders =
-            Vec::from_iter(operands.map(|operand| self.new_axis_order(operand)).filter(|order| order.len() > 1));
-        let is_free = match array_use.role {
-            UseKind::Read | UseKind::Write => !array_use.operands.has_unknown_shape,
-            UseKind::Allocate | UseKind::Inquiry(..) => true,
-            // A sum would be rounded in another way.
-            UseKind::Argument(ref name, None) => {
-                matches!(name.text(), "size" | "maxval" | "minval" | "any" | "all" | "count")
-            }
-            // The dummy argument is compared once this use is up to date.
-            _ => self.calls.passes_elements(self.unit, array_use),
-        };
-        array_use.spanned_dimensions.count_ones() < 2
-            || orders.iter().all(|order| order.is_sorted())
-            || is_free && orders.iter().all(|order| *order == orders[0])
-    }
-
-    /// Returns the reason why new subscripts may not restore the meaning of a stale use.
-    fn repair_obstacle(&self, array_use: &ArrayUse, context: &UseContext<'_>) -> Option<&'static str> {
+    /// Returns the reason why a replacement may not restore the meaning of a use.
+    fn repair_obstacle(
+        &self,
+        array_use: &ArrayUse,
+        replacement: &Replacement,
+        context: &UseContext<'_>,
+    ) -> Option<Obstacle> {
         let layout = self.changes.layout(&array_use.array, 0);
         let is_by_storage = matches!(array_use.role, UseKind::Equivalence | UseKind::Reshape)
             || self.calls.may_start_sequence(self.unit, array_use);
-        let UseContext { old, old_loops, new_loops, loop_change, .. } = context;
+        let UseContext { old_loops, new_loops, loop_change, .. } = context;
         let is_edited = self.is_edited(context)
             || !loop_change.renamings.is_empty()
             || !loop_change.shift.is_empty()
             || layout.shifts_indices() && new_loops.iter().any(|new_loop| !old_loops.contains(new_loop));
         let mut shift_names = layout.bounds.iter().flat_map(|change| names_in_sum(&change.shift));
-        let moved_subscripts = array_use.subscripts.as_deref().and_then(|old| layout.moved_subscripts(old));
-        let mut subscripts = array_use.subscripts.iter().flat_map(|subscripts| subscripts.iter());
+        let subscripts = array_use.subscripts.as_deref().unwrap_or_default();
+        // An implied DO and a converted value leave no address behind.
+        let new_subscripts = if replacement.conversion.is_none() { replacement.new_list(subscripts) } else { None };
 
-        if !self.changes.is_implied_by_bounds(&array_use.array) {
+        if !layout.is_identity() && !self.changes.is_implied_by_bounds(&array_use.array) {
             Some("the bounds alone do not determine the new layout")
         } else if !self.changes.stale_branches(&array_use.array).is_empty() {
             Some("another preprocessor branch still declares the array with the old bounds")
@@ -110,7 +205,7 @@ impl ComparedStatement<'_, '_> {
             Some("the bounds are arguments of a call")
         } else if layout.shifts_indices() && !new_loops.is_empty() && self.loops.has_edited_terms() {
             Some("another use of a loop variable was edited, so the loop may be meant to shift")
-        } else if moved_subscripts.is_some_and(|moved| self.must_stay_contiguous(array_use, &moved)) {
+        } else if new_subscripts.is_some_and(|new| self.must_stay_contiguous(array_use, &new)) {
             Some("the section would no longer be contiguous, and a callee or a pointer may rely on its address")
         } else if shift_names.any(|name| !self.keeps_value_of_bound(&array_use.array, name)) {
             Some("the variable by which the indices shift may have another value here")
@@ -118,16 +213,19 @@ impl ComparedStatement<'_, '_> {
             Some("the section would have a lower rank")
         } else if is_edited {
             Some("the statement or a loop around it was edited too")
-        } else if !self.keeps_meaning_if_transposed(array_use, old) {
-            Some("the section would be transposed, but the arrays used with it would not")
         } else if (layout.shifts_indices() || !layout.keeps_order())
-            && subscripts.any(|index| {
-                self.edits.changed_value(self.unit, &context.dependencies(index), new_loops, loop_change).is_some()
-            })
+            && subscripts.iter().any(|index| self.edited_value(index, &layout, context).is_some())
         {
             Some("a variable in the subscripts was edited too")
         } else {
             None
         }
+    }
+}
+
+impl UseContext<'_> {
+    /// Returns whether the old statement has a use with the same text.
+    pub(super) fn has_unedited(&self, array_use: &ArrayUse) -> bool {
+        self.old.uses.iter().any(|old| old.name == array_use.name && old.subscripts == array_use.subscripts)
     }
 }

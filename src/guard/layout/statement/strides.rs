@@ -25,7 +25,7 @@ impl ComparedStatement<'_, '_> {
 
     /// Returns whether a use is the target of a pointer with new bounds, and cannot be so with some subscripts.
     fn breaks_remapping(&self, array_use: &ArrayUse, subscripts: &[SymbolicSubscript]) -> bool {
-        self.statement().is_pointer_assignment() && array_use.role == UseKind::Sequence && !can_be_remapped(subscripts)
+        self.statement.is_pointer_assignment() && array_use.role == UseKind::Sequence && !can_be_remapped(subscripts)
     }
 
     fn stride_verdict(&self, old: Option<&ArrayUse>, new: &ArrayUse) -> Option<UseVerdict> {
@@ -55,6 +55,9 @@ impl ComparedStatement<'_, '_> {
     }
 
     fn hazard(&self, array_use: &ArrayUse) -> Option<Hazard> {
-        self.contiguity.hazard(LocatedUse { unit: self.unit, statement: self.statement(), array_use })
+        // The statement may be a copy with other subscripts, which lead to the same places.
+        let statement = &self.unit.statements[self.index];
+        let position = self.statement.uses.iter().position(|other| std::ptr::eq(other, array_use))?;
+        self.contiguity.hazard(LocatedUse { unit: self.unit, statement, array_use: &statement.uses[position] })
     }
 }

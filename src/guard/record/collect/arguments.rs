@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use camfort_project::program::calls::{CallForm, CallSite, call_site};
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{PartClass, ProcedureInterface, SpecificProcedure, SymbolId, SymbolKind, TypeCategory};
 use camfort_source::Span;
 use camfort_syntax::intrinsics::{self, Intrinsic, ResultShape};
@@ -13,7 +14,7 @@ use super::{UseCollector, last_list};
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::{Atom, SymbolicSum, sum_of};
 use crate::snapshot::designators::PartName;
-use crate::snapshot::{ArgumentPosition, CallArgument, Callee, MentionKind, UseKind};
+use crate::snapshot::{ArgumentPosition, CallArgument, Callee, MentionKind, StorageUse, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
     /// Visits the arguments of a procedure that is not intrinsic.
@@ -29,8 +30,7 @@ impl<'t> UseCollector<'_, 't> {
             return self.collect_operands(arguments, interface.is_some_and(|interface| interface.result.is_none()));
         }
 
-        let array_result =
-            interface.and_then(|interface| interface.result.as_ref()).filter(|result| result.shape.is_some());
+        let target = CallTarget::new(recorder, self.id, call);
         // A function without an explicit interface returns a scalar. A dummy procedure may have got one from
         // `procedure(name)`.
         let is_variable = symbol.map(|id| recorder.resolved.symbol(id)).is_some_and(|symbol| match symbol.kind {
@@ -40,10 +40,9 @@ impl<'t> UseCollector<'_, 't> {
         });
         let is_external = !is_variable
             && matches!(kind, Some(SymbolKind::Function { interface: None } | SymbolKind::ExternalProcedure));
-        let is_impure_elemental =
-            interface.is_some_and(|interface| interface.is_elemental && interface.result.is_some());
-        self.operands().has_unknown_shape |=
-            array_result.is_some() || is_impure_elemental || interface.is_none() && !is_external;
+        if !is_external {
+            self.collect_result(&target, interface, call);
+        }
 
         let is_indirect = call.parts.len() > 1 || matches!(kind, Some(SymbolKind::Generic { .. }));
         let is_imported = symbol
@@ -55,22 +54,53 @@ impl<'t> UseCollector<'_, 't> {
         for (index, argument) in arguments.enumerate() {
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, index, names));
             let is_scalar = dummy.is_some_and(|dummy| dummy.shape.is_none());
+            let position = argument_position(recorder, index, argument);
             let kind = if is_scalar {
                 UseKind::Sequence
             } else {
-                UseKind::Argument(procedure.clone(), Some(argument_position(recorder, index, argument)))
+                UseKind::Argument(procedure.clone(), Some(position.clone()))
             };
             self.consume(kind, |collector| {
                 argument_sets.push(collector.consumer.operands);
                 collector.operands().may_pass_descriptor = may_pass_descriptor;
                 walk_argument(collector, argument, Access::Read);
                 if collector.operands().has_unknown_shape && !is_scalar {
-                    collector.mention(MentionKind::Procedure, procedure, argument.span);
+                    let (procedure, position) = target.destination(procedure, position);
+                    collector.mention(MentionKind::UnknownArgument(position), &procedure, argument.span);
                 }
             });
         }
 
-        self.describe_call(procedure, call, &argument_sets);
+        let Some(last) = call.parts.last() else { return };
+        self.mention_results(&target.candidates, last.name.span);
+        if is_indirect && target.path(recorder).is_none() {
+            self.mention(MentionKind::Procedure, procedure, last.name.span);
+        }
+        self.describe_call(procedure, call, &target, &argument_sets);
+    }
+
+    /// Records the value of a call that may be an array: as a use of the callee's result, or else as an unknown shape.
+    fn collect_result(&mut self, target: &CallTarget<'_>, named: Option<&ProcedureInterface>, call: &Reference) {
+        let Some(interface) = target.procedure.and_then(|procedure| procedure.interface).or(named) else {
+            self.operands().has_unknown_shape = true;
+            return;
+        };
+        let Some(result) = &interface.result else { return };
+        let function = target.procedure.and_then(|procedure| self.recorder.declaring_path(procedure));
+        let (Some(shape), Some(function), false) = (&result.shape, function, result.attributes.pointer) else {
+            self.operands().has_unknown_shape |= result.shape.is_some() || interface.is_elemental;
+            return;
+        };
+
+        let spanned_dimensions = self.spanned_dimensions(None, shape.rank.into());
+        let path = self.recorder.path(&call.parts);
+        let array = function.entity(&result.name);
+        self.record_use(self.consumer.kind.clone(), array, (&path, call.span()), None, spanned_dimensions);
+        self.operands().has_result = true;
+        if let Some(array_use) = self.uses.last_mut() {
+            array_use.is_result = true;
+            array_use.storage = StorageUse::Value;
+        }
     }
 
     /// Mentions the functions among some procedures that return an array.
@@ -89,15 +119,16 @@ impl<'t> UseCollector<'_, 't> {
         }
     }
 
-    /// Resolves a call, and adds its callee and its other arguments to the uses in the operand sets of its arguments.
-    /// If a generic name or a binding has only one procedure that fits, they are passed to that procedure.
-    fn describe_call(&mut self, written_name: &PartName, call: &'t Reference, argument_sets: &[u32]) {
+    /// Adds the callee and the other arguments of a call to the uses in the operand sets of its arguments.
+    fn describe_call(
+        &mut self,
+        written_name: &PartName,
+        call: &'t Reference,
+        target: &CallTarget<'_>,
+        argument_sets: &[u32],
+    ) {
         let file = self.recorder;
         let Some((last, parents)) = call.parts.split_last() else { return };
-        let site = call_site(file.context(self.id), call);
-        let procedures = site.as_ref().map(CallSite::specifics).unwrap_or_default();
-        self.mention_results(&procedures, last.name.span);
-
         let arrays = Vec::from_iter(self.uses.iter_mut().filter(|array_use| {
             matches!(array_use.role, UseKind::Argument(_, Some(_)))
                 && argument_sets.contains(&array_use.operands.number)
@@ -106,15 +137,9 @@ impl<'t> UseCollector<'_, 't> {
             return;
         }
 
-        let indirect_site = site.filter(|site| site.form != CallForm::Direct);
-        let specific = indirect_site.as_ref().and_then(|site| specific_of(file, site));
-        let path = match procedures[..] {
-            [procedure] if indirect_site.is_none() || specific.is_some() => file.callee_path(procedure),
-            _ => None,
-        };
-        let callee = path.map(|path| Arc::new(Callee { path, written_name: written_name.clone() }));
+        let callee = target.path(file).map(|path| Arc::new(Callee { path, written_name: written_name.clone() }));
         let mut arguments = size_arguments(file, self.id, last);
-        if let Some(specific) = &specific {
+        if let Some(specific) = &target.specific {
             arguments.iter_mut().for_each(|argument| specific.use_keyword(&mut argument.position));
             if let Some(dummy) = &specific.object {
                 arguments.push(CallArgument {
@@ -131,9 +156,8 @@ impl<'t> UseCollector<'_, 't> {
             if array_use.spanned_dimensions != 0 {
                 array_use.call_arguments = Some(Arc::clone(&arguments));
             }
-            if let (Some(specific), UseKind::Argument(procedure, Some(position))) = (&specific, &mut array_use.role) {
-                *procedure = PartName::Plain(Arc::clone(&specific.name));
-                specific.use_keyword(position);
+            if let UseKind::Argument(procedure, Some(position)) = &mut array_use.role {
+                (*procedure, *position) = target.destination(procedure, position.clone());
             }
         }
     }
@@ -169,12 +193,6 @@ impl<'t> UseCollector<'_, 't> {
             .filter(|&value| function.shape != ResultShape::Spread && !recorder.context(self.id).is_array(value));
         let constant = dimension.and_then(|value| sum_of(value, recorder.context(self.id)).as_constant());
         let number = constant.and_then(|number| u32::try_from(number).ok());
-        if let Some(dimension) = dimension
-            && number.is_some()
-        {
-            // The dimension number may need to change, so it is compared and not used for matching.
-            self.masked_spans.push(dimension.span);
-        }
 
         // `cshift(a, 1)` has the shape of `a`, so `a` must conform to the other operands. Its DIM is 1 by default.
         let is_shift = function.shape == ResultShape::Shifted;
@@ -186,6 +204,10 @@ impl<'t> UseCollector<'_, 't> {
             None if is_shift => UseKind::Inquiry(name, 1),
             None => UseKind::Argument(name, None),
         };
+
+        // The dimension number may need to change, so it is compared and not used for matching.
+        let compared = if let UseKind::Inquiry(..) = kind { number.and(dimension) } else { None };
+        self.masked_spans.extend(compared.map(|dimension| dimension.span));
 
         let is_scalar = match function.shape {
             ResultShape::Reduction => dimension.is_none(),
@@ -213,8 +235,8 @@ impl<'t> UseCollector<'_, 't> {
             }
         });
 
-        if number.is_some() && first_use < self.uses.len() {
-            self.layout_spans.extend(dimension.map(|dimension| (first_use, dimension.span)));
+        if first_use < self.uses.len() {
+            self.layout_spans.extend(compared.map(|dimension| (first_use, dimension.span)));
         }
         if self.consumer.is_in_subscript && dimension.is_some() && first_use < self.uses.len() {
             self.uses[first_use].nested_reference = Some(recorder.context(self.id).resolve_reference(call));
@@ -240,6 +262,40 @@ fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Vec<
         }
     }
     values
+}
+
+/// The procedures that a call may invoke.
+struct CallTarget<'t> {
+    candidates: Vec<SpecificProcedure<'t>>,
+    /// The only one, if its arguments are known.
+    procedure: Option<SpecificProcedure<'t>>,
+    /// Its arguments, if the call goes through a generic name or a binding.
+    specific: Option<Specific>,
+}
+
+impl<'t> CallTarget<'t> {
+    fn new(file: &FileRecorder<'t>, id: StatementId, call: &'t Reference) -> Self {
+        let site = call_site(file.context(id), call);
+        let candidates = site.as_ref().map(CallSite::specifics).unwrap_or_default();
+        let indirect_site = site.filter(|site| site.form != CallForm::Direct);
+        let specific = indirect_site.as_ref().and_then(|site| specific_of(file, site));
+        let procedure = match candidates[..] {
+            [procedure] if indirect_site.is_none() || specific.is_some() => Some(procedure),
+            _ => None,
+        };
+        CallTarget { candidates, procedure, specific }
+    }
+
+    fn path(&self, file: &FileRecorder<'_>) -> Option<UnitPath> {
+        file.callee_path(self.procedure?)
+    }
+
+    /// Returns the procedure and the position that get an argument, given those that the call names.
+    fn destination(&self, procedure: &PartName, mut position: ArgumentPosition) -> (PartName, ArgumentPosition) {
+        let Some(specific) = &self.specific else { return (procedure.clone(), position) };
+        specific.use_keyword(&mut position);
+        (PartName::Plain(Arc::clone(&specific.name)), position)
+    }
 }
 
 /// The procedure that a call through a generic name or a binding invokes.

@@ -1,10 +1,14 @@
-//! Finds the calls that name no procedure: defined operations, defined assignments and finalization.
+//! Finds the calls that name no procedure: bindings, generic names, defined operations and assignments, and
+//! finalization.
 
 use camfort_project::program::calls::{Overload, assignment_overloads, operator_overloads};
-use camfort_semantics::names::{OperatorName, ProcedureInterface, SymbolType};
-use camfort_syntax::{Expression, ExpressionKind, Name, Reference, StatementId, StatementKind};
+use camfort_semantics::names::{DerivedTypeTable, OperatorName, ProcedureInterface, SymbolType};
+use camfort_syntax::{
+    Binding, Expression, ExpressionKind, GenericSpec, Identifier, Name, Reference, StatementId, StatementKind,
+};
 
 use super::{UseCollector, has_defined_operator};
+use crate::record::units::FileRecorder;
 use crate::snapshot::MentionKind;
 use crate::snapshot::designators::PartName;
 
@@ -54,19 +58,62 @@ impl<'t> UseCollector<'_, 't> {
         !overloads.iter().all(is_elementwise)
     }
 
-    /// Mentions the procedures whose interface bodies are in the generic interface that the statement opens.
-    pub(super) fn mention_interface_bodies(&mut self) {
-        let tree = self.recorder.tree;
-        let Some(block) = tree.constructs_around(self.id).next() else { return };
-        for statement in (self.id.index()..=block.last.index()).map(StatementId::new) {
-            if let Some(id) = tree.unit_of[statement]
-                && tree.units[id].parent == Some(block.unit)
-                && tree.units[id].opening == Some(statement)
-                && let Some(body) = tree.subprogram(id)
-            {
-                self.mention(MentionKind::Procedure, tree.unit_label(id), body.name.span);
+    /// Mentions the procedures and bindings to which a statement gives a further name.
+    pub(super) fn mention_other_names(&mut self, kind: &StatementKind) {
+        let file = self.recorder;
+        if let StatementKind::Interface { generic: Some(generic), .. } = kind {
+            for specific in self.interface_members() {
+                self.mention(self.generic_kind(generic, false), file.text(specific.name), specific.span);
+            }
+        } else if let StatementKind::Generic { spec, targets, .. } = kind {
+            let is_bound = file.defined_type(self.id).is_some();
+            for target in targets {
+                let name = PartName::new(file.text(target.name), is_bound);
+                self.mention(self.generic_kind(spec, is_bound), name, target.span);
+            }
+        } else if let StatementKind::TypeBoundProcedure { interface, bindings, .. } = kind {
+            for Binding { name, target } in bindings {
+                let procedure = interface.or(*target).unwrap_or(*name);
+                let binding = PartName::Component(file.texts.intern(file.text(name.name)));
+                // A binding and the one that it overrides must declare their arrays alike.
+                if interface.is_some() || self.may_override(name.name) {
+                    self.mention(MentionKind::Procedure, &binding, name.span);
+                }
+                self.mention(MentionKind::Binding(binding), file.text(procedure.name), procedure.span);
             }
         }
+    }
+
+    /// Returns the mention of a specific procedure. The calls through an operator are not compared.
+    fn generic_kind(&self, generic: &GenericSpec, is_bound: bool) -> MentionKind {
+        let GenericSpec::Name(name) = generic else { return MentionKind::Procedure };
+        MentionKind::Generic(PartName::new(self.recorder.texts.intern(self.recorder.text(name.name)), is_bound))
+    }
+
+    /// Returns the procedures in the interface block that the statement opens.
+    fn interface_members(&self) -> Vec<Identifier> {
+        let tree = self.recorder.tree;
+        let Some(block) = tree.constructs_around(self.id).next() else { return Vec::new() };
+        let mut members = Vec::new();
+        for statement in (self.id.index()..=block.last.index()).map(StatementId::new) {
+            let Some(unit) = tree.unit_of[statement] else { continue };
+            if let StatementKind::ModuleProcedure { names, .. } = &tree.statements[statement].kind {
+                members.extend(names);
+            } else if tree.units[unit].parent == Some(block.unit) && tree.units[unit].opening == Some(statement) {
+                members.extend(tree.subprogram(unit).map(|body| body.name));
+            }
+        }
+        members
+    }
+
+    /// Returns whether an ancestor of the type that is being defined may have a binding.
+    fn may_override(&self, binding: Name) -> bool {
+        let FileRecorder { tree, resolved, .. } = *self.recorder;
+        let owner = resolved.enclosing_type(tree, self.id).and_then(|owner| self.recorder.symbol(self.id, owner));
+        let Some(type_) = owner.and_then(|owner| owner.type_?.derived()) else { return true };
+        let has_binding =
+            |table: &DerivedTypeTable| table.bindings.iter().any(|other| other.name == tree.names.text(binding));
+        resolved.ancestors(type_).any(|table| table.is_incomplete) || resolved.ancestors(type_).skip(1).any(has_binding)
     }
 
     /// Mentions each array in a declaration that a final procedure may get as a whole, or would get as a scalar.

@@ -6,6 +6,7 @@
 mod arguments;
 mod constructors;
 mod implicit_calls;
+mod reordering;
 mod statements;
 mod storage;
 
@@ -20,13 +21,14 @@ use camfort_source::Span;
 use camfort_syntax::intrinsics;
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_list};
 use camfort_syntax::*;
+use thin_vec::ThinVec;
 
 use super::footprints::IndexValue;
 use super::outline::is_procedure;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, sum_of};
 use crate::snapshot::designators::PartName;
-use crate::snapshot::{ArrayUse, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact};
+use crate::snapshot::{ArrayUse, ImpliedLoop, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact};
 
 /// A function that returns the value of an index.
 pub(crate) type IndexEvaluator<'e> = &'e dyn Fn(&Expression) -> IndexValue;
@@ -58,6 +60,8 @@ struct Consumer {
     is_in_subscript: bool,
     /// Whether the value is in an implied DO, whose variable the values of index scalars do not account for.
     is_in_implied_do: bool,
+    /// The implied DO loops of an I/O list around the value.
+    implied_loops: ThinVec<ImpliedLoop>,
 }
 
 impl<'t> StatementVisitor<'t> for UseCollector<'_, 't> {
@@ -82,15 +86,11 @@ impl<'t> StatementVisitor<'t> for UseCollector<'_, 't> {
 impl<'t> Visitor<'t> for UseCollector<'_, 't> {
     fn name(&mut self, name: Identifier, access: Access) {
         let tree = self.recorder.tree;
-        let is_opening = tree.unit_of[self.id].is_some_and(|unit| tree.units[unit].opening == Some(self.id));
         match (&tree.statements[self.id].kind, access) {
             (_, Access::Bound) => self.name_selector(name),
             // A namelist group stands for the I/O of its arrays.
             (StatementKind::Namelist(_), Access::Listed) => self.record_whole_use(name, UseKind::Namelist),
-            (StatementKind::ModuleProcedure { .. } | StatementKind::Use { .. }, Access::Named)
-            | (StatementKind::TypeBoundProcedure { .. } | StatementKind::Final(_), _)
-                if !is_opening =>
-            {
+            (StatementKind::Use { .. }, Access::Named) | (StatementKind::Final(_), _) => {
                 self.mention(MentionKind::Procedure, tree.names.text(name.name), name.span);
             }
             _ => {}
@@ -148,7 +148,10 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
                 self.operands().has_unknown_shape = true;
                 values.iter().for_each(|value| self.consume_value(UseKind::Sequence, value));
             }
-            (_, Access::Output) => self.consume(UseKind::InputOutput, walk),
+            (kind, Access::Output) => self.consume(UseKind::InputOutput, |collector| {
+                collector.consumer.is_operand = !matches!(kind, ExpressionKind::ImpliedDo(_));
+                walk(collector);
+            }),
             (_, Access::Selector) => self.consume(UseKind::Sequence, walk),
             _ => walk(self),
         }
@@ -166,6 +169,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             is_operand: false,
             is_in_subscript: false,
             is_in_implied_do: false,
+            implied_loops: ThinVec::new(),
         };
         let operand_sets = vec![OperandSet::default()];
         let mut collector = UseCollector {
@@ -184,6 +188,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         collector.collect_statement(&tree.statements[id].kind);
         collector.mention_binding_labels(&tree.statements[id].kind);
         collector.mention_finalized_arrays(&tree.statements[id].kind);
+        collector.mention_other_names(&tree.statements[id].kind);
 
         // The loops of a statement enclose all its uses, so two ranges for one variable cannot be distinguished.
         let loops = &mut collector.loops;
@@ -220,7 +225,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         let outer_consumer = self.consumer.clone();
         let number = self.operand_sets.len() as u32;
         self.operand_sets.push(OperandSet { number, ..OperandSet::default() });
-        self.consumer = Consumer { kind, operands: number, is_operand: false, ..outer_consumer };
+        self.consumer = Consumer { kind, operands: number, is_operand: false, ..outer_consumer.clone() };
         visit(self);
         self.consumer = outer_consumer;
     }
@@ -343,7 +348,10 @@ impl<'r, 't> UseCollector<'r, 't> {
                 && (*class == PartClass::Intrinsic || access == Access::Called)
                 && let Some(function) = intrinsics::procedure(name)
             {
-                self.collect_intrinsic(function, reference);
+                match self.reordering(reference) {
+                    Some(reordering) => self.collect_reordered(&reordering),
+                    None => self.collect_intrinsic(function, reference),
+                }
             } else if *class == PartClass::StructureConstructor {
                 self.collect_constructor(part, type_);
             } else {
@@ -439,6 +447,9 @@ impl<'r, 't> UseCollector<'r, 't> {
             inlined_values,
             subscripts,
             spanned_dimensions,
+            axis_order: ThinVec::new(),
+            implied_loops: self.consumer.implied_loops.clone(),
+            is_result: false,
             nested_reference,
             call_arguments: None,
             callee: None,

@@ -1,6 +1,7 @@
 //! Determines the consumers of the values in each kind of statement.
 
 use camfort_semantics::names::ExpressionContext;
+use camfort_syntax::forms::as_reference;
 use camfort_syntax::intrinsics::{self, ResultShape};
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_statement, walk_type_spec};
 use camfort_syntax::*;
@@ -8,7 +9,7 @@ use thin_vec::ThinVec;
 
 use super::{UseCollector, last_list};
 use crate::snapshot::affine::{SymbolicSubscript, sum_of};
-use crate::snapshot::{ArrayUse, LoopBounds, MentionKind, StorageUse, UseKind};
+use crate::snapshot::{ArrayUse, ImpliedLoop, LoopBounds, MentionKind, StorageUse, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement depends on the order of elements")]
@@ -20,7 +21,6 @@ impl<'t> UseCollector<'_, 't> {
                 let unit = self.recorder.tree.unit_of[self.id].map(|unit| self.recorder.tree.unit_label(unit));
                 self.mention(MentionKind::Procedure, unit.unwrap_or_default(), name.span);
             }
-            StatementKind::Interface { generic: Some(_), .. } => self.mention_interface_bodies(),
             StatementKind::PointerAssignment { target, value } => self.collect_pointer_assignment(target, value),
             StatementKind::Allocate { type_spec, objects, options } => {
                 let is_source =
@@ -83,11 +83,13 @@ impl<'t> UseCollector<'_, 't> {
         // `a = b` may allocate `a` with the bounds of `b`.
         self.operands().shares_bounds = self.is_allocatable(target) && is_whole_variable(value);
         self.reference(target, Access::Assigned);
-        if let Some(shape) = reshape_shape(value, target, self.recorder.context(self.id)) {
+        let context = self.recorder.context(self.id);
+        if let Some(shape) = reshape_shape(value, target, context)
+            && as_reference(value).and_then(|call| self.reordering(call)).is_none()
+        {
             self.record_reshape(shape);
         }
 
-        let context = self.recorder.context(self.id);
         if self.is_defined_assignment(target, value) {
             self.operands().has_unknown_shape = true;
             return self.consume(UseKind::Sequence, |collector| {
@@ -96,8 +98,8 @@ impl<'t> UseCollector<'_, 't> {
             });
         }
 
-        self.expression(value, Access::Read);
-        if self.operands().has_unknown_shape && !context.is_scalar(value) && self.is_allocatable(target) {
+        self.collect_assigned_value(value);
+        if self.operands().has_unknown_extents() && !context.is_scalar(value) && self.is_allocatable(target) {
             self.mention_reallocation(target);
         }
     }
@@ -187,7 +189,11 @@ impl<'t> UseCollector<'_, 't> {
         let [lower, upper] = [&implied_do.lower, &implied_do.upper].map(|bound| Some(value(bound)));
         let bounds = SymbolicSubscript::Section(lower, upper, implied_do.step.as_ref().map(value));
         let variable = self.recorder.texts.intern(self.recorder.text(implied_do.variable.name));
-        self.loops.push(LoopBounds { variable, bounds: self.recorder.bounds.intern(bounds) });
+        let opened = LoopBounds { variable, bounds: self.recorder.bounds.intern(bounds) };
+        self.consumer
+            .implied_loops
+            .push(ImpliedLoop { control: opened.clone(), has_one_item: implied_do.items.len() == 1 });
+        self.loops.push(opened);
     }
 
     /// Records the shape that RESHAPE gives to the array that is assigned.

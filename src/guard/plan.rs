@@ -1,0 +1,269 @@
+//! Plans the repair of a change of layout as a whole, so that the code is edited once.
+//!
+//! Entry point: [`plan_repair`]; result: [`RepairPlan`].
+//!
+//! The arrays of each group first get their layouts. The bounds that these need are changed in a copy of the new
+//! snapshot, and its comparison with the old one gives the edits of all uses. If some bounds cannot be written, their
+//! array stays as it is and the plan is made again.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use camfort_diagnostics::{Finding, Location, Suggestion};
+use camfort_project::workspace::Driver;
+use camfort_project::workspace::program::Versions;
+use camfort_semantics::identity::EntityId;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::compare::{Follower, ProgramComparison, merge_meanings};
+use crate::findings::{complete_comparison, unsuppressed_findings};
+use crate::layout::array_report::{Cause, ComparedUse, UseClass};
+use crate::layout::replacement::{Purpose, UseEdit};
+use crate::record::RecordedVersions;
+use crate::rewrite::{Rewriter, Rewriting};
+use crate::snapshot::{ArrayUse, Snapshot, UnitSnapshot, subscripts_text};
+
+/// The limits that the user sets for a repair.
+#[derive(Clone, Copy)]
+pub struct RepairLimits<'l> {
+    /// Whether a file may be edited.
+    pub is_editable: &'l dyn Fn(&Path) -> bool,
+    /// Whether a finding would be reported. The others are not repaired.
+    pub is_reported: &'l dyn Fn(&Finding) -> bool,
+}
+
+/// All edits of a repair.
+#[derive(Debug, Default)]
+pub struct RepairPlan {
+    /// The replacements in each file, in source order and without overlaps.
+    pub replacements: BTreeMap<PathBuf, Vec<Suggestion>>,
+    /// The arrays that follow, each after its leader.
+    pub followers: Vec<Follower>,
+    /// The number of places with a finding that the edits do not remove.
+    pub places_left: usize,
+    /// The dummy arrays that get the old section of an array, each with its declaration.
+    pub cut_dummies: BTreeMap<EntityId, Location>,
+    /// The files that need edits, but are not editable.
+    pub skipped_paths: BTreeSet<PathBuf>,
+}
+
+/// Plans the repair of all faults in a comparison. If that needs files which were not recorded, the plan is empty, and
+/// the comparison is extended so that [`Scope::widen`](crate::Scope::widen) asks for them.
+pub fn plan_repair(
+    driver: &Driver,
+    recordings: &RecordedVersions,
+    versions: &Versions,
+    comparison: &mut ProgramComparison,
+    limits: RepairLimits<'_>,
+) -> RepairPlan {
+    let reports = || comparison.arrays.iter().flat_map(|array| array.uses.iter().map(|report| (&array.array, report)));
+    if reports().all(|(_, report)| report.edits().is_empty()) {
+        return RepairPlan::default();
+    }
+
+    let (followers, others): (Vec<_>, Vec<_>) = reports()
+        .filter(|(_, report)| edits_bounds(report))
+        .partition(|(array, report)| is_about_follower(array, report));
+    let mut planner = Planner {
+        driver,
+        recordings,
+        versions,
+        limits,
+        rewriter: Rewriter::new(driver, &recordings.project, recordings.speller()),
+        first_followers: followers.into_iter().map(|(array, _)| array.clone()).collect(),
+        frozen: FxHashSet::default(),
+        stale_bounds: others.into_iter().map(|(array, report)| (array.clone(), report.clone())).collect(),
+        skipped_paths: BTreeSet::new(),
+    };
+    loop {
+        if let Some(plan) = planner.attempt(comparison) {
+            return plan;
+        }
+    }
+}
+
+fn edits_bounds(report: &ComparedUse) -> bool {
+    report.edits().iter().any(|edit| matches!(edit.purpose, Purpose::Bounds))
+}
+
+/// Returns whether a report asks an array to take the layout of another.
+fn is_about_follower(array: &EntityId, report: &ComparedUse) -> bool {
+    edits_bounds(report) && matches!(&report.cause, Some(Cause::Bounds(follower)) if follower == array)
+}
+
+struct Planner<'p> {
+    driver: &'p Driver,
+    recordings: &'p RecordedVersions,
+    versions: &'p Versions,
+    limits: RepairLimits<'p>,
+    rewriter: Rewriter<'p>,
+    /// The arrays that the present code shows to need new bounds.
+    first_followers: FxHashSet<EntityId>,
+    /// The arrays that would have to follow, but whose bounds cannot be rewritten.
+    frozen: FxHashSet<EntityId>,
+    /// The further declarations and allocations of the edited arrays that can be repaired.
+    stale_bounds: Vec<(EntityId, ComparedUse)>,
+    skipped_paths: BTreeSet<PathBuf>,
+}
+
+impl Planner<'_> {
+    /// Makes a plan. Returns `None` if some bounds cannot be written, which the next attempt leaves as they are.
+    fn attempt(&mut self, present: &mut ProgramComparison) -> Option<RepairPlan> {
+        let (old, new) = (&self.recordings.old.snapshot, &self.recordings.new.snapshot);
+        let (mut bounds, followers) = present.complete_groups([old, new], &self.first_followers, &self.frozen);
+        bounds.extend(self.stale_bounds.iter().cloned());
+
+        let comparison = match bounds[..] {
+            [] => present.clone(),
+            _ => self.comparison_with(&bounds, present),
+        };
+        present.add_needs_of(&comparison);
+        if !self.recordings.has_users_of(&present.wanted_words) {
+            return Some(RepairPlan::default());
+        }
+
+        let (faults, mut repairs) = self.faults_and_repairs(&comparison, &bounds);
+        let rewriting = self.write(&comparison, &mut repairs);
+        let repaired = FxHashSet::from_iter(repairs.iter().map(|report| report.location.location()));
+        let failures =
+            Vec::from_iter(bounds.iter().filter(|(_, report)| !repaired.contains(&report.location.location())));
+        if !failures.is_empty() {
+            self.stale_bounds.retain(|(_, report)| repaired.contains(&report.location.location()));
+            self.frozen.extend(failures.into_iter().map(|(array, _)| array.clone()));
+            return None;
+        }
+
+        let cut_dummy = |edit: &UseEdit| match &edit.purpose {
+            Purpose::Border { dummy: Some((dummy, declaration)) } => Some((dummy.clone(), declaration.location())),
+            _ => None,
+        };
+        Some(RepairPlan {
+            replacements: rewriting.into_replacements(),
+            followers: in_order_of_leaders(followers),
+            places_left: faults.difference(&repaired).count(),
+            cut_dummies: repairs.iter().flat_map(ComparedUse::edits).filter_map(cut_dummy).collect(),
+            skipped_paths: std::mem::take(&mut self.skipped_paths),
+        })
+    }
+
+    /// Compares the old version with the new one as it will be once some bounds are repaired. Their reports are added.
+    fn comparison_with(&self, bounds: &[(EntityId, ComparedUse)], present: &ProgramComparison) -> ProgramComparison {
+        let new = with_new_bounds(&self.recordings.new.snapshot, bounds.iter().flat_map(|(_, report)| report.edits()));
+        let old = &self.recordings.old.snapshot;
+        let mut comparison = self.driver.install(|| present.repeated_with([old, &new]));
+        for (array, report) in bounds {
+            let Some(array) = comparison.arrays.iter_mut().find(|other| other.array == *array) else { continue };
+            array.uses.retain(|other| other.location.location() != report.location.location());
+            array.uses.push(report.clone());
+        }
+        comparison.arrays.iter_mut().for_each(merge_meanings);
+        complete_comparison(self.driver, self.recordings, self.versions, &mut comparison);
+        comparison
+    }
+
+    /// Returns the locations of the findings that the user would see, and those of their reports that may be repaired.
+    /// `bounds` are the declarations and allocations of the plan.
+    fn faults_and_repairs(
+        &mut self,
+        comparison: &ProgramComparison,
+        bounds: &[(EntityId, ComparedUse)],
+    ) -> (FxHashSet<Location>, Vec<ComparedUse>) {
+        let (groups, _) =
+            unsuppressed_findings(comparison, self.recordings.speller(), &mut self.recordings.new.suppressions.clone());
+        let findings = groups.iter().flat_map(|group| &group.uses);
+        let mut faults = FxHashSet::from_iter(
+            findings.filter(|finding| (self.limits.is_reported)(finding)).map(|finding| finding.location.clone()),
+        );
+        let planned = FxHashSet::from_iter(bounds.iter().map(|(_, report)| report.location.location()));
+
+        let (mut repairs, mut reported) = (Vec::new(), FxHashSet::default());
+        for report in
+            comparison.arrays.iter().flat_map(|array| &array.uses).filter(|report| report.class != UseClass::UpToDate)
+        {
+            let location = report.location.location();
+            let is_wanted = faults.contains(&location) && !report.edits().is_empty();
+            if is_wanted && !(self.limits.is_editable)(&location.path) {
+                self.skipped_paths.insert(location.path.clone());
+            } else if is_wanted && (!edits_bounds(report) || planned.contains(&location)) {
+                repairs.push(report.clone());
+            }
+            reported.insert(location);
+        }
+        faults.retain(|location| reported.contains(location));
+        (faults, repairs)
+    }
+
+    /// Writes some repairs, and removes those that cannot be made. An edit may contain another, so the text is written
+    /// again without these.
+    fn write(&self, comparison: &ProgramComparison, repairs: &mut Vec<ComparedUse>) -> Rewriting {
+        let reports = || comparison.arrays.iter().flat_map(|array| &array.uses);
+        loop {
+            let repaired = FxHashSet::from_iter(repairs.iter().map(|report| report.location.location()));
+            let left = Vec::from_iter(reports().filter(|report| {
+                report.class != UseClass::UpToDate && !repaired.contains(&report.location.location())
+            }));
+            let is_finished =
+                |statement: &Location| left.iter().all(|report| report.statement_location.location() != *statement);
+            let nests = comparison.nests.iter().filter(|nest| {
+                nest.is_unedited && nest.statements.iter().all(|statement| is_finished(&statement.location()))
+            });
+            let rewriting = self.rewriter.write(repairs.iter(), &Vec::from_iter(nests));
+
+            let count = repairs.len();
+            let obstacle = rewriting.obstacles(reports());
+            repairs.retain(|report| obstacle(report).is_none());
+            drop(obstacle);
+            if repairs.len() == count {
+                return rewriting;
+            }
+        }
+    }
+}
+
+/// Returns a snapshot in which some declarations and allocations have their new bounds.
+fn with_new_bounds<'e>(snapshot: &Snapshot, edits: impl Iterator<Item = &'e UseEdit>) -> Snapshot {
+    let edits = FxHashMap::from_iter(edits.map(|edit| (edit.location.location(), &edit.replacement)));
+    let mut snapshot = snapshot.clone();
+    let mut new_ranks = FxHashMap::default();
+    for array in snapshot.units.iter_mut().flat_map(|unit| &mut unit.arrays) {
+        if let Some(bounds) = edits.get(&array.provenance.location()).and_then(|edit| edit.new_list(&array.bounds)) {
+            new_ranks.extend((bounds.len() != array.bounds.len()).then(|| (array.array.clone(), bounds.len())));
+            array.written_bounds.text = subscripts_text(&bounds).as_str().into();
+            (array.bounds, array.constant_bounds) = (bounds, None);
+        }
+    }
+
+    let edit_of =
+        |array_use: &ArrayUse| if array_use.has_bounds() { edits.get(&array_use.provenance.location()) } else { None };
+    let new_rank =
+        |array_use: &ArrayUse| if array_use.subscripts.is_none() { new_ranks.get(&array_use.array) } else { None };
+    let is_concerned = |unit: &&mut UnitSnapshot| {
+        unit.uses().any(|array_use| edit_of(array_use).is_some() || new_rank(array_use).is_some())
+    };
+    for unit in snapshot.units.iter_mut().filter(is_concerned) {
+        for array_use in Arc::make_mut(&mut unit.statements).iter_mut().flat_map(|statement| &mut statement.uses) {
+            if let Some(&rank) = new_rank(array_use) {
+                array_use.spanned_dimensions = (0..rank as u32).map(|dimension| 1_u16.unbounded_shl(dimension)).sum();
+            } else if let Some(edit) = edit_of(array_use) {
+                *array_use = edit.applied_to(array_use);
+                if let Some((written, bounds)) = array_use.written_bounds.as_mut().zip(array_use.subscripts.as_deref())
+                {
+                    written.text = subscripts_text(bounds).as_str().into();
+                }
+            }
+        }
+    }
+    snapshot
+}
+
+/// Sorts followers by their distance from an edited array.
+fn in_order_of_leaders(mut followers: Vec<Follower>) -> Vec<Follower> {
+    let leaders =
+        FxHashMap::from_iter(followers.iter().map(|follower| (follower.array.clone(), follower.leader.clone())));
+    let distance = |array: &EntityId| {
+        std::iter::successors(Some(array), |array| leaders.get(array)).take(leaders.len() + 1).count()
+    };
+    followers.sort_by_cached_key(|follower| (distance(&follower.array), follower.array.clone()));
+    followers
+}

@@ -1,0 +1,110 @@
+//! Decides where a section can be written with the bounds of its array, as in `t(1:n,:)`, and not with inquiries.
+//!
+//! The names in a bound must denote the same entities as in the declaration or allocation, and still have the values
+//! that they had there.
+
+use camfort_project::program::definitions::Variable;
+use camfort_semantics::identity::EntityId;
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::values::accesses::DataAccess;
+use camfort_syntax::{StatementId, UnitId, UnitKind};
+
+use super::FileWriter;
+use super::uses::EditedUse;
+use crate::layout::replacement::BoundsOrigin;
+use crate::snapshot::affine::{Atom, SymbolicSum, names_in_sum};
+
+impl FileWriter<'_> {
+    /// Returns the bound that LBOUND or UBOUND gives for a dimension of an array, if it can be written at a use.
+    pub(super) fn written_bound(&self, edited: EditedUse<'_>, function: &str, dimension: &Atom) -> Option<SymbolicSum> {
+        let origin = edited.edit.origin.as_deref()?;
+        let bounds = origin.bounds.get(usize::try_from(dimension.as_integer()? - 1).ok()?)?;
+        let bound = match function {
+            // Without an upper bound, the array takes its bounds from elsewhere.
+            "lbound" => bounds.upper().and(Some(bounds.lower()))?,
+            "ubound" => bounds.upper()?.clone(),
+            _ => return None,
+        };
+        let owner = self.owning_procedure(edited);
+        // A shared array may be allocated anywhere. The bounds of a shared declaration are constant.
+        let mut are_names_fixed = owner.is_none();
+        if owner.is_none() && origin.is_allocation {
+            let array = self.shared_array(edited, &edited.edit.array)?;
+            let allocation = self.rewriter.definitions.bounds(self.rewriter.project, &array).ok()?;
+            are_names_fixed = !allocation.is_known.as_flattened().contains(&false);
+        }
+
+        let keeps_value = |name: &str| {
+            let (_, entity) = origin.entities.iter().find(|(written, _)| **written == *name)?;
+            let name = self.recorder.tree.names.get(name)?;
+            let symbol = self.recorder.resolved.symbol_at(edited.id, name);
+            let is_constant = symbol
+                .is_some_and(|symbol| matches!(self.recorder.resolved.symbol(symbol).kind, SymbolKind::Parameter(_)));
+            let is_visible = self.recorder.referent(edited.id, name, false).entity() == Some(entity);
+            Some(
+                is_visible
+                    && (are_names_fixed || is_constant || self.is_fixed_after(origin, owner?, symbol?, edited)?),
+            )
+        };
+        let is_disputed = self.disputed.contains(&edited.edit.location.location());
+        let is_valid = names_in_sum(&bound).all(|name| !is_disputed && keeps_value(name) == Some(true));
+        is_valid.then_some(bound)
+    }
+
+    /// Returns the procedure or the main program of which an array is a variable.
+    fn owning_procedure(&self, edited: EditedUse<'_>) -> Option<UnitId> {
+        let (tree, resolved) = (self.recorder.tree, self.recorder.resolved);
+        let array = self.recorder.symbol(edited.id, edited.reference.parts[0].name.name)?;
+        let unit = resolved.unit_of_scope(array.scope).or(tree.unit_of[edited.id])?;
+        let is_procedure = tree.units[unit].kind.is_subprogram() || tree.units[unit].kind == UnitKind::MainProgram;
+        (edited.position == 0 && is_procedure && !array.use_associated && !array.in_common).then_some(unit)
+    }
+
+    fn shared_array(&self, edited: EditedUse<'_>, array: &EntityId) -> Option<Variable> {
+        let (tree, resolved) = (self.recorder.tree, self.recorder.resolved);
+        match array.owning_type() {
+            Some(type_) => Some(Variable::component(type_.unit.as_ref()?.name(), array.owner_name(), array.name())),
+            None => Variable::of(tree, resolved, resolved.symbol_at(edited.id, edited.reference.parts[0].name.name)?),
+        }
+    }
+
+    /// Returns whether a variable keeps its value from the origin of a local array's bounds to the end of the unit.
+    fn is_fixed_after(
+        &self,
+        origin: &BoundsOrigin,
+        unit: UnitId,
+        symbol: SymbolId,
+        edited: EditedUse<'_>,
+    ) -> Option<bool> {
+        let (tree, resolved, file) = (self.recorder.tree, self.recorder.resolved, self.accesses());
+        let (variable, accesses) = (resolved.symbol(symbol), file.unit(unit));
+        let array = self.recorder.symbol(edited.id, edited.reference.parts[0].name.name)?;
+        // Such an array may have been allocated in an earlier call.
+        if origin.is_allocation && array.is_saved && tree.units[unit].kind != UnitKind::MainProgram {
+            return Some(false);
+        }
+
+        let location = origin.location.location();
+        let has_origin = |&id: &StatementId| self.location(tree.statements[id].span).encloses(&location);
+        let start = file.procedures.statements(unit).iter().copied().find(has_origin)?;
+        let may_follow = |change: &DataAccess| {
+            change.statement >= start
+                || change.innermost_loop.is_some()
+                || accesses.cycle_around(change.statement).is_some()
+        };
+        let mut changes =
+            accesses.accesses.iter().filter(|access| access.variable.symbol == symbol && access.kind.may_change());
+        let is_hidden = variable.may_have_aliases()
+            || accesses.escaped.contains(&symbol)
+            || file.changed_by_internal(unit).contains(&symbol);
+        if is_hidden || changes.any(may_follow) {
+            return Some(false);
+        }
+        Some(match Variable::of(tree, resolved, symbol) {
+            Some(shared) => {
+                !self.rewriter.definitions.may_change_during(self.rewriter.project, &shared, &tree.unit_path(unit))
+            }
+            None => file.procedures.is_local(unit, variable) && !variable.in_common || variable.is_input(),
+        })
+    }
+}

@@ -1,0 +1,281 @@
+//! Turns the [replacements](crate::layout::replacement) of uses and declarations into text.
+//!
+//! Entry point: [`Rewriter::write`]; result: [`Rewriting`].
+//!
+//! The edits of a statement are written from the inside out into one [`text`], so a subscript that moves takes its own
+//! repair with it. [`uses`] and [`declarations`] rewrite the [`lists`], in which [`sums`] keeps the untouched terms.
+//! [`bounds`] chooses between `n` and `ubound(t,1)`, [`counters`] finds the variables of implied loops, and
+//! [`interchange`] reorders the loops of a nest. All configurations of a file must agree on a text.
+
+mod bounds;
+mod counters;
+mod declarations;
+mod interchange;
+mod lists;
+mod sums;
+mod text;
+mod uses;
+
+use std::borrow::Cow;
+use std::cell::OnceCell;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use camfort_diagnostics::{Location, Suggestion};
+use camfort_project::program::definitions::{Definitions, Formulas};
+use camfort_project::workspace::{Driver, FileView, Project};
+use camfort_semantics::values::accesses::{FileAccesses, Liveness, OuterConstants};
+use camfort_source::Span;
+use camfort_syntax::directives::Directives;
+use camfort_syntax::{Tree, UnitId};
+use oxc_index::IndexVec;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use self::counters::NewCounters;
+use self::text::EditedText;
+use crate::layout::array_report::ComparedUse;
+use crate::layout::nests::StridedNest;
+use crate::layout::replacement::{Obstacle, SHARED_TEXT, UseEdit};
+use crate::record::branches::configuration_views;
+use crate::record::spelling::Speller;
+use crate::record::units::FileRecorder;
+
+const CONTAINS_MACRO: Obstacle = "a macro supplies a part of the text";
+
+/// The text of one edit. It includes the edits inside it.
+#[derive(Clone, Default, PartialEq, Debug)]
+struct EditText {
+    suggestions: Vec<Suggestion>,
+    counters: Option<NewCounters>,
+}
+
+/// The text of each edit or its obstacle, by the location of the use, the declaration or the innermost loop.
+type EditTexts = FxHashMap<Location, Result<EditText, Obstacle>>;
+
+/// The texts of some edits.
+#[derive(Default)]
+pub(crate) struct Rewriting(EditTexts);
+
+impl Rewriting {
+    fn text(&self, edit: &UseEdit) -> Result<&EditText, Obstacle> {
+        self.0.get(&edit.location.location()).ok_or(CONTAINS_MACRO)?.as_ref().map_err(|obstacle| *obstacle)
+    }
+
+    /// Returns a test for the reason why the repair of one of the `reports` cannot be made. All stale subscripts of a
+    /// statement are replaced or none is, because half a repair would leave it in neither layout.
+    pub(crate) fn obstacles<'r>(
+        &self,
+        reports: impl Iterator<Item = &'r ComparedUse>,
+    ) -> impl Fn(&ComparedUse) -> Option<Obstacle> {
+        let own_obstacle = |report: &ComparedUse| match &report.repair {
+            None => Some(report.missing_repair()),
+            Some(Err(obstacle)) => Some(*obstacle),
+            Some(Ok(edits)) => edits.iter().find_map(|edit| self.text(edit).err()),
+        };
+        let blocked = reports.filter(|report| report.has_stale_subscripts() && own_obstacle(report).is_some());
+        let blocked_statements = FxHashSet::from_iter(blocked.map(|report| report.statement_location.location()));
+        move |report| {
+            let is_blocked = blocked_statements.contains(&report.statement_location.location());
+            own_obstacle(report).or(is_blocked.then_some("another use in the statement cannot be repaired"))
+        }
+    }
+
+    /// Returns the text of a repair, if it is in one place.
+    pub(crate) fn suggestion(&self, report: &ComparedUse) -> Option<&Suggestion> {
+        let [edit] = report.edits() else { return None };
+        let EditText { suggestions, counters: None } = self.text(edit).ok()? else { return None };
+        if let [suggestion] = &suggestions[..] { Some(suggestion) } else { None }
+    }
+
+    /// Returns all replacements by file, in source order and without overlaps.
+    pub(crate) fn into_replacements(self) -> BTreeMap<PathBuf, Vec<Suggestion>> {
+        let (mut suggestions, mut counters) = (Vec::new(), Vec::new());
+        for text in self.0.into_values().flatten() {
+            suggestions.extend(text.suggestions);
+            counters.extend(text.counters);
+        }
+        suggestions.extend(counters::declarations(counters));
+        // Of two texts for one place, the longer one has been written around the other.
+        suggestions.sort_by_cached_key(|Suggestion { location, replacement }| {
+            (location.path.clone(), location.start, Reverse((location.end, replacement.len())))
+        });
+        suggestions.dedup_by(|inner, outer| {
+            outer.location.encloses(&inner.location) && inner.location.start < outer.location.end
+        });
+
+        let mut by_file: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        suggestions.into_iter().for_each(|text| by_file.entry(text.location.path.clone()).or_default().push(text));
+        by_file
+    }
+}
+
+/// Writes edits in the files of the new version.
+pub(crate) struct Rewriter<'r> {
+    driver: &'r Driver,
+    project: &'r Project,
+    speller: Speller<'r>,
+    definitions: Definitions,
+}
+
+/// The work in one file.
+#[derive(Default)]
+struct FileEdits<'e> {
+    edits: FxHashMap<Location, &'e UseEdit>,
+    nests: Vec<&'e StridedNest>,
+}
+
+impl<'r> Rewriter<'r> {
+    pub(crate) fn new(driver: &'r Driver, project: &'r Project, speller: Speller<'r>) -> Self {
+        Rewriter { driver, project, speller, definitions: Definitions::new(Formulas::Closed) }
+    }
+
+    /// Writes the repairs of some reports, and interchanges the loops of those `nests` that allow it.
+    pub(crate) fn write<'e>(
+        &self,
+        reports: impl Iterator<Item = &'e ComparedUse>,
+        nests: &[&'e StridedNest],
+    ) -> Rewriting {
+        let mut by_file: BTreeMap<&Path, FileEdits<'_>> = BTreeMap::new();
+        for edit in reports.flat_map(ComparedUse::edits) {
+            by_file.entry(&edit.location.path).or_default().edits.insert(edit.location.location(), edit);
+        }
+        for &nest in nests {
+            by_file.entry(&nest.innermost().path).or_default().nests.push(nest);
+        }
+
+        // An included file is read on its own, which is enough to find its lists.
+        let in_file =
+            |(path, work): &(&Path, FileEdits<'_>)| self.project.read(path).map(|file| self.write_file(&file, work));
+        Rewriting(self.driver.map(&Vec::from_iter(by_file), in_file).into_iter().flatten().flatten().collect())
+    }
+
+    /// Where the configurations disagree, the edit is written again without the names that the code offers.
+    fn write_file(&self, file: &FileView<'_>, work: &FileEdits<'_>) -> EditTexts {
+        let views = configuration_views(file);
+        let texts = self.write_in_all(&views, work, &FxHashSet::default());
+        let is_disputed = |location: &&Location| texts[*location] == Err(SHARED_TEXT);
+        let disputed = FxHashSet::from_iter(texts.keys().filter(is_disputed));
+        if disputed.is_empty() { texts } else { self.write_in_all(&views, work, &disputed) }
+    }
+
+    fn write_in_all(&self, views: &[FileView<'_>], work: &FileEdits<'_>, disputed: &FxHashSet<&Location>) -> EditTexts {
+        let mut texts = EditTexts::default();
+        for view in views {
+            let tree = &with_needed_names(view.tree(), work);
+            let writer = FileWriter {
+                rewriter: self,
+                recorder: FileRecorder::new(tree, view.names()),
+                edits: &work.edits,
+                disputed,
+                accesses: OnceCell::new(),
+                liveness: tree.units.iter().map(|_| OnceCell::new()).collect(),
+            };
+            for (location, text) in writer.write(&work.nests) {
+                let known = texts.entry(location).or_insert_with(|| text.clone());
+                // An obstacle in any configuration prevails.
+                if known.is_ok() && *known != text {
+                    *known = text.and(Err(SHARED_TEXT));
+                }
+            }
+        }
+        texts
+    }
+}
+
+/// Returns a tree that knows all names which the edits may add, so that their meanings can be looked up.
+fn with_needed_names<'t>(tree: &'t Tree, work: &FileEdits<'_>) -> Cow<'t, Tree> {
+    let mut names = BTreeSet::new();
+    for edit in work.edits.values() {
+        names.extend(edit.replacement.names());
+        if edit.is_at_border() {
+            names.extend([&uses::CONVERTING_FUNCTIONS[..], &counters::USUAL_NAMES, &counters::RARE_NAMES].concat());
+            names.extend(edit.origin.iter().flat_map(|origin| &origin.entities).map(|(name, _)| &**name));
+        }
+    }
+    let mut extended = Cow::Borrowed(tree);
+    for name in names.into_iter().filter(|name| tree.names.get(name).is_none()) {
+        extended.to_mut().names.intern(name);
+    }
+    extended
+}
+
+/// Writes the edits in one configuration of a file.
+struct FileWriter<'w> {
+    rewriter: &'w Rewriter<'w>,
+    recorder: FileRecorder<'w>,
+    edits: &'w FxHashMap<Location, &'w UseEdit>,
+    /// The edits whose text must not depend on the configuration.
+    disputed: &'w FxHashSet<&'w Location>,
+    accesses: OnceCell<FileAccesses<'w>>,
+    liveness: IndexVec<UnitId, OnceCell<Liveness<'w>>>,
+}
+
+/// The text of a file while it is edited, with the results so far.
+struct Draft<'t> {
+    text: EditedText<'t>,
+    results: Vec<(Location, Result<EditText, Obstacle>)>,
+}
+
+impl Draft<'_> {
+    /// Makes all replacements of an edit, or none.
+    fn apply(&mut self, location: Location, change: Result<Change, Obstacle>) {
+        let result = change.and_then(|Change { replacements, counters }| {
+            Ok(EditText { suggestions: self.text.replace(replacements)?, counters })
+        });
+        self.results.push((location, result));
+    }
+}
+
+/// The replacements that one edit needs.
+#[derive(Default)]
+struct Change {
+    replacements: Vec<(Span, String)>,
+    counters: Option<NewCounters>,
+}
+
+impl From<(Span, String)> for Change {
+    fn from(replacement: (Span, String)) -> Self {
+        Change { replacements: vec![replacement], counters: None }
+    }
+}
+
+impl<'w> FileWriter<'w> {
+    fn write(&self, nests: &[&StridedNest]) -> Vec<(Location, Result<EditText, Obstacle>)> {
+        let tree = self.recorder.tree;
+        let texts = &tree.source.texts;
+        let mut draft = Draft { text: EditedText::new(&tree.source), results: Vec::new() };
+        for (id, _) in tree.statements.iter_enumerated().filter(|(_, statement)| texts.is_in_root(statement.span)) {
+            self.write_uses(id, &mut draft);
+            self.write_declarations(id, &mut draft);
+        }
+        for directive in Directives::parse(tree).all.iter().filter(|directive| texts.is_in_root(directive.span)) {
+            self.write_clauses(directive, &mut draft);
+        }
+        nests.iter().for_each(|nest| self.interchange(nest, &mut draft));
+        draft.results
+    }
+
+    fn location(&self, span: Span) -> Location {
+        Location::from_span(&self.recorder.tree.source.texts, span)
+    }
+
+    /// Returns the edit of the use or the declaration in a span.
+    fn edit_at(&self, span: Span) -> Option<&'w UseEdit> {
+        self.edits.get(&self.location(span)).copied()
+    }
+
+    fn accesses(&self) -> &FileAccesses<'w> {
+        self.accesses
+            .get_or_init(|| FileAccesses::new(self.recorder.tree, self.recorder.resolved, OuterConstants::Symbolic))
+    }
+
+    fn liveness(&self, unit: UnitId) -> &Liveness<'w> {
+        self.liveness[unit].get_or_init(|| Liveness::new(self.recorder.tree, self.recorder.resolved, unit))
+    }
+
+    /// Returns a lower-case name as the program spells it near an edit.
+    fn spelling<'n>(&'n self, name: &'n str, edit: &UseEdit) -> &'n str {
+        self.rewriter.speller.spelling(name, &edit.location.location()).unwrap_or(name)
+    }
+}
