@@ -188,9 +188,10 @@ impl<'w> FileWriter<'w> {
     fn dim_argument(&self, id: StatementId, array_use: Span) -> Result<Span, Obstacle> {
         let context = self.recorder.context(id);
         let calls = self.references(id).into_iter().filter_map(|call| context.intrinsic(call));
-        let around =
+        let mut around =
             calls.filter(|(function, list)| list.span.encloses(array_use) && function.shape != ResultShape::Elemental);
-        let argument = around.last().and_then(|(function, list)| function.argument("dim", list, &context.tree.names));
+        let argument =
+            around.next_back().and_then(|(function, list)| function.argument("dim", list, &context.tree.names));
         Ok(argument.ok_or("the function has no DIM argument")?.span)
     }
 

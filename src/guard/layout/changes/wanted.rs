@@ -54,7 +54,7 @@ impl ChangedArrays<'_> {
 
         let procedures = procedures_by_name(versions.new);
         let lacks_bounds = |array: &EntityId| {
-            !self.declarations.contains_key(array) || self.has_deferred_shape(array) && !self.is_allocated(array)
+            self.declaration(array).is_none() || self.has_deferred_shape(array) && !self.is_allocated(array)
         };
         for unit in &versions.new.units {
             for StatementSnapshot { uses, .. } in unit.statements.iter() {
