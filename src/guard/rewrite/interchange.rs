@@ -128,6 +128,7 @@ impl<'w> FileWriter<'w> {
     }
 
     /// Returns whether the ranges of the inner loops can be evaluated even if the outermost loop has no iteration.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "only operators and intrinsic functions divide")]
     fn has_safe_ranges(&self, loops: &[NestLoop<'_>]) -> bool {
         let (tree, resolved) = (self.recorder.tree, self.recorder.resolved);
         let unit = self.accesses().unit(loops[0].construct.unit);

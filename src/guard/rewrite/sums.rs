@@ -70,6 +70,7 @@ pub(super) fn with_addition(
 }
 
 /// Splits an expression at its outermost signs. It stays in one piece if a line break or a macro is among these.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is one term")]
 fn terms(text: &EditedText<'_>, expression: &Expression) -> Result<Vec<Term>, Obstacle> {
     let span = text.with_first_word(expression.span);
     let whole = text.current(span)?;

@@ -295,8 +295,8 @@ end subroutine
 ";
     let after = before.replace("a(nx,ny)", "a(ny,nx)");
     let comparison = compare_sources(before, &after);
-    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [3, 4, 5, 7, 7]);
-    assert_eq!(lines_with_class(&comparison, UseClass::NotCompared), [6, 8]);
+    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [3, 4, 5, 6, 7, 7]);
+    assert_eq!(lines_with_class(&comparison, UseClass::NotCompared), [8]);
     let updated_source =
         after.replace("b(nx,ny)", "b(ny,nx)").replace("size(a, 2)", "size(a, 1)").replace("dim=1", "dim=2");
     assert!(

@@ -100,7 +100,7 @@ impl ComparedStatement<'_, '_> {
     }
 
     /// Returns the index that is `margin` elements inside the lower (0) or upper (1) bound of a dimension, if the
-    /// declaration has that bound, and the names in it are known to have kept their values.
+    /// array is known to have that bound, and the names in it to have kept their values.
     fn inner_index(
         &self,
         array_use: &ArrayUse,
@@ -118,8 +118,11 @@ impl ComparedStatement<'_, '_> {
         let is_default = end == 0
             && self.changes.layout(array, 0).old_dimensions.get(dimension)?.as_ref().is_some_and(has_default_start);
         let is_written = is_default || !self.changes.may_have_macro_in_bounds(array);
-        (is_known && is_written && self.changes.has_unique_bounds(array) && !self.changes.has_deferred_shape(array))
-            .then_some(index)
+        // The writer knows more about an allocation, but its inquiries need the margin, which a bound may cancel.
+        let needs_bound = !names_in_sum(margin).all(|name| self.keeps_value_of_bound(array, name));
+        let has_fixed_bounds = !self.changes.has_deferred_shape(array)
+            || needs_bound && self.unit.declares(array) && !self.may_be_reallocated(array);
+        (is_known && is_written && self.changes.has_unique_bounds(array) && has_fixed_bounds).then_some(index)
     }
 
     /// Returns the bounds that an array is taken to have in the statement, with their place.
