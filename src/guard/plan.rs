@@ -87,9 +87,9 @@ fn edits_bounds(report: &ComparedUse) -> bool {
     report.edits().iter().any(|edit| matches!(edit.purpose, Purpose::Bounds))
 }
 
-/// Returns whether a report asks an array to take the layout of another.
+/// Returns whether a report about bounds asks an array to take the layout of another.
 fn is_about_follower(array: &EntityId, report: &ComparedUse) -> bool {
-    edits_bounds(report) && matches!(&report.cause, Some(Cause::Bounds(follower)) if follower == array)
+    matches!(&report.cause, Some(Cause::Bounds(follower)) if follower == array)
 }
 
 struct Planner<'p> {
@@ -200,13 +200,11 @@ impl Planner<'_> {
         let reports = || comparison.arrays.iter().flat_map(|array| &array.uses);
         loop {
             let repaired = FxHashSet::from_iter(repairs.iter().map(|report| report.location.location()));
-            let left = Vec::from_iter(reports().filter(|report| {
-                report.class != UseClass::UpToDate && !repaired.contains(&report.location.location())
-            }));
-            let is_finished =
-                |statement: &Location| left.iter().all(|report| report.statement_location.location() != *statement);
+            let left = reports()
+                .filter(|report| report.class != UseClass::UpToDate && !repaired.contains(&report.location.location()));
+            let unfinished = FxHashSet::from_iter(left.map(|report| report.statement_location.location()));
             let nests = comparison.nests.iter().filter(|nest| {
-                nest.is_unedited && nest.statements.iter().all(|statement| is_finished(&statement.location()))
+                nest.is_unedited && nest.statements.iter().all(|statement| !unfinished.contains(&statement.location()))
             });
             let rewriting = self.rewriter.write(repairs.iter(), &Vec::from_iter(nests));
 

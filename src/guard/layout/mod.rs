@@ -43,7 +43,7 @@ mod sections;
 mod shape;
 pub(crate) mod statement;
 pub(crate) mod storage;
-pub(crate) mod subscripts;
+mod subscripts;
 
 pub(crate) use self::changes::{ChangedArrays, KeptArrays};
 use camfort_semantics::identity::EntityId;

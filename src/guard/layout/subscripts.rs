@@ -19,7 +19,7 @@ use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind, subscripted};
 
 /// The intrinsic functions that give the lower and the upper end of a dimension.
-pub(crate) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
+pub(super) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
 
 /// The explanation of a verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]

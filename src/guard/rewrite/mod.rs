@@ -54,7 +54,6 @@ struct EditText {
 type EditTexts = FxHashMap<Location, Result<EditText, Obstacle>>;
 
 /// The texts of some edits.
-#[derive(Default)]
 pub(crate) struct Rewriting(EditTexts);
 
 impl Rewriting {

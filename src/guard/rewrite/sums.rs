@@ -3,6 +3,7 @@
 use camfort_source::Span;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, UnaryOperator};
 
+use super::lists::SumPrinter;
 use super::text::EditedText;
 use crate::layout::replacement::Obstacle;
 use crate::snapshot::affine::{SymbolicSum, is_zero, minus, plus_scaled, written};
@@ -35,7 +36,7 @@ pub(super) fn with_addition(
     text: &EditedText<'_>,
     expression: &Expression,
     amount: &SymbolicSum,
-    print: &dyn Fn(&SymbolicSum) -> Result<String, Obstacle>,
+    print: SumPrinter<'_>,
 ) -> Result<String, Obstacle> {
     let mut terms = terms(text, expression)?;
     let blank = if terms.iter().any(|term| term.sign.starts_with(' ')) { " " } else { "" };

@@ -338,8 +338,11 @@ impl<'s> ChangedArrays<'s> {
 
 /// Returns the kind of helper that only allocates or frees its dummy array. Such a helper connects no arrays.
 fn storage_helper(links: &Links<'_>, dummy: &ArrayDeclaration) -> Option<Helper> {
-    let allocates = links.uses_of(&dummy.array).any(|array_use| array_use.role == UseKind::Allocate);
-    links.only_manages_storage(dummy).then_some(if allocates { Helper::General } else { Helper::Indifferent })
+    links.only_manages_storage(dummy).then_some(if links.is_allocated(dummy) {
+        Helper::General
+    } else {
+        Helper::Indifferent
+    })
 }
 
 /// Returns whether some bounds are explicit, and give the same extents as `other`.

@@ -204,6 +204,11 @@ impl<'s> Links<'s> {
         self.dummy_uses.get(dummy).into_iter().flatten().map(|&(_, array_use)| array_use)
     }
 
+    /// Returns whether a procedure allocates its dummy array.
+    pub(super) fn is_allocated(&self, dummy: &ArrayDeclaration) -> bool {
+        self.uses_of(&dummy.array).any(|array_use| array_use.role == UseKind::Allocate)
+    }
+
     /// Returns whether a procedure only allocates, initialises or frees its dummy array.
     pub(super) fn only_manages_storage(&self, dummy: &ArrayDeclaration) -> bool {
         let is_managed = |&(statement, array_use): &(&StatementSnapshot, &ArrayUse)| {

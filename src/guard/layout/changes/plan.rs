@@ -12,7 +12,6 @@ use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::layout::allocations;
 use crate::layout::array_report::{ComparedUse, UseClass};
-use crate::snapshot::UseKind;
 
 impl<'s> ChangedArrays<'s> {
     /// Returns the arrays whose layout other code fixes, so that a repair must convert them: the dummy arrays and
@@ -28,9 +27,8 @@ impl<'s> ChangedArrays<'s> {
                 if links.has_unknown_callers((unit, dummy), &LayoutChange::identity(dummy.bounds.len())) {
                     arrays.insert(dummy.array.clone());
                 }
-                let allocates = links.uses_of(&dummy.array).any(|array_use| array_use.role == UseKind::Allocate);
                 let actuals = FxHashSet::from_iter(links.calls(&dummy.array).map(|link| End::Use(link.first).array()));
-                if allocates && actuals.len() > 1 && links.only_manages_storage(dummy) {
+                if links.is_allocated(dummy) && actuals.len() > 1 && links.only_manages_storage(dummy) {
                     arrays.extend(actuals.into_iter().cloned());
                 }
             }

@@ -192,7 +192,7 @@ impl<'s> ComparedStatement<'_, 's> {
             || layout.shifts_indices() && new_loops.iter().any(|new_loop| !old_loops.contains(new_loop));
         let mut shift_names = layout.bounds.iter().flat_map(|change| names_in_sum(&change.shift));
         let subscripts = array_use.subscripts.as_deref().unwrap_or_default();
-        // An implied DO and a converted value leave no address behind.
+        // After a conversion, the consumer gets elements or a copy, so the section need not be contiguous.
         let new_subscripts = if replacement.conversion.is_none() { replacement.new_list(subscripts) } else { None };
 
         if !layout.is_identity() && !self.changes.is_implied_by_bounds(&array_use.array) {
