@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use camfort_diagnostics::{Location, Suggestion, edit};
-use camfort_source::{Prescanned, Span, is_name_byte};
+use camfort_source::{Prescanned, SourceForm, Span, is_name_byte};
 use camfort_syntax::StatementId;
 
 use super::CONTAINS_MACRO;
@@ -41,7 +41,11 @@ impl<'t> EditedText<'t> {
 
     /// Extends a span to the start of its first word. The span of a macro that expands to one character lacks that.
     pub(super) fn with_first_word(&self, span: Span) -> Span {
-        let before = self.source.texts.bytes(Span::new(0, span.start));
+        // In fixed form, the continuation character in column 6 may be a letter or a digit.
+        let text = self.source.texts.root();
+        let margin = if self.source.form == SourceForm::Fixed { 6 } else { 0 };
+        let code_start = text.line_start(text.line_at(span.start)) + margin;
+        let before = self.source.texts.bytes(Span::new(code_start.min(span.start), span.start));
         Span::new(span.start - before.iter().rev().take_while(|&&byte| is_name_byte(byte)).count() as u32, span.end)
     }
 
