@@ -172,6 +172,12 @@ impl ProgramComparison {
         self.classify(&versions, &changes, &ProceduresByName::new(&versions, &changes))
     }
 
+    /// Compares the layouts again, with further arrays that stay as they are.
+    pub(crate) fn keeping(mut self, arrays: impl Iterator<Item = EntityId>, snapshots: [&Snapshot; 2]) -> Self {
+        self.kept.extend(arrays);
+        self.repeated_with(snapshots)
+    }
+
     /// Lets the layouts spread from the `first` followers to all further ones, except the `frozen` arrays. Returns the
     /// reports of the bounds that must change, and all arrays that follow.
     pub(crate) fn complete_groups(
@@ -209,13 +215,13 @@ impl ProgramComparison {
             report_uses(versions, changes, calls, &edits, &scalars, &removed_uses, &mut arrays);
 
         report_indirect_allocations(&self.indirect_allocations, &versions.renamings, &mut arrays);
+        report_twin_callees(new, changes, calls, &mut arrays);
         changes.report_followers(&mut arrays);
         report_stale_members(&correspondence.stale_members, &mut arrays);
         report_mentions(versions, changes, &scalars, &mut arrays);
         report_storage_accesses(new, changes, &scalars, &mut arrays);
         report_former_arrays(versions, changes, calls, &mut arrays);
         report_redirected_uses(versions, &mut arrays);
-        report_twin_callees(new, changes, calls, &mut arrays);
         scalars.complete_reports(new, calls, &mut arrays);
         report_redefined_bounds(versions, changes, &edits, &mut arrays);
         arrays.values_mut().for_each(|array| array.removed_uses = removed_uses.of(&array.array).len());
@@ -284,10 +290,11 @@ fn report_uses<'s>(
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) -> (Vec<Provenance>, BTreeSet<String>, Vec<StridedNest>) {
     let (mut other_edits, mut nests) = (Vec::new(), Vec::new());
+    let mut twins = TwinIndex::new(versions.new);
     let contiguity = &Contiguity::new(calls);
     let shapes = &ShapeComparer::new([versions.old, versions.new], edits);
     for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
-        for (array, report) in calls.stale_interfaces(unit) {
+        for (array, report) in calls.stale_interfaces(unit, &mut twins) {
             ArrayReport::entry(arrays, array).uses.push(report);
         }
 

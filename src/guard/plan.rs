@@ -5,6 +5,10 @@
 //! The arrays of each group first get their layouts. The bounds that these need are changed in a copy of the new
 //! snapshot, and its comparison with the old one gives the edits of all uses. If some bounds cannot be written, their
 //! array stays as it is and the plan is made again.
+//!
+//! A follower may have a use that cannot be repaired, such as an argument of a library. The change then stops before
+//! that array, provided that the conversions at this border finish it. Otherwise the whole group follows, because work
+//! is left in any case, and copies would only slow the program down.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -14,6 +18,7 @@ use camfort_diagnostics::{Finding, Location, Suggestion};
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Versions;
 use camfort_semantics::identity::EntityId;
+use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::compare::{Follower, ProgramComparison, merge_meanings};
@@ -23,6 +28,9 @@ use crate::layout::replacement::{Purpose, UseEdit};
 use crate::record::RecordedVersions;
 use crate::rewrite::{Rewriter, Rewriting};
 use crate::snapshot::{ArrayUse, Snapshot, UnitSnapshot, subscripts_text};
+
+/// The maximum number of times that the border of an unfinished repair moves towards the edited arrays.
+const MAX_BORDER_MOVES: usize = 8;
 
 /// The limits that the user sets for a repair.
 #[derive(Clone, Copy)]
@@ -42,10 +50,24 @@ pub struct RepairPlan {
     pub followers: Vec<Follower>,
     /// The number of places with a finding that the edits do not remove.
     pub places_left: usize,
+    /// The arrays that stay as they are although no limit says so, each with a place that could not follow.
+    pub kept_arrays: BTreeMap<EntityId, Location>,
+    /// The arrays at the places that are left, each with the first of them.
+    unfinished_arrays: BTreeMap<EntityId, Location>,
     /// The dummy arrays that get the old section of an array, each with its declaration.
     pub cut_dummies: BTreeMap<EntityId, Location>,
     /// The files that need edits, but are not editable.
     pub skipped_paths: BTreeSet<PathBuf>,
+}
+
+impl RepairPlan {
+    /// Returns the follower that causes each place that is left: its array, or else the nearest of the `leaders` of
+    /// that. Returns `None` if some place has no such cause.
+    fn obstacles(&self, leaders: &FxHashMap<EntityId, EntityId>) -> Option<BTreeMap<EntityId, Location>> {
+        let followers = FxHashSet::from_iter(self.followers.iter().map(|follower| &follower.array));
+        let cause = |array| chain_of_leaders(array, leaders).find(|array| followers.contains(array));
+        self.unfinished_arrays.iter().map(|(array, place)| Some((cause(array)?.clone(), place.clone()))).collect()
+    }
 }
 
 /// Plans the repair of all faults in a comparison. If that needs files which were not recorded, the plan is empty, and
@@ -57,8 +79,39 @@ pub fn plan_repair(
     comparison: &mut ProgramComparison,
     limits: RepairLimits<'_>,
 ) -> RepairPlan {
+    let whole_plan = plan_within_border(driver, recordings, versions, comparison, limits);
+    if whole_plan.places_left == 0 {
+        return whole_plan;
+    }
+
+    let snapshots = [&recordings.old.snapshot, &recordings.new.snapshot];
+    let leaders = &leaders_of(&whole_plan.followers);
+    let Some(mut kept_arrays) = whole_plan.obstacles(leaders) else { return whole_plan };
+    for _ in 0..MAX_BORDER_MOVES {
+        let mut narrower = driver.install(|| comparison.clone().keeping(kept_arrays.keys().cloned(), snapshots));
+        complete_comparison(driver, recordings, versions, &mut narrower);
+        let plan = plan_within_border(driver, recordings, versions, &mut narrower, limits);
+        comparison.add_needs_of(&narrower);
+        if plan.places_left == 0 {
+            return RepairPlan { kept_arrays, ..plan };
+        }
+        let Some(obstacles) = plan.obstacles(leaders) else { return whole_plan };
+        kept_arrays.extend(obstacles);
+    }
+    limits::report!(MAX_BORDER_MOVES);
+    whole_plan
+}
+
+/// Plans a repair in which all arrays follow, except those that the comparison keeps.
+fn plan_within_border(
+    driver: &Driver,
+    recordings: &RecordedVersions,
+    versions: &Versions,
+    comparison: &mut ProgramComparison,
+    limits: RepairLimits<'_>,
+) -> RepairPlan {
     let reports = || comparison.arrays.iter().flat_map(|array| array.uses.iter().map(|report| (&array.array, report)));
-    if reports().all(|(_, report)| report.edits().is_empty()) {
+    if reports().all(|(_, report)| report.class == UseClass::UpToDate) {
         return RepairPlan::default();
     }
 
@@ -138,10 +191,17 @@ impl Planner<'_> {
             Purpose::Border { dummy: Some((dummy, declaration)) } => Some((dummy.clone(), declaration.location())),
             _ => None,
         };
+        let places_left = &faults - &repaired;
+        let unfinished_arrays = comparison.arrays.iter().filter_map(|array| {
+            let places = array.uses.iter().map(|report| report.location.location());
+            Some((array.array.clone(), places.filter(|place| places_left.contains(place)).min()?))
+        });
         Some(RepairPlan {
             replacements: rewriting.into_replacements(),
             followers: in_order_of_leaders(followers),
-            places_left: faults.difference(&repaired).count(),
+            places_left: places_left.len(),
+            kept_arrays: BTreeMap::new(),
+            unfinished_arrays: unfinished_arrays.collect(),
             cut_dummies: repairs.iter().flat_map(ComparedUse::edits).filter_map(cut_dummy).collect(),
             skipped_paths: std::mem::take(&mut self.skipped_paths),
         })
@@ -257,11 +317,20 @@ fn with_new_bounds<'e>(snapshot: &Snapshot, edits: impl Iterator<Item = &'e UseE
 
 /// Sorts followers by their distance from an edited array.
 fn in_order_of_leaders(mut followers: Vec<Follower>) -> Vec<Follower> {
-    let leaders =
-        FxHashMap::from_iter(followers.iter().map(|follower| (follower.array.clone(), follower.leader.clone())));
-    let distance = |array: &EntityId| {
-        std::iter::successors(Some(array), |array| leaders.get(array)).take(leaders.len() + 1).count()
-    };
-    followers.sort_by_cached_key(|follower| (distance(&follower.array), follower.array.clone()));
+    let leaders = &leaders_of(&followers);
     followers
+        .sort_by_cached_key(|follower| (chain_of_leaders(&follower.array, leaders).count(), follower.array.clone()));
+    followers
+}
+
+fn leaders_of(followers: &[Follower]) -> FxHashMap<EntityId, EntityId> {
+    followers.iter().map(|follower| (follower.array.clone(), follower.leader.clone())).collect()
+}
+
+/// Returns an array, its leader, the leader of that, and so on.
+fn chain_of_leaders<'l>(
+    array: &'l EntityId,
+    leaders: &'l FxHashMap<EntityId, EntityId>,
+) -> impl Iterator<Item = &'l EntityId> {
+    std::iter::successors(Some(array), |array| leaders.get(array)).take(leaders.len() + 1)
 }

@@ -88,7 +88,7 @@ impl GuardRun<'_> {
 
 /// Returns the lines that tell the user how far a repair goes. There are none if it only edits uses and leaves nothing.
 fn preview(plan: &RepairPlan, is_verbose: bool) -> Vec<String> {
-    let RepairPlan { followers, places_left, cut_dummies, .. } = plan;
+    let RepairPlan { followers, places_left, kept_arrays, cut_dummies, .. } = plan;
     let place = |location: &Location| format!("{}:{}", paths::text(&location.path), location.start.line);
     let mut lines = Vec::new();
     let left = format!("{} will be left", counted(*places_left, "place"));
@@ -109,6 +109,15 @@ fn preview(plan: &RepairPlan, is_verbose: bool) -> Vec<String> {
     lines.extend(listed.iter().map(line));
     if !others.is_empty() {
         lines.push(format!("  and {} more (--verbose lists them)", others.len()));
+    }
+
+    if !kept_arrays.is_empty() {
+        lines.push(
+            "note: some arrays have a use that cannot follow, so values are converted before they reach them, which \
+            may copy them; if they should follow, edit their bounds before the repair"
+                .to_owned(),
+        );
+        lines.extend(kept_arrays.iter().map(|(array, obstacle)| format!("  {array} at {}", place(obstacle))));
     }
 
     if !cut_dummies.is_empty() {

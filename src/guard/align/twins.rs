@@ -5,6 +5,7 @@
 //!
 //! - *directory* of a twin: the largest directory that contains one twin and no other, or else the twin's file.
 
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
@@ -37,19 +38,40 @@ struct Needs<'s> {
 /// A cache of the twins in a program.
 pub(crate) struct TwinIndex<'s> {
     program: &'s Snapshot,
+    units: OnceCell<FxHashMap<&'s UnitPath, &'s UnitSnapshot>>,
     by_root: FxHashMap<UnitPath, Arc<Twins<'s>>>,
     by_array: FxHashMap<EntityId, Arc<Twins<'s>>>,
 }
 
 impl<'s> TwinIndex<'s> {
     pub(crate) fn new(program: &'s Snapshot) -> Self {
-        TwinIndex { program, by_root: FxHashMap::default(), by_array: FxHashMap::default() }
+        TwinIndex { program, units: OnceCell::new(), by_root: FxHashMap::default(), by_array: FxHashMap::default() }
     }
 
     /// Returns the twins of a unit's outermost host, which is one of them.
     pub(crate) fn hosting(&mut self, unit: &UnitSnapshot) -> Arc<Twins<'s>> {
         let entry = self.by_root.entry(unit.path.root().with_file(None));
         Arc::clone(entry.or_insert_with_key(|root| Arc::new(Twins::new(self.program, root))))
+    }
+
+    /// Returns the other twins of a procedure that a file may be built with.
+    pub(crate) fn alternatives(&mut self, procedure: &UnitSnapshot, user: &str) -> Vec<&'s UnitSnapshot> {
+        if procedure.path.file().is_none_or(|file| file == user) {
+            return Vec::new();
+        }
+        let twins = self.hosting(procedure);
+        let units = self.units.get_or_init(|| self.program.units_by_path());
+        let files = twins.candidates(user).filter(|&file| file != procedure.file);
+        files.filter_map(|file| units.get(&procedure.path.with_file(Some(file))).copied()).collect()
+    }
+
+    /// Selects among the definitions of one procedure those that a file may be built with.
+    pub(crate) fn built_with(&mut self, definitions: &[&'s UnitSnapshot], user: &str) -> Vec<&'s UnitSnapshot> {
+        let mut candidates = definitions.to_vec();
+        if candidates.len() > 1 {
+            candidates.retain(|unit| self.hosting(unit).candidates(user).any(|file| file == unit.file));
+        }
+        candidates
     }
 
     /// Returns the twins of the unit that declares an array.

@@ -10,6 +10,7 @@ use super::array_report::{Cause, ComparedUse, UseClass};
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::nearest_file;
+use crate::align::twins::TwinIndex;
 use crate::message::{message, quoted};
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArgumentPosition, ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, subscripted};
@@ -138,16 +139,24 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Reports the arrays in an interface body that were not updated when the procedure itself changed.
-    pub(crate) fn stale_interfaces(&self, body: &'s UnitSnapshot) -> Vec<(&'s EntityId, ComparedUse)> {
+    pub(crate) fn stale_interfaces(
+        &self,
+        body: &'s UnitSnapshot,
+        twins: &mut TwinIndex<'s>,
+    ) -> Vec<(&'s EntityId, ComparedUse)> {
         if body.kind != UnitKind::InterfaceBody || body.arrays.is_empty() {
             return Vec::new();
         }
 
-        let Some([procedure]) = self.definitions.get(&body.public_path).map(Vec::as_slice) else { return Vec::new() };
-        let report = |(name, declaration): (&str, &'s ArrayDeclaration)| {
-            Some((&declaration.array, self.stale_interface_array((body, declaration), procedure, name)?))
-        };
-        interface_arrays(procedure, body).filter_map(report).collect()
+        let Some(namesakes) = self.definitions.get(&body.public_path) else { return Vec::new() };
+        let mut reports = Vec::new();
+        for procedure in twins.built_with(namesakes, &body.file) {
+            for (name, declaration) in interface_arrays(procedure, body) {
+                let report = self.stale_interface_array((body, declaration), procedure, name);
+                reports.extend(report.map(|report| (&declaration.array, report)));
+            }
+        }
+        reports
     }
 
     /// Compares an array of an interface body with the array `name` of its procedure.
@@ -228,6 +237,17 @@ pub(super) fn dummy_declaration<'s>(
 ) -> Option<Dummy<'s>> {
     let UseKind::Argument(_, Some(position)) = &array_use.role else { return None };
     dummy_at(callee_of(procedures, caller, array_use)?, position)
+}
+
+/// Returns the dummy arrays that a use is passed to if the program is built with a twin of its callee.
+pub(super) fn twin_dummies<'s>(
+    twins: &mut TwinIndex<'s>,
+    caller: &UnitSnapshot,
+    array_use: &ArrayUse,
+    callee: &UnitSnapshot,
+) -> Vec<Dummy<'s>> {
+    let UseKind::Argument(_, Some(position)) = &array_use.role else { return Vec::new() };
+    twins.alternatives(callee, &caller.file).into_iter().filter_map(|twin| dummy_at(twin, position)).collect()
 }
 
 /// Returns the procedure that a use is passed to, or else an interface body for it.

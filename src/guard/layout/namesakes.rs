@@ -74,18 +74,12 @@ pub(crate) fn report_twin_callees(
     if changes.changed_arrays().all(|(array, _)| array.file().is_none()) {
         return;
     }
-    let units = program.units_by_path();
     let mut twin_index = TwinIndex::new(program);
     for unit in &program.units {
         for argument in unit.uses() {
             let UseKind::Argument(_, Some(position)) = &argument.role else { continue };
             let Some((callee, dummy)) = calls.dummy(unit, argument) else { continue };
-            if callee.path.file().is_none_or(|file| file == unit.file) {
-                continue;
-            }
-
-            let twins = twin_index.hosting(callee);
-            for twin in twins.candidates(&unit.file).filter_map(|file| units.get(&callee.path.with_file(Some(file)))) {
+            for twin in twin_index.alternatives(callee, &unit.file) {
                 let Some(rival) = twin.dummy_at(position).map(|name| twin.path.entity(name)) else { continue };
                 let dummies = [&dummy.array, &rival];
                 if let Some(changed) = dummies.into_iter().find(|array| changes.is_changed(array))

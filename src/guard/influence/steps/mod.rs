@@ -171,7 +171,8 @@ impl<'t> StepRecorder<'_, 't> {
 
         let mut explained_spans = Vec::new();
         for (entity, shape) in kind.shapes() {
-            if self.has_layout(id, entity, shape) {
+            // A DIMENSION attribute may serve other arrays too.
+            if entity.shape.is_some() && self.has_layout(id, entity, shape) {
                 explained_spans.push(shape.span);
             }
         }
@@ -342,7 +343,7 @@ impl<'t> StepRecorder<'_, 't> {
 
         let first_step = self.steps.len();
         for entity in &declaration.entities {
-            // New bounds are no edit, whether they follow the name or are in a DIMENSION attribute.
+            // New bounds are not an edit, whether they follow the name or are in a DIMENSION attribute.
             let shape = entity.shape.as_ref().or(shared_shape);
             let name_end = entity.shape.as_ref().map_or(entity.name.span.end, |shape| shape.span.end);
             let mut spans = vec![declaration.type_spec.span];

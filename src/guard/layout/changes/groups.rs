@@ -59,6 +59,16 @@ impl<'s> ChangedArrays<'s> {
                         leaders.push_back(other.array());
                     }
                 }
+                for link in links.sequences(leader) {
+                    let ends @ [_, other] = link.ends_from(leader);
+                    if self.may_follow(other.array(), &visited)
+                        && let Some(layout) = self.layout_of_sequence(links, link, ends)
+                        && self.follow(versions, Some(link), ends, layout)
+                    {
+                        visited.insert(other.array());
+                        leaders.push_back(other.array());
+                    }
+                }
                 for &declarations @ [_, (_, other)] in links.counterparts(leader) {
                     if self.may_follow(&other.array, &visited)
                         && let Some(layout) = self.layout_of_counterpart(declarations)
@@ -87,6 +97,20 @@ impl<'s> ChangedArrays<'s> {
         let has_callers = other_unit.kind != UnitKind::InterfaceBody || !other_unit.has_dummy(other.array.name());
         let keeps_bounds = layout.moved_bounds(&other.bounds, other.has_deferred_shape())? == *other.bounds;
         ((has_callers || !keeps_bounds) && (!has_names || unit.dummies == other_unit.dummies)).then_some(layout)
+    }
+
+    /// Returns the swap that the array at the first end of a call requires of the second, which has another rank.
+    fn layout_of_sequence(&self, links: &Links<'s>, call: Link<'s>, ends: [End<'s>; 2]) -> Option<LayoutChange> {
+        let [leader, follower] = ends;
+        let End::Dummy(dummy) = call.second else { return None };
+        let pairs = self.sequence_association(call.first, dummy)?;
+        let change = self.change_at(leader)?.layout()?;
+        let layout = match follower {
+            End::Use(uses) => whole_layout(pairs.actual.layout(&pairs.dummy.order(&change)?), uses)?,
+            End::Dummy(_) if !links.has_body(dummy.0) || self.helper_kind(links, dummy.1).is_some() => return None,
+            End::Dummy(_) => pairs.dummy.layout(&pairs.actual.order(&change)?),
+        };
+        (!layout.is_identity() && !links.has_unknown_callers(dummy, &layout)).then_some(layout)
     }
 
     /// Returns whether an array has a new layout that its extents or another array determine.

@@ -10,8 +10,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
+use crate::align::twins::TwinIndex;
 use crate::layout::callers::IndirectCalls;
-use crate::layout::calls::{Dummy, Procedures, dummy_declaration, interface_arrays, procedures_by_name};
+use crate::layout::calls::{Dummy, dummy_declaration, interface_arrays, procedures_by_name, twin_dummies};
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// One of two arrays that meet.
@@ -73,6 +74,13 @@ impl<'s> Link<'s> {
         is_shared && self.uses().all(|array_use| array_use.subscripts.is_none())
     }
 
+    fn add_to(self, by_array: &mut FxHashMap<&'s EntityId, Vec<Link<'s>>>) {
+        let arrays = [&self.first[New].array, self.second.array()];
+        if arrays[0] != arrays[1] {
+            arrays.into_iter().for_each(|array| by_array.entry(array).or_default().push(self));
+        }
+    }
+
     /// Returns whether the link is a call whose integer arguments were edited.
     pub(super) fn has_edited_sizes(self) -> bool {
         !self.first[Old].has_same_integer_arguments(self.first[New])
@@ -83,8 +91,10 @@ impl<'s> Link<'s> {
 #[derive(Default)]
 pub(super) struct Links<'s> {
     by_array: FxHashMap<&'s EntityId, Vec<Link<'s>>>,
-    /// The dummy arrays with an actual argument that the old version did not pass to them.
-    newly_passed: FxHashSet<&'s EntityId>,
+    /// The calls in which the two arrays had [different ranks](super::sequences).
+    sequences: FxHashMap<&'s EntityId, Vec<Link<'s>>>,
+    /// The dummy arrays with an actual argument that is new, or that had another rank.
+    partly_linked: FxHashSet<&'s EntityId>,
     pub indirect_calls: IndirectCalls<'s>,
     /// The public paths of the procedures whose dummy arrays are declared only by an interface body.
     separate_bodies: FxHashSet<&'s UnitPath>,
@@ -98,7 +108,8 @@ impl<'s> Links<'s> {
     pub(super) fn new(versions: &AlignedVersions<'s>) -> Self {
         let procedures = [versions.old, versions.new].map(procedures_by_name);
         let mut links = Links { indirect_calls: IndirectCalls::new(versions.new), ..Links::default() };
-        links.add_procedures(versions.new);
+        let mut twins = TwinIndex::new(versions.new);
+        links.add_procedures(versions.new, &mut twins);
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
             for (index, statement) in unit.statements.iter().enumerate() {
                 let may_meet = |array_use: &ArrayUse| {
@@ -119,11 +130,13 @@ impl<'s> Links<'s> {
                 for new in &statement.uses {
                     let Some(dummy) = dummy_declaration(&procedures[New], unit, new) else { continue };
                     let actual = old.zip(values.iter().find(|uses| std::ptr::eq(uses[New], new)));
-                    match actual.filter(|((old_unit, _), uses)| {
-                        was_passed(versions, &procedures[Old], old_unit, uses[Old], dummy)
-                    }) {
-                        Some((_, &first)) => links.add(Link { unit, first, second: End::Dummy(dummy) }),
-                        None => _ = links.newly_passed.insert(&dummy.1.array),
+                    let call = actual.and_then(|((old_unit, _), &uses)| {
+                        let (_, old_dummy) = dummy_declaration(&procedures[Old], old_unit, uses[Old])?;
+                        let is_same = versions.renamings.current_name(&old_dummy.array) == dummy.1.array;
+                        is_same.then_some((uses, old_dummy.bounds.len()))
+                    });
+                    for dummy in [dummy].into_iter().chain(twin_dummies(&mut twins, unit, new, dummy.0)) {
+                        links.add_call(unit, call, dummy);
                     }
                 }
             }
@@ -131,8 +144,21 @@ impl<'s> Links<'s> {
         links
     }
 
+    /// Links a dummy array with its actual argument. `call` has both versions of that argument and the old rank of the
+    /// dummy array, unless the call is new.
+    fn add_call(&mut self, unit: &'s UnitSnapshot, call: Option<([&'s ArrayUse; 2], usize)>, dummy: Dummy<'s>) {
+        if let Some((first, dummy_rank)) = call {
+            let link = Link { unit, first, second: End::Dummy(dummy) };
+            if rank(first[Old]) == dummy_rank {
+                return link.add_to(&mut self.by_array);
+            }
+            link.add_to(&mut self.sequences);
+        }
+        self.partly_linked.insert(&dummy.1.array);
+    }
+
     /// Pairs the arrays of each interface body with those of its procedure, and lists the uses of the dummy arrays.
-    fn add_procedures(&mut self, program: &'s Snapshot) {
+    fn add_procedures(&mut self, program: &'s Snapshot, twins: &mut TwinIndex<'s>) {
         let (bodies, units): (Vec<_>, Vec<_>) =
             program.units.iter().partition(|unit| unit.kind == UnitKind::InterfaceBody);
         let mut definitions: FxHashMap<_, Vec<_>> = FxHashMap::default();
@@ -143,11 +169,13 @@ impl<'s> Links<'s> {
             }
         }
         for body in bodies {
-            let Some(&[procedure]) = definitions.get(&body.public_path).map(Vec::as_slice) else { continue };
-            for (declared, in_body) in interface_arrays(procedure, body) {
-                let Some(array) = procedure.declaration(&procedure.path.entity(declared)) else { continue };
-                self.counterparts.entry(&array.array).or_default().push([(procedure, array), (body, in_body)]);
-                self.counterparts.entry(&in_body.array).or_default().push([(body, in_body), (procedure, array)]);
+            let namesakes = definitions.get(&body.public_path).map_or(&[][..], Vec::as_slice);
+            for procedure in twins.built_with(namesakes, &body.file) {
+                for (declared, in_body) in interface_arrays(procedure, body) {
+                    let Some(array) = procedure.declaration(&procedure.path.entity(declared)) else { continue };
+                    self.counterparts.entry(&array.array).or_default().push([(procedure, array), (body, in_body)]);
+                    self.counterparts.entry(&in_body.array).or_default().push([(body, in_body), (procedure, array)]);
+                }
             }
         }
 
@@ -169,25 +197,24 @@ impl<'s> Links<'s> {
                 first[New].is_combined_with(second[New]) && rank(first[Old]) == rank(second[Old])
             };
             if let Some(&first) = values[..position].iter().find(conforms) {
-                self.add(Link { unit, first, second: End::Use(second) });
+                Link { unit, first, second: End::Use(second) }.add_to(&mut self.by_array);
             }
-        }
-    }
-
-    fn add(&mut self, link: Link<'s>) {
-        let arrays = [&link.first[New].array, link.second.array()];
-        if arrays[0] != arrays[1] {
-            arrays.into_iter().for_each(|array| self.by_array.entry(array).or_default().push(link));
         }
     }
 
     /// Returns the arrays that have links, in alphabetical order.
     pub(super) fn arrays(&self) -> impl Iterator<Item = &'s EntityId> {
-        BTreeSet::from_iter(self.by_array.keys().chain(self.counterparts.keys()).copied()).into_iter()
+        let arrays = self.by_array.keys().chain(self.sequences.keys()).chain(self.counterparts.keys());
+        BTreeSet::from_iter(arrays.copied()).into_iter()
     }
 
     pub(super) fn of(&self, array: &EntityId) -> impl Iterator<Item = Link<'s>> {
         self.by_array.get(array).into_iter().flatten().copied()
+    }
+
+    /// Returns the calls in which an array meets one of another rank.
+    pub(super) fn sequences(&self, array: &EntityId) -> impl Iterator<Item = Link<'s>> {
+        self.sequences.get(array).into_iter().flatten().copied()
     }
 
     /// Returns the links of a dummy array with its actual arguments.
@@ -234,21 +261,8 @@ impl<'s> Links<'s> {
     pub(super) fn has_all_calls(&self, dummy: Dummy<'_>, layout: &LayoutChange) -> bool {
         self.has_body(dummy.0)
             && !self.has_unknown_callers(dummy, layout)
-            && !self.newly_passed.contains(&dummy.1.array)
+            && !self.partly_linked.contains(&dummy.1.array)
     }
-}
-
-/// Returns whether an old actual argument went to the old version of a dummy array, and had its rank.
-fn was_passed(
-    versions: &AlignedVersions<'_>,
-    old_procedures: &Procedures<'_>,
-    old_unit: &UnitSnapshot,
-    argument: &ArrayUse,
-    (_, dummy): Dummy<'_>,
-) -> bool {
-    dummy_declaration(old_procedures, old_unit, argument).is_some_and(|(_, old_dummy)| {
-        versions.renamings.current_name(&old_dummy.array) == dummy.array && old_dummy.bounds.len() == rank(argument)
-    })
 }
 
 fn rank(value: &ArrayUse) -> usize {

@@ -12,6 +12,7 @@ mod groups;
 mod inquiries;
 mod links;
 mod plan;
+mod sequences;
 mod votes;
 mod wanted;
 mod written;

@@ -161,6 +161,11 @@ impl<'s> ComparedStatement<'_, 's> {
         let old_dummy = declaration.and_then(|dummy| self.calls.old_dummy(old, dummy));
         let verdict = match old_dummy.filter(|(_, dummy)| dummy.bounds.len() == shape.old_rank).zip(new_dummy) {
             Some(dummies) => self.dummy_verdict(uses, dummies.into(), shape, context),
+            None if let Some(verdict) =
+                old_dummy.and(new_dummy).and_then(|dummy| self.sequence_verdict(uses, dummy, shape)) =>
+            {
+                verdict
+            }
             None if selects_other_callee || self.may_affect_callee(new, shape, declaration) => {
                 let procedure = quoted(procedure.text());
                 let message =
@@ -171,6 +176,19 @@ impl<'s> ComparedStatement<'_, 's> {
         };
 
         self.with_missing_callee(verdict, new)
+    }
+
+    /// Checks an actual argument for a dummy array of another rank, if both have at most a new order of the dimensions
+    /// that they have in common.
+    fn sequence_verdict(&self, uses: [&ArrayUse; 2], dummy: Dummy<'s>, shape: &ShapeChange) -> Option<UseVerdict> {
+        let pairs = self.changes.sequence_association(uses, dummy)?;
+        let (_, declaration) = dummy;
+        let layout = self.changes.layout(&declaration.array, declaration.bounds.len());
+        if pairs.actual.order(&shape.layout()?)? == pairs.dummy.order(&layout)? {
+            return Some(UseVerdict::up_to_date());
+        }
+        let cause = self.odd_one_out([&uses[New].array, &declaration.array]);
+        Some(ArgumentFault::new(uses[New], dummy, cause).other_order(false))
     }
 
     /// Files the review of an actual argument under its procedure, if that has no source.

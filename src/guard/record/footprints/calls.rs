@@ -43,7 +43,7 @@ pub(super) fn resolved_call(values: &UnitValues<'_>, position: FlowPosition, cal
 }
 
 /// Returns whether a root only handles the status of a library, as `status = nf90_put_var(file, id, t(2:n))` and
-/// `call check(nf90_put_var(…))` do. That is no formula.
+/// `call check(nf90_put_var(…))` do. That is not a formula.
 pub(super) fn is_status(values: &UnitValues<'_>, root: &Root) -> bool {
     has_status(values, root.position)
         || !root.contributions.is_empty() && root.contributions.iter().all(|read| has_status(values, read.position))
