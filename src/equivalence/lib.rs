@@ -96,6 +96,18 @@ pub enum Claim {
     SameStencils,
 }
 
+impl Claim {
+    /// Returns whether the versions must also agree for negative sizes, on an empty grid, and after 0/0.
+    fn covers_degenerate_inputs(self) -> bool {
+        self == Claim::SameResults
+    }
+
+    /// Returns whether any change of a call refutes the claim. Otherwise only the values that are computed count.
+    fn covers_calls(self) -> bool {
+        self == Claim::SameResults
+    }
+}
+
 /// The events that a progress bar shows.
 #[derive(Clone, Copy, Debug)]
 pub enum ResultProgress {

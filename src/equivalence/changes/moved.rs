@@ -221,6 +221,15 @@ impl<'m> Normaliser<'_, 'm> {
             && limits.into_iter().flatten().all(|limit| self.context().integer_constant(limit).is_some())
     }
 
+    /// Returns whether the reference that starts a span gets an associate name.
+    fn is_selector(&self, span: Span) -> bool {
+        let mut is_selector = false;
+        self.file.walk_entities(self.id, |_, reference, access| {
+            is_selector |= access == visit::Access::Selector && reference.span().start == span.start;
+        });
+        is_selector
+    }
+
     /// Returns the subscripts of one part of a reference, which ends a `span`, in the order of the old dimensions.
     fn subscripts(
         &self,
@@ -255,7 +264,8 @@ impl<'m> Normaliser<'_, 'm> {
         let location = Location::from_span(&self.file.tree.source.texts, span);
         let is_up_to_date = side == Old || self.meanings.pair.surroundings.layouts.is_up_to_date(&location);
         let ordered = layout.dimensions.iter().filter_map(|dimension| terms.get(dimension.positions[side]).cloned());
-        let is_kept = layout.keeps_indices && is_up_to_date && terms.len() == rank;
+        // The terms for the uses of an associate name do not show the layout of its selector.
+        let is_kept = layout.keeps_indices && is_up_to_date && !self.is_selector(span) && terms.len() == rank;
         if is_kept {
             ordered.collect()
         } else {

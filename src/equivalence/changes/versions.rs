@@ -52,8 +52,7 @@ pub(crate) struct Surroundings {
     /// The macros that only the conditionals of one version test, if the other version has such macros too.
     pub(crate) exchanged_macros: [BTreeSet<String>; 2],
     pub(crate) layouts: Layouts,
-    /// Whether the versions must also agree for negative sizes, on an empty grid, and after a division of 0 by 0.
-    pub(crate) has_degenerate_inputs: bool,
+    pub(crate) claim: Claim,
 }
 
 impl Surroundings {
@@ -113,7 +112,7 @@ impl Surroundings {
             other_paths: [Old, New].map(|side| sources.other_paths(side).collect()),
             edited_paths,
             layouts,
-            has_degenerate_inputs: claim == Claim::SameResults,
+            claim,
         };
         surroundings.add_names(&files[New]);
         surroundings

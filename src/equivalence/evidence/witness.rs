@@ -28,6 +28,8 @@ const MAX_REALS: usize = 3;
 /// The maximum number of inputs in a JSON record.
 const MAX_RECORDED_INPUTS: usize = 32;
 
+const OTHER_RESULTS: &str = "gives other results than before";
+
 /// The JSON record of a difference between the results of two versions.
 #[derive(Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -118,7 +120,7 @@ impl Witness<'_> {
             Difference::Value(_, new) if new.element.is_property => {
                 (effects, "leaves a variable with different bounds or allocation status", change)
             }
-            Difference::Value(..) => (&rules::RESULTS_DIFFER, "gives other results than before", change),
+            Difference::Value(..) => (&rules::RESULTS_DIFFER, OTHER_RESULTS, change),
             Difference::Rounding(..) => (
                 &rules::ROUNDING_DIFFERS,
                 "rounds differently than before",
@@ -145,6 +147,9 @@ impl Witness<'_> {
             ),
             Difference::Call(side, call, namesake) => {
                 let sentence = self.call_evidence(side, call, namesake, &change);
+                if namesake.zip(values).is_some_and(|(old, values)| self.shows_other_result([old, call], values)) {
+                    return (&rules::RESULTS_DIFFER, OTHER_RESULTS, sentence);
+                }
                 let predicate = match call.kind {
                     CallKind::Transfer | CallKind::Stop => "reads, writes or stops differently than before",
                     _ if namesake.is_some() => "passes other data to a callee than before",
@@ -153,6 +158,17 @@ impl Witness<'_> {
                 (effects, predicate, sentence)
             }
         }
+    }
+
+    /// Returns whether a claim that ignores calls is refuted because an unedited call or WRITE gets another real. After
+    /// `call exchange_halo(u)`, the values of `u` are invented, so they can be compared only at that call.
+    fn shows_other_result(&self, [old, new]: [&Call; 2], values: (&Output, &Output)) -> bool {
+        let variant = &self.runner.variant;
+        let is_real = |output: &Output| matches!(output.value.data, Data::Real(..) | Data::Complex(..));
+        !variant.pair.surroundings.claim.covers_calls()
+            && is_real(values.0)
+            && is_real(values.1)
+            && variant.twin(New, new.site).is_some_and(|(unit, id)| unit.file.site(id) == old.site)
     }
 
     /// Returns the clause for a call without a counterpart. `change` describes the first argument that differs.

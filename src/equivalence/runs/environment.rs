@@ -33,7 +33,7 @@ pub(crate) enum Inlining {
     Dependent,
     /// The callee changed, and has a verdict of its own.
     Changed,
-    /// The callee is unchanged, but is short, is called by only one version, or may adapt to a new layout by itself.
+    /// The callee is unchanged, but is short, is called by only one version, or must show the effect of an edited call.
     Optional,
     Never,
 }
@@ -45,8 +45,8 @@ pub(crate) struct OtherVersion<'p> {
     /// The names that only one version calls, and the subroutines that one calls more often than the other.
     one_sided_callees: FxHashSet<String>,
     recounted_callees: FxHashSet<String>,
-    /// The names that a changed statement calls, if it mentions an array whose layout has changed.
-    layout_callees: FxHashSet<&'p str>,
+    /// The names that a changed statement calls, if other arguments are not a difference in themselves.
+    edited_calls: FxHashSet<&'p str>,
     /// The words that the changed statements of only one version have.
     pub(crate) one_sided_words: FxHashSet<String>,
     copied_integers: CopiedIntegers<'p>,
@@ -88,11 +88,13 @@ impl<'p> OtherVersion<'p> {
         let arrays = Vec::from_iter(variant.pair.surroundings.layouts.arrays().map(EntityId::name));
         let has_layout =
             |&id: &StatementId| arrays.iter().any(|name| contains_word(file.source_text(id), name.as_bytes()));
-        let layout_callees = variant.changed_ids(New).filter(has_layout).flat_map(|id| callees_at(file, id)).collect();
+        // A callee that declares `a(:,:)` may adapt to a new layout by itself.
+        let needs_results = |id: &StatementId| !variant.pair.surroundings.claim.covers_calls() || has_layout(id);
+        let edited_calls = variant.changed_ids(New).filter(needs_results).flat_map(|id| callees_at(file, id)).collect();
         OtherVersion {
             variant,
             side,
-            layout_callees,
+            edited_calls,
             roles: signature.roles(side),
             moves: Moves::new(&variant.pair.surroundings.correspondence, &signature, side, variant.units[side]),
             one_sided_callees: &old_callees ^ &new_callees,
@@ -131,8 +133,7 @@ impl<'p> OtherVersion<'p> {
         if self.copied_integers.may_change_in(&self.variant.pair.programs[self.side], callee) {
             return Inlining::Optional;
         }
-        // A callee that declares `a(:,:)` may adapt to a new layout by itself.
-        if self.layout_callees.contains(callee.name()) && !changes.has_moves {
+        if may_replace_code && self.edited_calls.contains(callee.name()) && !changes.has_moves {
             return Inlining::Optional;
         }
 

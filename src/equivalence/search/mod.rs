@@ -182,7 +182,7 @@ impl<'p> Search<'p> {
                 self.test_optional(scenario);
             }
             self.test_stresses(scenario);
-            if self.runner.variant.pair.surroundings.has_degenerate_inputs {
+            if self.runner.variant.pair.surroundings.claim.covers_degenerate_inputs() {
                 self.test_degenerate_sizes(scenario);
             }
         }

@@ -204,7 +204,9 @@ impl Search<'_> {
     fn doubt_new_branch(&mut self, run: &Execution) {
         let Some(Halt { site, .. }) = run.halt else { return };
         let runner = &mut self.runner;
-        if runner.variant.pair.surroundings.has_degenerate_inputs && runner.coverage[New].goals.contains_key(&site) {
+        if runner.variant.pair.surroundings.claim.covers_degenerate_inputs()
+            && runner.coverage[New].goals.contains_key(&site)
+        {
             let reason =
                 "the versions may differ after a division by zero, because only the new one branches on its result";
             runner.obstacle.get_or_insert(Obstacle::new(Cause::UnusualInputs, reason).at(New, site));

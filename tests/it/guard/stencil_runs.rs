@@ -238,3 +238,38 @@ fn an_entry_of_the_baseline_accepts_one_occurrence() {
         assert_eq!(guard(&folder, &["--same-stencils"]).status, 1);
     }
 }
+
+#[test]
+fn other_values_fail_although_only_a_call_or_an_output_statement_shows_them() {
+    let update = format!("{LOOP}do i = 1, n\nu(i) = u(i) + v(i)\nend do\n");
+    let fusion = ("end do\ndo i = 1, n\n", "");
+    for consumer in ["call halo(u)\ncall halo(v)\n", "print *, u\nu = 0\nv = 0\n", "print *, sum(v)\nu = 0\nv = 0\n"] {
+        let old = edited(STEP, &[(LOOP, &format!("{update}{consumer}"))]);
+        assert_eq!(errors(&old, &[fusion]), ["G012"], "{consumer}");
+        assert_passes(&old, &[(LOOP, FLUXES)]);
+    }
+    // An edited statement may be meant to print something else.
+    assert_passes(&edited(STEP, &[("end do\n", "end do\nprint *, v(1)\n")]), &[("v(1)", "2*v(1)")]);
+}
+
+#[test]
+fn an_edited_argument_is_followed_into_a_long_kernel() {
+    let old = format!(
+        "subroutine slope(n, a, b, h)\nreal :: a(n), b(n)\nb(2:n) = (a(2:n) - a(1:n-1))/h\n{}end\n\
+         subroutine step(n, u, v, w, dx, dy)\nreal :: u(n), v(n), w(n)\ncall slope(n, u, v, dx)\nend\n",
+        "b(1) = b(1) + 1\n".repeat(60)
+    );
+    assert_eq!(errors(&old, &[("v, dx)", "v, dy)")]), ["G012"]);
+    assert_eq!(errors(&old, &[("u, v, dx)", "w, v, dx)")]), ["G012"]);
+    assert_passes(&old, &[("v, dx)", "v, (dx + dx)/2)")]);
+}
+
+#[test]
+fn an_associate_name_does_not_hide_a_longer_array() {
+    let old = "subroutine mean(n, r)\nreal :: u(n)\nu = 0\nu(1) = 1\n\
+               associate (z => u)\nr = sum(z)/size(z)\nend associate\nend\n";
+    let folder = program_versions(old, &edited(old, &[("u(n)", "u(n+1)")]));
+    for option in ["--same-stencils", "--same-results"] {
+        assert_eq!(guard(&folder, &[option]).status, 1, "{option}");
+    }
+}
