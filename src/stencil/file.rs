@@ -71,7 +71,7 @@ impl Default for StencilOptions {
 impl StencilOptions {
     /// Returns the way in which specifications are arranged in the comment lines of a file.
     pub fn layout(&self, text: &SourceText) -> CommentLayout {
-        CommentLayout::new(text, self.paper)
+        if self.paper { CommentLayout::SEPARATE_LINES } else { CommentLayout::new(text) }
     }
 }
 

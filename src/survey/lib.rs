@@ -92,8 +92,11 @@ pub struct ArrayRow {
 /// Classifies the computations of one file. `paper_mode` is whether the computations were found as in the paper and
 /// CamFort.
 pub fn survey(tree: &Tree, bytes: &[u8], computations: &[SurveyComputation], paper_mode: bool) -> FileSurvey {
-    let insertion_points =
-        InsertionPoints::new(tree, computations.iter().map(|surveyed| &surveyed.computation), paper_mode);
+    let insertion_points = if paper_mode {
+        InsertionPoints::as_in_paper(tree, computations.iter().map(|surveyed| &surveyed.computation))
+    } else {
+        InsertionPoints::new(tree)
+    };
     FileSurvey {
         sizes: Sizes::from_file(bytes, tree),
         assignments: computations

@@ -146,7 +146,12 @@ pub(super) fn may_hide_neighbour(
                 && !opposite.into_iter().flat_map(values_of).any(|other| other.form.has_same_terms(&index.form))
         })
     };
-    let is_unaligned = |subscript: &Subscript| matches!(subscript.kind, SubscriptKind::Aligned { offset: Err(_), .. });
+    let is_unaligned = |subscript: &Subscript| {
+        matches!(
+            subscript.kind,
+            SubscriptKind::Aligned { offset: Err(_), .. } | SubscriptKind::Other(Reason::IndirectIndex)
+        )
+    };
     let has_two = has_two_elements(reads.iter().map(|contribution| &*contribution.read));
     // One element of an array of another rank is an entry of a table, as `drag(soil(i,j))` is.
     let is_field = has_two || target.is_some_and(|target| target.subscripts.len() == reads[0].read.subscripts.len());

@@ -39,6 +39,8 @@ pub(super) struct Spacings<'f> {
 pub(super) struct Quotient {
     multiplier: NodeId,
     divisor: NodeId,
+    /// The power of the divisor: 2 in `axx = 1/dx**2`.
+    power: i32,
     /// Whether the definition has only numbers besides the divisor.
     is_reciprocal: bool,
 }
@@ -70,21 +72,30 @@ impl Structure {
     }
 
     fn quotient(&self, formula: &Formula, multiplier: NodeId, definition: NodeId) -> Option<Quotient> {
-        let (mut pending, mut divisors, mut is_reciprocal) = (vec![(definition, false)], Vec::new(), true);
-        while let Some((id, divides)) = pending.pop() {
+        let (mut pending, mut divisors, mut is_reciprocal) = (vec![(definition, 1_i32)], Vec::new(), true);
+        while let Some((id, power)) = pending.pop() {
             match &formula.nodes[id].operation {
                 _ if self.roles[id].is_number => {}
-                Operation::Sum(terms) if let [term] = terms[..] => pending.push((term, divides)),
+                Operation::Sum(terms) if let [term] = terms[..] => pending.push((term, power)),
                 Operation::Product(factors) => {
-                    pending.extend(factors.iter().map(|&(factor, exponent)| (factor, divides != (exponent < 0))));
+                    pending.extend(factors.iter().map(|&(factor, exponent)| (factor, power.saturating_mul(exponent))));
                 }
-                Operation::Symbol(_) | Operation::Element(_) | Operation::Named(..) if divides => divisors.push(id),
+                Operation::Symbol(_) | Operation::Element(_) | Operation::Named(..) if power < 0 => {
+                    divisors.push((id, power))
+                }
                 Operation::Symbol(_) | Operation::Element(_) | Operation::Named(..) => is_reciprocal = false,
                 Operation::Number | Operation::Sum(_) | Operation::Opaque(..) => return None,
             }
         }
-        let [divisor] = divisors[..] else { return None };
-        Some(Quotient { multiplier, divisor, is_reciprocal })
+
+        // `1/(dx*dx)` has one divisor too.
+        let (&(divisor, _), others) = divisors.split_first()?;
+        let symbol = formula.nodes[divisor].symbol();
+        if others.iter().any(|&(other, _)| symbol.is_none() || formula.nodes[other].symbol() != symbol) {
+            return None;
+        }
+        let power = divisors.iter().try_fold(0_i32, |sum, &(_, power)| sum.checked_sub(power))?;
+        Some(Quotient { multiplier, divisor, power, is_reciprocal })
     }
 }
 
@@ -135,7 +146,12 @@ impl<'f> ArrayWeights<'f> {
     pub(super) fn spacings_of(&self, term: &Term, spacings: &Spacings<'f>) -> Vec<&'f str> {
         let Some(order) = i32::try_from(term.derivative()).ok().filter(|order| *order > 0) else { return Vec::new() };
         let with_power = |names: &[&'f str], power| {
-            Vec::from_iter(names.iter().copied().filter(|name| term.names.power(name) == power))
+            Vec::from_iter(
+                names
+                    .iter()
+                    .copied()
+                    .filter(|name| term.names.power(name).checked_mul(self.degree(name)) == Some(power)),
+            )
         };
         let (divisors, reciprocals) =
             (with_power(&spacings.divisors, -order), with_power(&spacings.reciprocals, order));
@@ -160,6 +176,12 @@ impl<'f> ArrayWeights<'f> {
             !self.varies_across(name, term) && (has_definition || !self.has_rival(name, term, spacings))
         });
         names
+    }
+
+    /// Returns the power of a length that a factor stands for: 2 for `axx = 1/dx**2`, and 1 without a definition.
+    fn degree(&self, name: &str) -> i32 {
+        let mut quotients = self.structure.quotients.iter();
+        quotients.find(|quotient| self.name_of(quotient.multiplier) == Some(name)).map_or(1, |quotient| quotient.power)
     }
 
     /// Returns whether another factor of a term may be its spacing in place of a divisor.

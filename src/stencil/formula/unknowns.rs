@@ -183,7 +183,7 @@ fn combining_variables(
     let distinguishing_variables =
         |part: &Monomial| Vec::from_iter(part.variables().filter(|&variable| !is_common(variable)));
 
-    // In `c*a(i+1) - a(i)`, the scalar would have to be 1, so it is no weight. A bracket is missing.
+    // In `c*a(i+1) - a(i)`, the scalar would have to be 1, so it is not a weight. A bracket is missing.
     let total = Weights::sum(groups.iter().flat_map(|group| group.merged.weights.entries()))?;
     let is_variable = |variable: Variable| matches!(factors[variable as usize], Factor::Symbol(..) | Factor::Field(..));
     let distinctions = Vec::from_iter(parts.iter().map(distinguishing_variables));

@@ -221,7 +221,7 @@ impl Infer {
         (file.inference.selected(coverage, &checked_file.covered, requested_arrays), checked_file)
     }
 
-    /// Returns the arrays that an update requests in each text of a view, or nothing if this is no update.
+    /// Returns the arrays that an update requests in each text of a view, or nothing if this is not an update.
     fn requests(&self, view: &FileView<'_>) -> Vec<Option<&ArraysByLine>> {
         let Some(requested_arrays) = &self.options.update else { return Vec::new() };
         let mut by_path = FxHashMap::default();

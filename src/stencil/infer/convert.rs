@@ -81,7 +81,11 @@ pub(crate) struct InferenceRequest<'r> {
 
 /// Infers at least the demanded specifications of a file.
 pub(crate) fn infer_demanded(tree: &Tree, computations: &[Computation], request: InferenceRequest<'_>) -> Inference {
-    let points = InsertionPoints::new(tree, computations.iter(), request.options.paper);
+    let points = if request.options.paper {
+        InsertionPoints::as_in_paper(tree, computations.iter())
+    } else {
+        InsertionPoints::new(tree)
+    };
     let mut filter = DemandFilter::new(request.demand);
     let mut inference = Inference::default();
     for computation in computations.iter().rev().filter(|computation| computation.is_root || computation.is_part) {

@@ -90,7 +90,8 @@ fn same_reads<'c>(computation: &'c Computation, access: &ArrayAccess) -> Option<
     arrays.find(|(_, other)| other.array == access.array && reads(other) == reads(access))
 }
 
-/// Returns the operator of an array in a formula. The definitions of its coefficient arrays may show the spacing.
+/// Returns the operator of an array in a formula. The definitions of its coefficient arrays may show the spacing,
+/// or that several terms are one difference.
 fn best_operator(
     formula: &GridFormula,
     measured: &ArrayAccess,
@@ -108,7 +109,9 @@ fn best_operator(
     };
     let may_gain = !formula.definitions.is_empty() && named.sum.terms.iter().any(|term| term.derivative() > 0);
     let is_better = |other: &NamedWeights| {
-        other.sum.without_names() == named.sum.without_names() && operator_rank(&other.sum) <= operator_rank(&named.sum)
+        let is_comparable = other.sum.terms.len() == 1 && named.sum.terms.len() > 1
+            || other.sum.without_names() == named.sum.without_names();
+        is_comparable && operator_rank(&other.sum) <= operator_rank(&named.sum)
     };
     Some(may_gain.then(expanded).flatten().filter(is_better).unwrap_or(named))
 }

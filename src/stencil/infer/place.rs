@@ -21,17 +21,31 @@ pub struct InsertionPoints<'t> {
     unexpanded_macros: Vec<u32>,
     /// The sorted offsets at which a statement begins in a macro and cannot have a comment.
     generated_starts: Vec<u32>,
-    paper_mode: bool,
+    /// Whether a comment describes all statements of its line, and not only the first statement or construct.
+    covers_whole_line: bool,
     /// In the paper's model, the root assignments that read each array, in source order. An array is listed under its
     /// lower-case name, such as `grid%t`, and under the parts of that name.
     readers: FxHashMap<String, Vec<StatementId>>,
 }
 
 impl<'t> InsertionPoints<'t> {
-    /// Creates the lookup for the computations of a file, which must be in source order.
-    pub fn new<'c>(tree: &'t Tree, computations: impl Iterator<Item = &'c Computation>, paper_mode: bool) -> Self {
+    /// Creates the lookup for a file.
+    pub fn new(tree: &'t Tree) -> Self {
+        InsertionPoints {
+            tree,
+            has_clashing_macro: has_clashing_macro(tree),
+            unexpanded_macros: unexpanded_macros(tree),
+            generated_starts: repeated_lines(tree),
+            covers_whole_line: true,
+            readers: FxHashMap::default(),
+        }
+    }
+
+    /// Creates the lookup for the paper's model, given the computations of a file in source order. No statement that
+    /// begins in a macro can have a comment.
+    pub fn as_in_paper<'c>(tree: &'t Tree, computations: impl Iterator<Item = &'c Computation>) -> Self {
         let mut readers: FxHashMap<String, Vec<StatementId>> = FxHashMap::default();
-        for computation in computations.filter(|computation| paper_mode && computation.is_root) {
+        for computation in computations.filter(|computation| computation.is_root) {
             for array in &computation.arrays {
                 let name = parts_of(array).1.to_ascii_lowercase();
                 for component in name.split('%').filter(|component| *component != name) {
@@ -40,9 +54,8 @@ impl<'t> InsertionPoints<'t> {
                 readers.entry(name).or_default().push(computation.statement);
             }
         }
-        let generated_starts = generated_starts(tree, paper_mode);
-        let (has_clashing_macro, unexpanded_macros) = (has_clashing_macro(tree), unexpanded_macros(tree));
-        InsertionPoints { tree, has_clashing_macro, unexpanded_macros, generated_starts, paper_mode, readers }
+        let generated_starts = starts_in_macros(tree, tree.source.statements.iter());
+        InsertionPoints { generated_starts, covers_whole_line: false, readers, ..InsertionPoints::new(tree) }
     }
 
     /// Returns the statement above which the comments of a computation go.
@@ -58,7 +71,8 @@ impl<'t> InsertionPoints<'t> {
         if first == computation {
             return Ok(computation);
         }
-        let is_enclosing = !self.paper_mode || construct_end(self.tree, first).is_some_and(|last| computation <= last);
+        let is_enclosing =
+            self.covers_whole_line || construct_end(self.tree, first).is_some_and(|last| computation <= last);
         if is_enclosing && !self.differs_from_source(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
     }
 
@@ -119,14 +133,19 @@ fn unexpanded_macros(tree: &Tree) -> Vec<u32> {
 }
 
 /// Returns the sorted offsets of the lines that a preprocessor command repeats, so that a comment would describe only
-/// the first copy. In paper mode, returns the offsets of all statements that begin in a macro.
-fn generated_starts(tree: &Tree, paper_mode: bool) -> Vec<u32> {
-    let statements = tree.source.statements.iter().filter(|statement| begins_in_macro(tree, statement));
-    let statements = statements.filter(|statement| paper_mode || statement.position_on_line == 0);
-    let mut starts: Vec<u32> = statements.map(|statement| statement.span.start).collect();
+/// the first copy.
+fn repeated_lines(tree: &Tree) -> Vec<u32> {
+    let starts =
+        starts_in_macros(tree, tree.source.statements.iter().filter(|statement| statement.position_on_line == 0));
+    starts.chunk_by(u32::eq).filter(|copies| copies.len() > 1).map(|copies| copies[0]).collect()
+}
+
+/// Returns the sorted offsets at which some statements begin, if that is in a macro.
+fn starts_in_macros<'t>(tree: &Tree, statements: impl Iterator<Item = &'t LogicalStatement>) -> Vec<u32> {
+    let statements = statements.filter(|statement| begins_in_macro(tree, statement));
+    let mut starts = Vec::from_iter(statements.map(|statement| statement.span.start));
     starts.sort_unstable();
-    let copies = starts.chunk_by(u32::eq).filter(|copies| paper_mode || copies.len() > 1);
-    copies.map(|copies| copies[0]).collect()
+    starts
 }
 
 /// Returns whether a statement begins in a macro expansion, and so has no first line of its own.

@@ -24,11 +24,12 @@ impl CommentLayout {
     /// The layout that never breaks a line.
     pub const ONE_LINE: Self = CommentLayout { width: usize::MAX, joins: true };
 
-    /// Returns the layout for a file. The width is the smallest usual one that the file's other lines keep. In paper
-    /// mode, each specification has its own line, of any length.
-    pub fn new(text: &SourceText, paper_mode: bool) -> Self {
-        let width = if paper_mode { usize::MAX } else { usual_width(text) };
-        CommentLayout { width, joins: !paper_mode }
+    /// The layout of the paper, in which each specification has its own line, of any length.
+    pub const SEPARATE_LINES: Self = CommentLayout { width: usize::MAX, joins: false };
+
+    /// Returns the layout for a file. The width is the smallest usual one that the file's other lines keep.
+    pub fn new(text: &SourceText) -> Self {
+        CommentLayout { width: usual_width(text), joins: true }
     }
 
     /// Returns the comment lines for some specifications, each of which starts with its keyword. Each line starts with

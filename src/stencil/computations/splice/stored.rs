@@ -45,7 +45,7 @@ impl<'t> Splice<'_, 't> {
             false => splice.variable_value(symbol, indices, position, span),
         });
 
-        // A table that is computed from the fields of the statement is no constant.
+        // A table that is computed from the fields of the statement is not a constant.
         let value = value.filter(|&value| !self.facts[value].is_varying);
         self.stored_values.insert(key, value);
         value
@@ -93,8 +93,8 @@ impl<'t> Splice<'_, 't> {
     ) -> Option<NodeId> {
         let (&ValueContext { tree, resolved, flow, .. }, functions) = (self.values, self.unit.functions);
         let variable = resolved.symbol(symbol);
-        let is_local = functions.procedures.is_local(flow.unit, variable);
-        // The flow of the unit already knows its other scalars, apart from those in DATA.
+        let is_local = functions.procedures.is_local(flow.unit, variable) && tree.units[flow.unit].contains.is_none();
+        // The flow of the unit already knows its other scalars, apart from those that DATA or an internal procedure sets.
         let is_shared = variable.use_associated || variable.in_common;
         let may_be_stored =
             !indices.is_empty() || variable.is_saved || is_shared || !is_local || self.detail != Detail::Plain;
