@@ -398,9 +398,7 @@ pub(crate) fn control_statements(unit: ProgramUnit<'_>) -> Vec<StatementId> {
             .is_some_and(|construct| construct.last == id && file.is_executable(construct.headers[0]));
         let statement = &tree.statements[id];
         // A serial run cannot test a lock routine. Such calls are compared with the directives.
-        file.is_executable(id) && file.lock_routine(id).is_none()
-            || ends_construct
-            || statement.label.is_some() && !matches!(statement.kind, StatementKind::Format(_))
+        file.is_executable(id) && file.lock_routine(id).is_none() || ends_construct || statement.may_be_branch_target()
     };
     unit.statements().iter().copied().filter(is_relevant).collect()
 }

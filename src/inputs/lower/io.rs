@@ -2,10 +2,10 @@
 
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{BaseType, SymbolId, SymbolKind};
+use camfort_semantics::procedures::format_text;
 use camfort_syntax::forms::as_label;
 use camfort_syntax::{
-    BinaryOperator, Expression as Syntax, ExpressionKind, InputOutput, IoOperation, LiteralKind, Reference,
-    StatementId, StatementKind,
+    BinaryOperator, Expression as Syntax, ExpressionKind, InputOutput, IoOperation, Reference, StatementId,
 };
 
 use super::expression::data_type;
@@ -178,13 +178,9 @@ impl<'t> UnitLowerer<'t> {
         };
         match &format.kind {
             ExpressionKind::Star => ReadForm::List,
-            ExpressionKind::Literal(literal) => match literal.kind {
-                LiteralKind::Integer(Some(label)) => {
-                    self.format_text(label).map_or(UNKNOWN_FORMAT, ReadForm::Formatted)
-                }
-                LiteralKind::Character => self.literal_text(format).map_or(UNKNOWN_FORMAT, ReadForm::Formatted),
-                _ => UNKNOWN_FORMAT,
-            },
+            ExpressionKind::Literal(_) => {
+                format_text(self.tree(), id, format).map_or(UNKNOWN_FORMAT, ReadForm::Formatted)
+            }
             ExpressionKind::Reference(reference) => {
                 if let Some(name) = reference.as_name()
                     && let Some(symbol) = self.resolved().symbol_at(id, name.name)
@@ -202,16 +198,6 @@ impl<'t> UnitLowerer<'t> {
             }
             _ => UNKNOWN_FORMAT,
         }
-    }
-
-    /// Returns the text of the FORMAT statement with the given label.
-    fn format_text(&self, label: i64) -> Option<String> {
-        let label = u32::try_from(label).ok()?;
-        let statements = self.statements.iter().map(|&id| &self.tree().statements[id]);
-        let format_text = statements
-            .filter(|statement| statement.label == Some(label))
-            .find_map(|statement| if let StatementKind::Format(text) = &statement.kind { Some(*text) } else { None });
-        format_text.map(|text| format!("({})", self.text(text)))
     }
 
     /// Collects the variables of an input item.

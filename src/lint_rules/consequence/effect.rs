@@ -9,7 +9,7 @@ use camfort_diagnostics::Harmless;
 use camfort_project::program::{Termination, is_named_like_abort, is_named_like_stop};
 use camfort_semantics::flow::ends_program;
 use camfort_semantics::names::{PartClass, SymbolId};
-use camfort_semantics::procedures::{Ending, is_error_message, literal_text};
+use camfort_semantics::procedures::{Ending, format_text, is_error_message, literal_text};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 use camfort_source::limits;
 use camfort_syntax::directives::Directives;
@@ -212,7 +212,9 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let tree = self.tree;
         let Some((destination, format)) = self.formatted_output(id, output) else { return false };
         let has_label = output.items.iter().any(|item| !literals(tree, item).is_empty())
-            || format.and_then(|format| self.format_text(id, format)).is_some_and(|text| text.contains(['\'', '"']));
+            || format
+                .and_then(|format| format_text(self.tree, id, format))
+                .is_some_and(|text| text.contains(['\'', '"']));
         let is_conditional = || {
             tree.statements[id].kind.action().is_some()
                 || tree.constructs_around(id).any(|construct| is_choice(construct.kind))
@@ -324,21 +326,6 @@ impl<'a, 't> ValueTrace<'a, 't> {
                 || Termination::from_call(tree, self.file.procedures.resolved, id).is_some();
         }
         matches!(kind, StatementKind::Stop { is_error_stop: true, .. } | StatementKind::Stop { code: Some(_), .. })
-    }
-
-    /// Returns the text of a format that is a character literal or the label of a FORMAT statement.
-    fn format_text(&self, id: StatementId, format: &Expression) -> Option<String> {
-        let (tree, procedures) = (self.tree, &self.file.procedures);
-        let Some(label) = procedures.resolved.integer_constant(tree, id, format) else {
-            return literal_text(tree, format);
-        };
-        let mut statements = procedures.statements(self.unit_id).iter().map(|&statement| &tree.statements[statement]);
-        let format_statement = statements.find(|statement| statement.label.map(i64::from) == Some(label))?;
-        if let StatementKind::Format(text) = format_statement.kind {
-            Some(tree.names.text(text).to_owned())
-        } else {
-            None
-        }
     }
 }
 

@@ -1,7 +1,8 @@
 //! Decides whether a statement that ends the program is a failure. Many programs report an error and then end with an
 //! exit status that means success, so only the words of the message tell a failure from a normal end.
 
-use camfort_syntax::forms::as_reference;
+use camfort_syntax::format::{EditDescriptor, FormatSpecification};
+use camfort_syntax::forms::{as_label, as_reference};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{
     BinaryOperator, ConstructId, ConstructKind, Expression, ExpressionKind, IoOperation, LiteralKind, StatementId,
@@ -27,7 +28,11 @@ fn has_word(message: &str, phrases: &str) -> bool {
 
 /// Returns whether a message reports an error.
 pub fn is_error_message(message: &str) -> bool {
-    has_word(message, ERROR_WORDS) && !has_word(message, SUCCESS_WORDS)
+    // In `L2 error = `, the word names a number.
+    let message = &message.to_ascii_lowercase().replace("error =", "").replace("error=", "");
+    let text = message.trim_start_matches(|character: char| !character.is_ascii_alphabetic());
+    let has_label = text.starts_with("error:") || text.starts_with("fatal");
+    has_label || has_word(message, ERROR_WORDS) && !has_word(message, SUCCESS_WORDS)
 }
 
 /// The way in which a STOP, or a call that never returns, ends the program.
@@ -136,13 +141,20 @@ pub fn literal_text(tree: &Tree, expression: &Expression) -> Option<String> {
     string_contents(tree.names.text(literal.text))
 }
 
+/// Returns the text of a statement's format, if that is a character literal or the label of a FORMAT statement.
+pub fn format_text(tree: &Tree, id: StatementId, format: &Expression) -> Option<String> {
+    as_label(format).map_or_else(|| literal_text(tree, format), |label| tree.labelled_format(id, label))
+}
+
 /// Returns the index at which the report before a STOP starts. The report is the run of statements in the STOP's block
 /// that only print and clean up.
 fn start_of_report(tree: &Tree, statements: &[StatementId], stop: usize) -> usize {
     let is_logical_if = |index: usize| matches!(tree.statements[statements[index]].kind, StatementKind::If { .. });
     let headers = tree.construct_of[statements[stop]].map_or(&[][..], |construct| &tree.constructs[construct].headers);
     let (mut start, mut index) = (stop, stop);
-    while index > stop.saturating_sub(MAX_REPORT_STATEMENTS) && tree.statements[statements[index]].label.is_none() {
+    while index > stop.saturating_sub(MAX_REPORT_STATEMENTS)
+        && !tree.statements[statements[index]].may_be_branch_target()
+    {
         index -= 1;
         let id = statements[index];
         let is_nested = tree.construct_of[id] != tree.construct_of[statements[stop]];
@@ -151,8 +163,12 @@ fn start_of_report(tree: &Tree, statements: &[StatementId], stop: usize) -> usiz
         let is_boundary = tree.construct_of[id].is_some_and(|construct| {
             tree.constructs[construct].end == Some(id) || tree.constructs[construct].headers.first() == Some(&id)
         });
+        // `ierr = 1` belongs to the report. In a nested block, `n = 1` may correct the fault instead.
+        let sets_flag = matches!(&tree.statements[id].kind, StatementKind::Assignment { value, .. }
+            if !is_nested && matches!(value.kind, ExpressionKind::Literal(_)));
         let is_report = is_output
-            || matches!(kind, StatementKind::Call { .. } | StatementKind::Continue)
+            || sets_flag
+            || matches!(kind, StatementKind::Call { .. } | StatementKind::Continue | StatementKind::Format(_))
             || !assigned_message(tree, &statements[index..=stop]).is_empty();
         if headers.contains(&id) || is_logical_if(stop) && !is_logical_if(index) {
             break;
@@ -174,10 +190,25 @@ fn start_of_report(tree: &Tree, statements: &[StatementId], stop: usize) -> usiz
 fn printed_text(tree: &Tree, statements: &[StatementId]) -> String {
     let mut texts = Vec::new();
     for (index, &id) in statements.iter().enumerate() {
+        texts.extend(strings_of_format(tree, id));
         shown_values(tree, id).into_iter().for_each(|value| add_literals(tree, value, &mut texts));
         texts.extend(assigned_message(tree, &statements[index..]));
     }
     texts.iter().flat_map(|text| text.split_whitespace()).collect::<Vec<_>>().join(" ")
+}
+
+/// Returns the strings that the format of a statement prints, outside any group.
+fn strings_of_format(tree: &Tree, id: StatementId) -> Vec<String> {
+    let StatementKind::InputOutput(output) = tree.statements[id].kind.executed_statement() else { return Vec::new() };
+    let text = output.format_or_group(&tree.names).and_then(|format| format_text(tree, id, format));
+    let Some(format) = text.as_deref().and_then(FormatSpecification::parse) else { return Vec::new() };
+    let mut strings = Vec::new();
+    for item in format.items {
+        if let EditDescriptor::Text(string) = item.edit {
+            strings.push(String::from_utf8_lossy(&string).into_owned());
+        }
+    }
+    strings
 }
 
 /// Returns the expressions that a statement writes or passes to a subroutine.

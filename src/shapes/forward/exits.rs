@@ -18,8 +18,8 @@ pub(super) struct UnitExits {
     /// For each call, the condition under which it is executed. The key is the Boolean variable that means "the call
     /// returns".
     pub call_conditions: FxHashMap<SymbolicVariable, Condition>,
-    /// For the Boolean variables that mean "the call returns" and "the loop ends": the inputs that the call's arguments
-    /// or the loop's tests for an exit name. The other inputs are only possible influences.
+    /// For an unmodelled test, and for "the call returns" and "the loop ends": the inputs that the test, the call's
+    /// arguments or the loop's tests for an exit name. The other inputs are only possible influences.
     pub tested_variables: FxHashMap<SymbolicVariable, Vec<SymbolicVariable>>,
     /// The statements with a call that may end the program under unknown conditions.
     unmodelled_ends: BTreeSet<StatementId>,

@@ -15,7 +15,10 @@ impl Point<'_, '_> {
             let reads = self.variables_read(expression).into();
             let origin =
                 if self.is_data_test(expression) { VariableOrigin::Data(reads) } else { VariableOrigin::Opaque(reads) };
-            Condition::Logical(self.fresh(self.text(expression.span), origin), true)
+            let tested_variables = self.variables_tested(expression);
+            let variable = self.fresh(self.text(expression.span), origin);
+            self.unit.exits.tested_variables.insert(variable, tested_variables);
+            Condition::Logical(variable, true)
         })
     }
 

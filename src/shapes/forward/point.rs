@@ -147,12 +147,25 @@ impl<'t> Point<'_, 't> {
 
     /// Returns the symbolic variables that an expression reads: scalars, and the extents of whole arrays.
     pub fn variables_read(&mut self, expression: &Expression) -> Vec<SymbolicVariable> {
-        let mut references = Vec::new();
-        walk_subexpressions(expression, &mut |subexpression| {
-            if let ExpressionKind::Reference(reference) = &subexpression.kind {
-                references.push(reference);
-            }
+        self.variables_of(references_in(expression))
+    }
+
+    /// Returns the variables that a test is about. `any(a < 0)` depends on the extents of `a`, but does not test them.
+    pub(super) fn variables_tested(&mut self, test: &Expression) -> Vec<SymbolicVariable> {
+        let context = self.context();
+        let mut references = references_in(test);
+        let may_test_extents = references.iter().any(|reference| match context.intrinsic(reference) {
+            Some((function, _)) => function.is_inquiry(),
+            None => self.classes(reference).contains(&PartClass::Function),
         });
+        if !may_test_extents {
+            references
+                .retain(|reference| self.dimensions(reference).is_none() || reference.arguments().next().is_some());
+        }
+        self.variables_of(references)
+    }
+
+    fn variables_of(&mut self, references: Vec<&Reference>) -> Vec<SymbolicVariable> {
         let mut variables = Vec::new();
         for reference in references {
             if let Some(term) = self.bound_value(reference) {
@@ -250,4 +263,14 @@ impl Translator for Point<'_, '_> {
     fn unknown_comparison(&mut self, _: &Expression, _: &Expression, _: bool) -> Option<Condition> {
         None
     }
+}
+
+fn references_in(expression: &Expression) -> Vec<&Reference> {
+    let mut references = Vec::new();
+    walk_subexpressions(expression, &mut |subexpression| {
+        if let ExpressionKind::Reference(reference) = &subexpression.kind {
+            references.push(reference);
+        }
+    });
+    references
 }

@@ -119,6 +119,13 @@ pub struct Statement {
     pub construct_name: Option<Identifier>,
 }
 
+impl Statement {
+    /// Returns whether the statement has a label to which control may jump.
+    pub fn may_be_branch_target(&self) -> bool {
+        self.label.is_some() && !matches!(self.kind, StatementKind::Format(_))
+    }
+}
+
 /// The form of a statement. A number of the form Rnnn refers to a syntax rule of the Fortran standard.
 #[derive(Clone, PartialEq, Debug)]
 #[allow(missing_docs, reason = "the fields of a variant are named after what the rule has there")]

@@ -255,6 +255,15 @@ impl Tree {
         std::iter::successors(Some(unit), |&inner| self.units[inner].parent).filter(is_procedure).last()
     }
 
+    /// Returns the format with a label in the unit of a statement, including its parentheses.
+    pub fn labelled_format(&self, id: StatementId, label: u32) -> Option<String> {
+        let unit = &self.units[self.unit_of[id]?];
+        let mut statements = (unit.first.raw()..=unit.last.raw()).map(|id| &self.statements[StatementId::from_raw(id)]);
+        let labelled = statements.find(|statement| statement.label == Some(label))?;
+        let StatementKind::Format(text) = labelled.kind else { return None };
+        Some(format!("({})", self.names.text(text)))
+    }
+
     /// Returns the name of a unit. Unnamed units are called `main program` and `block data`.
     pub fn unit_label(&self, unit: UnitId) -> &str {
         match self.unit_name(unit) {

@@ -113,6 +113,10 @@ fn a_call_that_never_returns_is_a_failure_after_an_error_message() {
         ("if (n < 1) then\ntext = 'Error: no cells'\nprint *, text\ncall finish\nend if", "n = 1", "n = 0"),
         ("if (n < 1) then\nprint *, 'n is too small'\ncall exit(0)\nend if", "n = 1", "n = 0"),
         ("if (n < 1) then\nprint *, 'invalid n'\nstop 0\nend if", "n = 1", "n = 0"),
+        ("if (n < 1) then\nprint *, 'Error: using no cells'\nstop\nend if", "n = 1", "n = 0"),
+        ("if (n < 1) then\nprint *, 'invalid n'\nierr = 1\ncall finish\nend if", "n = 1", "n = 0"),
+        ("if (n < 1) then\nprint '(\"invalid n\", i3)', n\ncall finish\nend if", "n = 1", "n = 0"),
+        ("if (n < 1) then\nprint 9, n\n9 format ('invalid n', i3)\nstop\nend if", "n = 1", "n = 0"),
     ]);
     assert_accepted(&[
         ("if (n < 1) then\nprint *, 'nothing to do'\ncall finish\nend if", "n = 0"),
@@ -120,6 +124,8 @@ fn a_call_that_never_returns_is_a_failure_after_an_error_message() {
         ("if (n < 1) then\ntext = 'error.dat'\nprint *, text\ncall finish\nend if", "n = 0"),
         ("if (n < 1) then\ntext = 'an error'\nprint *, x\nstop\nend if", "n = 0"),
         ("if (n < 1) then\nprint *, 'invalid n'\ncall maybe_finish\nend if", "n = 0"),
+        ("if (n < 1) then\nprint *, 'L2 error = ', x\ncall finish\nend if", "n = 0"),
+        ("if (n < 1) then\nif (m < 1) then\nprint *, 'invalid m'\nm = 1\nend if\nstop\nend if", "n = 0"),
     ]);
 }
 

@@ -29,7 +29,7 @@ impl SymbolicExecutor<'_, '_> {
 
     /// Counts a location of a test. Returns whether the test may be true, and has not been recorded too often.
     pub(super) fn is_new_test(&mut self, test: SymbolicValue) -> bool {
-        let occurrences = self.subscript_tests.entry(test).or_default();
+        let occurrences = self.test_locations.entry(test).or_default();
         *occurrences += 1;
         *occurrences <= MAX_LOCATIONS && self.trace.builder.can_hold(test)
     }

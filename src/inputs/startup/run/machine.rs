@@ -100,8 +100,8 @@ pub(crate) struct SymbolicExecutor<'p, 'f> {
     pub(super) loop_entry: Option<usize>,
     /// The product of the trip counts of the enclosing loops that are unrolled.
     pub(super) unrolled_trips: i128,
-    /// The number of source locations that have been recorded for each bounds test.
-    pub(super) subscript_tests: FxHashMap<SymbolicValue, usize>,
+    /// The number of source locations that have been recorded for each test of a bound or a divisor.
+    pub(super) test_locations: FxHashMap<SymbolicValue, usize>,
     /// Whether the current path ends in a failure, whichever procedures it calls first.
     pub(super) is_failing: bool,
     /// The variables that select the thread or process which reads a namelist. Calls are assumed not to change them.
@@ -134,7 +134,7 @@ impl<'p, 'f> SymbolicExecutor<'p, 'f> {
             last_read_step: 0,
             loop_entry: None,
             unrolled_trips: 1,
-            subscript_tests: FxHashMap::default(),
+            test_locations: FxHashMap::default(),
             is_failing: false,
             reader_selectors: Vec::new(),
             branch_count: 0,

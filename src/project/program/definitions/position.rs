@@ -82,7 +82,7 @@ impl<'t> ControlPositions<'t> {
         let mut jump_ranges: FxHashMap<UnitId, Range<u32>> = FxHashMap::default();
         for (id, statement) in tree.statements.iter_enumerated() {
             let Some(unit) = tree.unit_of[id] else { continue };
-            if statement.label.is_some() && !matches!(statement.kind, StatementKind::Format(_)) {
+            if statement.may_be_branch_target() {
                 jump_ranges.entry(unit).or_insert(id.raw()..id.raw());
             }
             if may_jump(tree, id)

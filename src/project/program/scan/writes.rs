@@ -271,27 +271,38 @@ impl<'s, 't> FileWrites<'s, 't> {
     }
 
     /// Records the members of a namelist group as defined by each READ of the group. If the group can be read outside
-    /// the statements of its own unit, the members may change at any time.
+    /// its own unit and the internal procedures of that, the members may change at any time.
     fn record_namelist(&mut self, id: StatementId, group: &'t NamedGroup, is_hidden: &dyn Fn(&str) -> bool) {
-        let tree = self.tree;
-        let unit = tree.unit_of[id].map(|unit| &tree.units[unit]).filter(|unit| {
-            self.resolved().is_some()
-                && unit.contains.is_none()
-                && !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule)
-        });
-        let (Some(unit), Some(name)) = (unit, group.name.filter(|name| !is_hidden(tree.names.text(name.name)))) else {
+        let Some(reads) = self.reads_of_group(id, group, is_hidden) else {
             group.entities.iter().for_each(|member| self.record_name_write(id, member.name, WriteKind::Aliased));
             return;
         };
-        for read in (id.raw()..=unit.last.raw()).map(StatementId::from_raw) {
-            let kind = tree.statements[read].kind.executed_statement();
-            if let StatementKind::InputOutput(transfer) = kind
-                && transfer.operation.is_input()
-                && transfer.format_or_group(&tree.names).and_then(as_name) == Some(name.name)
-            {
-                group.entities.iter().for_each(|member| self.record_name_write(read, member.name, WriteKind::Defined));
-            }
+        for read in reads {
+            group.entities.iter().for_each(|member| self.record_name_write(read, member.name, WriteKind::Defined));
         }
+    }
+
+    /// Returns the statements that may read a namelist group, if all are known and can name its members.
+    fn reads_of_group(
+        &self,
+        id: StatementId,
+        group: &NamedGroup,
+        is_hidden: &dyn Fn(&str) -> bool,
+    ) -> Option<Vec<StatementId>> {
+        let (tree, resolved) = (self.tree, self.resolved()?);
+        let unit = &tree.units[tree.unit_of[id]?];
+        let name = group.name?.name;
+        if matches!(unit.kind, UnitKind::Module | UnitKind::Submodule) || is_hidden(tree.names.text(name)) {
+            return None;
+        }
+
+        let mut reads = Vec::from_iter((id.raw()..=unit.last.raw()).map(StatementId::from_raw));
+        reads.retain(|&read| {
+            matches!(tree.statements[read].kind.executed_statement(), StatementKind::InputOutput(transfer)
+                if transfer.operation.is_input() && transfer.format_or_group(&tree.names).and_then(as_name) == Some(name))
+        });
+        let members = |id| group.entities.iter().map(move |member| resolved.symbol_at(id, member.name.name));
+        reads.iter().all(|&read| members(read).eq(members(id))).then_some(reads)
     }
 }
 
