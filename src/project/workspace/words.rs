@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use camfort_source::SourceText;
 use rustc_hash::{FxBuildHasher, FxHashSet};
+use serde::{Deserialize, Serialize};
 
 use super::{ModuleSearch, OnceMap, SourceOptions, digest};
 
@@ -32,7 +33,11 @@ impl<'o> WordScanner<'o> {
     pub fn words(&self, text: &SourceText) -> FileWords {
         // The extension decides the source form.
         let key = digest(&(text.path.extension(), &text.bytes));
-        let mut words = self.cache.0.get_or_init(key, || FileWords::new(text.plain().statements()));
+        let scan = || FileWords::new(text.plain().statements());
+        let mut words = self.cache.0.get_or_init(key, || match &self.options.store {
+            Some(store) => store.get_or_compute(key, scan),
+            None => scan(),
+        });
         for path in self.search.included_files(&text.path, &text.bytes) {
             words.add(&self.included_words(path));
         }
@@ -53,7 +58,7 @@ impl<'o> WordScanner<'o> {
 }
 
 /// The words of a file, as hashes. The names that only `#if`, `#define` and `#undef` test or set are left out.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct FileWords {
     all: FxHashSet<u64>,
     /// The names of the modules, procedures, entries and COMMON blocks.

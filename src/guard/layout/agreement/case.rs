@@ -76,7 +76,7 @@ impl<'s> Case<'_, 's> {
         if dummy_bounds.is_some()
             && (!stays_last || axes[1].is_resized())
             && self.moves_storage()
-            && self.still_differs([&old, &new], old_dimension)
+            && self.still_differs([&old, &new])
         {
             return Outcome::Unknown;
         }
@@ -105,19 +105,10 @@ impl<'s> Case<'_, 's> {
     }
 
     /// Returns whether two extents are not paired by their names or their values in either version.
-    fn still_differs(&self, [old, new]: [&SymbolicSum; 2], old_dimension: Option<usize>) -> bool {
+    fn still_differs(&self, [old, new]: [&SymbolicSum; 2]) -> bool {
         let old_relation = self.relation(Old, old);
-        let is_paired = pairs_names(old) || old_dimension.is_some_and(|dimension| self.pairs_ends(old, dimension));
-        let differed = old_relation.is_different() || old_relation == Relation::Unknown && !is_paired;
+        let differed = old_relation.is_different() || old_relation == Relation::Unknown && !pairs_names(old);
         differed && self.relation(New, new) != Relation::Equal
-    }
-
-    /// Returns whether an old range with two named ends meets a named size, as `a(first:last)` meets `x(n)`.
-    fn pairs_ends(&self, extent_difference: &SymbolicSum, dimension: usize) -> bool {
-        let Some(start) = self.start_difference(Old, dimension) else { return false };
-        let end = plus_scaled(extent_difference, 1, &start);
-        let is_name_for_one = start.single_term().is_some_and(|(_, factor)| start.constant_term() == -factor);
-        is_name_for_one && !is_zero(&end) && pairs_names(&end)
     }
 
     /// Compares the new extents, given their difference in each version. They count as different only if they agreed.

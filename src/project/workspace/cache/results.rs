@@ -56,6 +56,40 @@ impl ResultStore {
     pub fn in_memory() -> Self {
         ResultStore::Memory(Arc::default())
     }
+
+    /// Returns the stored result of a computation that reads nothing, or computes and stores it. `input` is a hash of
+    /// its arguments, and the type of the result identifies it.
+    pub(in crate::workspace) fn get_or_compute<T: Serialize + DeserializeOwned>(
+        &self,
+        input: u128,
+        compute: impl FnOnce() -> T,
+    ) -> T {
+        let key = digest(&(type_name::<T>(), input));
+        self.get(key).unwrap_or_else(|| {
+            let result = compute();
+            self.put(key, &result);
+            result
+        })
+    }
+
+    fn get<T: DeserializeOwned>(&self, key: u128) -> Option<T> {
+        match self {
+            ResultStore::Disk(cache) => cache.get(key),
+            ResultStore::Memory(entries) => {
+                postcard::from_bytes(entries.lock().unwrap_or_else(PoisonError::into_inner).get(&key)?).ok()
+            }
+        }
+    }
+
+    fn put<T: Serialize>(&self, key: u128, value: &T) {
+        match self {
+            ResultStore::Disk(cache) => cache.put(key, value),
+            ResultStore::Memory(entries) => {
+                let entry = postcard::to_stdvec(value).ok().map(|bytes| (key, bytes));
+                entries.lock().unwrap_or_else(PoisonError::into_inner).extend(entry);
+            }
+        }
+    }
 }
 
 /// A result, and its probes with the hashes of their answers. A hash is `None` if it cannot be computed.
@@ -260,23 +294,12 @@ impl ResultCache {
     }
 
     fn get<T: DeserializeOwned>(&self, key: u128) -> Option<T> {
-        match &self.store {
-            _ if self.log.has_seen_change() => None,
-            ResultStore::Disk(cache) => cache.get(key),
-            ResultStore::Memory(entries) => {
-                postcard::from_bytes(entries.lock().unwrap_or_else(PoisonError::into_inner).get(&key)?).ok()
-            }
-        }
+        if self.log.has_seen_change() { None } else { self.store.get(key) }
     }
 
     fn put<T: Serialize>(&self, key: u128, value: &T) {
-        match &self.store {
-            _ if self.log.has_seen_change() => {}
-            ResultStore::Disk(cache) => cache.put(key, value),
-            ResultStore::Memory(entries) => {
-                let entry = postcard::to_stdvec(value).ok().map(|bytes| (key, bytes));
-                entries.lock().unwrap_or_else(PoisonError::into_inner).extend(entry);
-            }
+        if !self.log.has_seen_change() {
+            self.store.put(key, value);
         }
     }
 }
