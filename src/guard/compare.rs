@@ -216,6 +216,7 @@ impl ProgramComparison {
 
         report_indirect_allocations(&self.indirect_allocations, &versions.renamings, &mut arrays);
         report_twin_callees(new, changes, calls, &mut arrays);
+        // The faults that are known by now show which followers are stale.
         changes.report_followers(&mut arrays);
         report_stale_members(&correspondence.stale_members, &mut arrays);
         report_mentions(versions, changes, &scalars, &mut arrays);

@@ -61,8 +61,8 @@ pub struct RepairPlan {
 }
 
 impl RepairPlan {
-    /// Returns the follower that causes each place that is left: its array, or else the nearest of the `leaders` of
-    /// that. Returns `None` if some place has no such cause.
+    /// Returns the follower that causes each place that is left: the first one in the chain of `leaders` that starts
+    /// at the array there. Returns `None` if some place has no such cause.
     fn obstacles(&self, leaders: &FxHashMap<EntityId, EntityId>) -> Option<BTreeMap<EntityId, Location>> {
         let followers = FxHashSet::from_iter(self.followers.iter().map(|follower| &follower.array));
         let cause = |array| chain_of_leaders(array, leaders).find(|array| followers.contains(array));
@@ -93,7 +93,8 @@ pub fn plan_repair(
         let plan = plan_within_border(driver, recordings, versions, &mut narrower, limits);
         comparison.add_needs_of(&narrower);
         if plan.places_left == 0 {
-            return RepairPlan { kept_arrays, ..plan };
+            // The calls at the border may have been accepted as they are.
+            return if plan.replacements.is_empty() { plan } else { RepairPlan { kept_arrays, ..plan } };
         }
         let Some(obstacles) = plan.obstacles(leaders) else { return whole_plan };
         kept_arrays.extend(obstacles);

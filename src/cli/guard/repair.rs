@@ -113,8 +113,8 @@ fn preview(plan: &RepairPlan, is_verbose: bool) -> Vec<String> {
 
     if !kept_arrays.is_empty() {
         lines.push(
-            "note: some arrays have a use that cannot follow, so values are converted before they reach them, which \
-            may copy them; if they should follow, edit their bounds before the repair"
+            "note: these arrays keep their layout, because a use of each cannot be repaired; the conversions for them \
+            may make copies; to let one follow, edit its bounds before the repair"
                 .to_owned(),
         );
         lines.extend(kept_arrays.iter().map(|(array, obstacle)| format!("  {array} at {}", place(obstacle))));

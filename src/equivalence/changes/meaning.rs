@@ -152,7 +152,7 @@ impl<'m> Meanings<'m> {
 /// may be any.
 fn jump_labels(unit: ProgramUnit<'_>) -> Vec<u32> {
     let statements = || unit.statements().iter().map(|&id| &unit.file.tree.statements[id]);
-    let labelled = statements().filter(|statement| !matches!(statement.kind, StatementKind::Format(_)));
+    let labelled = statements().filter(|statement| statement.may_be_branch_target());
     let mut labels = Vec::from_iter(labelled.filter_map(|statement| statement.label));
     if !labels.is_empty()
         && !statements()

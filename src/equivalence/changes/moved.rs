@@ -265,7 +265,7 @@ impl<'m> Normaliser<'_, 'm> {
         let is_up_to_date = side == Old || self.meanings.pair.surroundings.layouts.is_up_to_date(&location);
         let ordered = layout.dimensions.iter().filter_map(|dimension| terms.get(dimension.positions[side]).cloned());
         // The terms for the uses of an associate name do not show the layout of its selector.
-        let is_kept = layout.keeps_indices && is_up_to_date && !self.is_selector(span) && terms.len() == rank;
+        let is_kept = layout.keeps_indices && is_up_to_date && terms.len() == rank && !self.is_selector(span);
         if is_kept {
             ordered.collect()
         } else {

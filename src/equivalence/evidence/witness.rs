@@ -160,14 +160,17 @@ impl Witness<'_> {
         }
     }
 
-    /// Returns whether a claim that ignores calls is refuted because an unedited call or WRITE gets another real. After
-    /// `call exchange_halo(u)`, the values of `u` are invented, so they can be compared only at that call.
-    fn shows_other_result(&self, [old, new]: [&Call; 2], values: (&Output, &Output)) -> bool {
+    /// Returns whether a claim that ignores calls is refuted, because an unedited call or WRITE gets a real value that
+    /// the versions compute differently. `call exchange_halo(u)` gives `u` invented values, so no later test sees this.
+    fn shows_other_result(&self, [old, new]: [&Call; 2], (before, after): (&Output, &Output)) -> bool {
         let variant = &self.runner.variant;
-        let is_real = |output: &Output| matches!(output.value.data, Data::Real(..) | Data::Complex(..));
+        let is_computed = |side: Side, Output { value, .. }: &Output| {
+            matches!(value.data, Data::Real(..) | Data::Complex(..))
+                && matches!(self.runs[side].traces.step(value.trace), Step::Operation(..) | Step::RealStore(..))
+        };
         !variant.pair.surroundings.claim.covers_calls()
-            && is_real(values.0)
-            && is_real(values.1)
+            && is_computed(Old, before)
+            && is_computed(New, after)
             && variant.twin(New, new.site).is_some_and(|(unit, id)| unit.file.site(id) == old.site)
     }
 

@@ -45,7 +45,7 @@ pub(crate) struct OtherVersion<'p> {
     /// The names that only one version calls, and the subroutines that one calls more often than the other.
     one_sided_callees: FxHashSet<String>,
     recounted_callees: FxHashSet<String>,
-    /// The names that a changed statement calls, if other arguments are not a difference in themselves.
+    /// The names that a changed statement calls, if only the callee's results can show whether the edit matters.
     edited_calls: FxHashSet<&'p str>,
     /// The words that the changed statements of only one version have.
     pub(crate) one_sided_words: FxHashSet<String>,

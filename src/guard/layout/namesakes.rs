@@ -7,13 +7,14 @@ use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::array_report::{ArrayReport, ComparedUse, Doubt};
-use super::calls::ProceduresByName;
+use super::calls::{Dummy, ProceduresByName};
 use super::{ChangedArrays, all_bounds};
 use crate::align::AlignedVersions;
 use crate::align::twins::TwinIndex;
 use crate::message::{message, quoted};
-use crate::snapshot::affine::SymbolicSubscript;
-use crate::snapshot::{Snapshot, UseKind};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum};
+use crate::snapshot::footprints::substituted_subscript;
+use crate::snapshot::{ArrayUse, Snapshot, UseKind};
 
 /// Reports the unchanged uses that now denote a namesake with other bounds, as after a type was split into two.
 pub(crate) fn report_redirected_uses(versions: &AlignedVersions<'_>, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
@@ -64,14 +65,15 @@ fn bounds_by_array(program: &Snapshot) -> FxHashMap<&EntityId, FxHashSet<&[Symbo
     by_array
 }
 
-/// Reports the arguments that may be passed to a twin of their callee, whose dummy array has not changed alike.
+/// Reports the arguments that may be passed to a twin of their callee, whose dummy array has not changed alike. A call
+/// is compared with only one twin, so after a swap the others must declare the array as that one does.
 pub(crate) fn report_twin_callees(
     program: &Snapshot,
     changes: &ChangedArrays<'_>,
     calls: &ProceduresByName<'_, '_>,
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) {
-    if changes.changed_arrays().all(|(array, _)| array.file().is_none()) {
+    if changes.changed_arrays().next().is_none() {
         return;
     }
     let mut twin_index = TwinIndex::new(program);
@@ -82,9 +84,19 @@ pub(crate) fn report_twin_callees(
             for twin in twin_index.alternatives(callee, &unit.file) {
                 let Some(rival) = twin.dummy_at(position).map(|name| twin.path.entity(name)) else { continue };
                 let dummies = [&dummy.array, &rival];
-                if let Some(changed) = dummies.into_iter().find(|array| changes.is_changed(array))
-                    && changes.layout(&dummy.array, 0) != changes.layout(&rival, 0)
-                {
+                let mut arrays_of_call = dummies.into_iter().chain([&argument.array]);
+                let Some(changed) = arrays_of_call.find(|array| changes.is_changed(array)) else { continue };
+                let layout = changes.layout(&dummy.array, dummy.bounds.len());
+                let other = twin.declaration(&rival);
+                let has_other_layout =
+                    dummies.iter().any(|array| changes.is_changed(array)) && layout != changes.layout(&rival, 0);
+                let has_other_bounds = layout.moves_storage()
+                    && other.map(|other| bounds_in_call((twin, other), argument))
+                        != Some(bounds_in_call((callee, dummy), argument));
+                let may_define_copy = !argument.axis_order.is_empty()
+                    && dummy.is_intent_in
+                    && other.is_none_or(|other| !other.is_intent_in);
+                if has_other_layout || has_other_bounds || may_define_copy {
                     let [first, second] = dummies.map(quoted);
                     let name = quoted(&argument.name);
                     let message = message!(name, " may be passed to ", first, " or to ", second, ", which now differ");
@@ -94,4 +106,16 @@ pub(crate) fn report_twin_callees(
             }
         }
     }
+}
+
+/// Returns the bounds of a dummy array, with the actual arguments of a call and the values of constants.
+fn bounds_in_call((callee, dummy): Dummy<'_>, argument: &ArrayUse) -> Vec<SymbolicSubscript> {
+    let value = |name: &Atom| {
+        let name = name.as_variable()?;
+        argument
+            .actual_argument(callee, name)
+            .cloned()
+            .or_else(|| callee.constants.get(name).copied().map(SymbolicSum::constant))
+    };
+    dummy.bounds.iter().map(|bounds| substituted_subscript(bounds, &value)).collect()
 }

@@ -1,7 +1,7 @@
 //! Decides whether a statement that ends the program is a failure. Many programs report an error and then end with an
 //! exit status that means success, so only the words of the message tell a failure from a normal end.
 
-use camfort_syntax::format::{EditDescriptor, FormatSpecification};
+use camfort_syntax::format::{EditDescriptor, FormatItem, FormatSpecification};
 use camfort_syntax::forms::{as_label, as_reference};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{
@@ -9,7 +9,7 @@ use camfort_syntax::{
     StatementKind, Tree, UnitKind, string_contents,
 };
 
-use crate::names::Resolved;
+use crate::names::{ExpressionContext, Resolved, TypeCategory};
 
 /// The maximum number of statements before a STOP that are searched for its message.
 const MAX_REPORT_STATEMENTS: usize = 12;
@@ -18,7 +18,7 @@ const MAX_REPORT_STATEMENTS: usize = 12;
 const ERROR_WORDS: &str = "abort,bad ,cannot ,error ,errors ,exceed,fail,fatal,illegal,incompatible,inconsistent,\
     incorrect,invalid,missing,must ,not ,out of ,problem in ,require,should ,too ,unable,unknown,unsupported,wrong";
 /// The beginnings of words that occur in the message of a normal end, possibly together with one of [`ERROR_WORDS`].
-const SUCCESS_WORDS: &str = "complete,converge,done ,finish,no error,normal,nothing ,success,using ,without error";
+const SUCCESS_WORDS: &str = "complete,converge,done ,finish,no error,normal,nothing ,success,without error";
 
 fn has_word(message: &str, phrases: &str) -> bool {
     let words = message.split(|character: char| !character.is_ascii_alphabetic()).filter(|word| !word.is_empty());
@@ -28,11 +28,9 @@ fn has_word(message: &str, phrases: &str) -> bool {
 
 /// Returns whether a message reports an error.
 pub fn is_error_message(message: &str) -> bool {
-    // In `L2 error = `, the word names a number.
-    let message = &message.to_ascii_lowercase().replace("error =", "").replace("error=", "");
-    let text = message.trim_start_matches(|character: char| !character.is_ascii_alphabetic());
-    let has_label = text.starts_with("error:") || text.starts_with("fatal");
-    has_label || has_word(message, ERROR_WORDS) && !has_word(message, SUCCESS_WORDS)
+    // `invalid n, using 5` announces a correction, but `Error: n must be even when using FFTs` does not.
+    let is_correction = has_word(message, "using ") && !has_word(message, "error ,fatal ");
+    has_word(message, ERROR_WORDS) && !has_word(message, SUCCESS_WORDS) && !is_correction
 }
 
 /// The way in which a STOP, or a call that never returns, ends the program.
@@ -65,7 +63,7 @@ impl<'t> Ending<'t> {
         } else {
             None
         };
-        let report = StopReport::new(tree, statements, id);
+        let report = StopReport::new(tree, resolved, statements, id);
         let is_success = code.is_none_or(|code| resolved.integer_constant(tree, id, code) == Some(0));
         match code {
             _ if is_success && report.is_failure() => Ending::AfterError(report.message),
@@ -96,7 +94,7 @@ pub struct StopReport {
 impl StopReport {
     /// Finds the statements that print messages and clean up just before a STOP. `statements` holds the statements of
     /// the STOP's unit in order.
-    fn new(tree: &Tree, statements: &[StatementId], stop: StatementId) -> Self {
+    fn new(tree: &Tree, resolved: &Resolved, statements: &[StatementId], stop: StatementId) -> Self {
         let end = statements.partition_point(|&statement| statement < stop);
         let start = start_of_report(tree, statements, end);
         let is_choice = |construct: ConstructId| {
@@ -108,7 +106,9 @@ impl StopReport {
         // A single word that the final call passes is an option, but a variable that it passes may hold the message.
         let is_option = |value: &Expression| literal_text(tree, value).is_some_and(|text| !is_phrase(&text));
         let last = if shown_values(tree, stop).into_iter().all(is_option) { end } else { end + 1 };
-        let message = printed_text(tree, &statements[start..last]);
+        let mut printing = statements[start..last].to_vec();
+        printing.retain(|&id| !prints_numerical_error(ExpressionContext { tree, resolved, statement: id }));
+        let message = printed_text(tree, &printing);
         StopReport { start, message, is_conditional_or_in_subprogram }
     }
 
@@ -121,6 +121,17 @@ impl StopReport {
     pub fn may_be_failure(&self) -> bool {
         self.is_conditional_or_in_subprogram && !has_word(&self.message, SUCCESS_WORDS)
     }
+}
+
+/// Returns whether a statement prints a result such as `'L2 error =', norm`, in which `error` names a real number.
+fn prints_numerical_error(context: ExpressionContext<'_>) -> bool {
+    let text = printed_text(context.tree, &[context.statement]).to_ascii_lowercase();
+    let is_real =
+        |value: &&Expression| context.type_of(value).is_some_and(|type_| type_.category == TypeCategory::Real);
+    text.trim_end_matches([' ', '=', ':'])
+        .strip_suffix("error")
+        .is_some_and(|rest| !has_word(rest, ERROR_WORDS) && !has_word(rest, SUCCESS_WORDS))
+        && shown_values(context.tree, context.statement).last().is_some_and(is_real)
 }
 
 /// Returns the message that the output statements and calls at the beginning of a block print.
@@ -163,11 +174,7 @@ fn start_of_report(tree: &Tree, statements: &[StatementId], stop: usize) -> usiz
         let is_boundary = tree.construct_of[id].is_some_and(|construct| {
             tree.constructs[construct].end == Some(id) || tree.constructs[construct].headers.first() == Some(&id)
         });
-        // `ierr = 1` belongs to the report. In a nested block, `n = 1` may correct the fault instead.
-        let sets_flag = matches!(&tree.statements[id].kind, StatementKind::Assignment { value, .. }
-            if !is_nested && matches!(value.kind, ExpressionKind::Literal(_)));
         let is_report = is_output
-            || sets_flag
             || matches!(kind, StatementKind::Call { .. } | StatementKind::Continue | StatementKind::Format(_))
             || !assigned_message(tree, &statements[index..=stop]).is_empty();
         if headers.contains(&id) || is_logical_if(stop) && !is_logical_if(index) {
@@ -197,15 +204,21 @@ fn printed_text(tree: &Tree, statements: &[StatementId]) -> String {
     texts.iter().flat_map(|text| text.split_whitespace()).collect::<Vec<_>>().join(" ")
 }
 
-/// Returns the strings that the format of a statement prints, outside any group.
+/// Returns the strings that the format of a statement prints.
 fn strings_of_format(tree: &Tree, id: StatementId) -> Vec<String> {
     let StatementKind::InputOutput(output) = tree.statements[id].kind.executed_statement() else { return Vec::new() };
     let text = output.format_or_group(&tree.names).and_then(|format| format_text(tree, id, format));
     let Some(format) = text.as_deref().and_then(FormatSpecification::parse) else { return Vec::new() };
+    strings_in(&format.items)
+}
+
+fn strings_in(items: &[FormatItem]) -> Vec<String> {
     let mut strings = Vec::new();
-    for item in format.items {
-        if let EditDescriptor::Text(string) = item.edit {
-            strings.push(String::from_utf8_lossy(&string).into_owned());
+    for item in items {
+        if let EditDescriptor::Text(string) = &item.edit {
+            strings.push(String::from_utf8_lossy(string).into_owned());
+        } else if let EditDescriptor::Group(group) = &item.edit {
+            strings.extend(strings_in(group));
         }
     }
     strings

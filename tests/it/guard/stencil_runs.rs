@@ -248,6 +248,9 @@ fn other_values_fail_although_only_a_call_or_an_output_statement_shows_them() {
         assert_eq!(errors(&old, &[fusion]), ["G012"], "{consumer}");
         assert_passes(&old, &[(LOOP, FLUXES)]);
     }
+    // The callee may overwrite an element that only one version sets.
+    let zeroed = edited(STEP, &[("end do\n", "end do\nu(0) = 0\ncall halo(u)\n")]);
+    assert_passes(&zeroed, &[("u(0) = 0\n", "")]);
     // An edited statement may be meant to print something else.
     assert_passes(&edited(STEP, &[("end do\n", "end do\nprint *, v(1)\n")]), &[("v(1)", "2*v(1)")]);
 }

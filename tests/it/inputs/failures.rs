@@ -114,7 +114,7 @@ fn a_call_that_never_returns_is_a_failure_after_an_error_message() {
         ("if (n < 1) then\nprint *, 'n is too small'\ncall exit(0)\nend if", "n = 1", "n = 0"),
         ("if (n < 1) then\nprint *, 'invalid n'\nstop 0\nend if", "n = 1", "n = 0"),
         ("if (n < 1) then\nprint *, 'Error: using no cells'\nstop\nend if", "n = 1", "n = 0"),
-        ("if (n < 1) then\nprint *, 'invalid n'\nierr = 1\ncall finish\nend if", "n = 1", "n = 0"),
+        ("if (n < 1) then\nprint *, 'Input error = ', n\ncall finish\nend if", "n = 1", "n = 0"),
         ("if (n < 1) then\nprint '(\"invalid n\", i3)', n\ncall finish\nend if", "n = 1", "n = 0"),
         ("if (n < 1) then\nprint 9, n\n9 format ('invalid n', i3)\nstop\nend if", "n = 1", "n = 0"),
     ]);
@@ -125,7 +125,7 @@ fn a_call_that_never_returns_is_a_failure_after_an_error_message() {
         ("if (n < 1) then\ntext = 'an error'\nprint *, x\nstop\nend if", "n = 0"),
         ("if (n < 1) then\nprint *, 'invalid n'\ncall maybe_finish\nend if", "n = 0"),
         ("if (n < 1) then\nprint *, 'L2 error = ', x\ncall finish\nend if", "n = 0"),
-        ("if (n < 1) then\nif (m < 1) then\nprint *, 'invalid m'\nm = 1\nend if\nstop\nend if", "n = 0"),
+        ("if (n < 1) then\nprint 9\n9 format ('not run', 1(/'normal end'))\nstop\nend if", "n = 0"),
     ]);
 }
 

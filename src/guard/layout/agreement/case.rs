@@ -257,6 +257,15 @@ impl<'s> Case<'_, 's> {
             .count()
     }
 
+    /// Returns whether an old dimension of each array is known to have had the same extent.
+    pub(super) fn had_equal_extents(&self, dimensions: [usize; 2]) -> bool {
+        let shapes = self.shapes(Old);
+        let extents = [0, 1].map(|party| shapes[party].dimensions.get(dimensions[party])?.extent.as_ref());
+        let [Some(left), Some(right)] = extents else { return false };
+        let difference = &self.difference(Old, left, right);
+        self.relation(Old, difference) == Relation::Equal && !self.has_unreliable_name(difference)
+    }
+
     pub(super) fn evidence(&self) -> Vec<(Provenance, Message)> {
         let mut evidence = Vec::new();
         for (party, shape) in self.meeting.parties.iter().zip(self.shapes(New)) {

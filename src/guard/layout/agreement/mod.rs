@@ -139,6 +139,12 @@ impl<'a, 's> ShapeComparer<'a, 's> {
         if is_doubtful { Agreement::Unknown } else { Agreement::Kept }
     }
 
+    /// Returns whether some old dimensions of the first array are known to have had the extents of some of the second.
+    pub(super) fn had_equal_extents(&self, meeting: &Meeting<'_, 's>, [first, second]: [&[usize]; 2]) -> bool {
+        let pairs = || first.iter().zip(second).map(|(&left, &right)| [left, right]);
+        self.cases(meeting).iter().all(|case| pairs().all(|pair| case.had_equal_extents(pair)))
+    }
+
     fn cases<'c>(&'c self, meeting: &'c Meeting<'c, 's>) -> Vec<Case<'c, 's>> {
         let [first, second] = meeting.parties.each_ref().map(Party::histories);
         let mut cases = Vec::new();

@@ -104,7 +104,9 @@ impl<'s> ChangedArrays<'s> {
         let [leader, follower] = ends;
         let End::Dummy(dummy) = call.second else { return None };
         let pairs = self.sequence_association(call.first, dummy)?;
-        let change = self.change_at(leader)?.layout()?;
+        let mut change = self.change_at(leader)?.layout()?;
+        // A section can cut off a halo.
+        change.bounds.iter_mut().for_each(|change| change.growth = Growth::default());
         let layout = match follower {
             End::Use(uses) => whole_layout(pairs.actual.layout(&pairs.dummy.order(&change)?), uses)?,
             End::Dummy(_) if !links.has_body(dummy.0) || self.helper_kind(links, dummy.1).is_some() => return None,

@@ -130,13 +130,17 @@ impl<'s> Links<'s> {
                 for new in &statement.uses {
                     let Some(dummy) = dummy_declaration(&procedures[New], unit, new) else { continue };
                     let actual = old.zip(values.iter().find(|uses| std::ptr::eq(uses[New], new)));
-                    let call = actual.and_then(|((old_unit, _), &uses)| {
-                        let (_, old_dummy) = dummy_declaration(&procedures[Old], old_unit, uses[Old])?;
-                        let is_same = versions.renamings.current_name(&old_dummy.array) == dummy.1.array;
-                        is_same.then_some((uses, old_dummy.bounds.len()))
-                    });
+                    let old_dummy = actual
+                        .and_then(|((old_unit, _), uses)| dummy_declaration(&procedures[Old], old_unit, uses[Old]));
+                    let old_dummy =
+                        old_dummy.filter(|(_, old)| versions.renamings.current_name(&old.array) == dummy.1.array);
                     for dummy in [dummy].into_iter().chain(twin_dummies(&mut twins, unit, new, dummy.0)) {
-                        links.add_call(unit, call, dummy);
+                        match actual.zip(old_dummy) {
+                            Some(((_, &first), (_, old))) => {
+                                links.add_call(Link { unit, first, second: End::Dummy(dummy) }, old)
+                            }
+                            None => _ = links.partly_linked.insert(&dummy.1.array),
+                        }
                     }
                 }
             }
@@ -144,17 +148,13 @@ impl<'s> Links<'s> {
         links
     }
 
-    /// Links a dummy array with its actual argument. `call` has both versions of that argument and the old rank of the
-    /// dummy array, unless the call is new.
-    fn add_call(&mut self, unit: &'s UnitSnapshot, call: Option<([&'s ArrayUse; 2], usize)>, dummy: Dummy<'s>) {
-        if let Some((first, dummy_rank)) = call {
-            let link = Link { unit, first, second: End::Dummy(dummy) };
-            if rank(first[Old]) == dummy_rank {
-                return link.add_to(&mut self.by_array);
-            }
-            link.add_to(&mut self.sequences);
+    fn add_call(&mut self, call: Link<'s>, old_dummy: &ArrayDeclaration) {
+        if rank(call.first[Old]) == old_dummy.bounds.len() {
+            call.add_to(&mut self.by_array);
+        } else {
+            call.add_to(&mut self.sequences);
+            self.partly_linked.insert(call.second.array());
         }
-        self.partly_linked.insert(&dummy.1.array);
     }
 
     /// Pairs the arrays of each interface body with those of its procedure, and lists the uses of the dummy arrays.

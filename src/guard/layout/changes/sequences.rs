@@ -1,7 +1,7 @@
 //! Pairs the dimensions of an actual argument with those of an explicit-shape dummy array of another rank.
 //!
 //! The dummy array takes the elements as a sequence (Fortran 2018, 15.5.2.11). Models use that to pass a surface field
-//! `eta(nx,ny)` for `x(nx,ny,nz)`, with 1 for `nz`. A dimension of one element moves no other, so it may be anywhere.
+//! `eta(nx,ny)` for `x(nx,ny,nz)`, with 1 for `nz`. A dimension of one element may be in any position.
 //! The remaining dimensions are paired from the left, and the surplus ones of either array must stay at its end.
 
 use camfort_project::workspace::Side::{New, Old};
@@ -23,7 +23,7 @@ pub(crate) struct SequenceAssociation {
 pub(crate) struct PairedDimensions {
     rank: usize,
     /// The dimensions that have a partner with the same extent.
-    paired: Vec<usize>,
+    pub paired: Vec<usize>,
     surplus: Vec<usize>,
 }
 
@@ -51,7 +51,7 @@ impl PairedDimensions {
 
 impl ChangedArrays<'_> {
     /// Pairs the dimensions in a call, given both versions of its argument. Returns `None` if the call was edited, or
-    /// if the extents are not written alike, as for `a(n,m)` and `x(n*m)`.
+    /// if the extents are not written alike, as for `a(n,m)` and `x(n*m)`. Their values are not compared.
     pub(crate) fn sequence_association(
         &self,
         uses: [&ArrayUse; 2],
@@ -60,6 +60,7 @@ impl ChangedArrays<'_> {
         let arrays = [&uses[New].array, &dummy.array];
         if dummy.kind != DeclarationKind::ExplicitShape
             || uses[New].is_result
+            || self.declaration(&uses[New].array)?.type_ != dummy.type_
             || !uses[Old].has_same_integer_arguments(uses[New])
             || !arrays.iter().all(|array| self.has_unique_bounds(array))
         {
@@ -79,8 +80,10 @@ impl ChangedArrays<'_> {
             dummy_bounds.iter().map(|bounds| extent(&substituted_subscript(bounds, &value))).collect::<Option<_>>()?,
         ];
 
-        let [actual, dummy] = extents.each_ref().map(|extents| extents.iter().filter(|extent| !is_zero(extent)));
-        let pairs = Vec::from_iter(actual.zip(dummy));
+        // `extent` is the distance between the bounds, which is 0 for one element.
+        let [actual_extents, dummy_extents] =
+            extents.each_ref().map(|extents| extents.iter().filter(|extent| !is_zero(extent)));
+        let pairs = Vec::from_iter(actual_extents.zip(dummy_extents));
         // The text of `size(a,1)` stays in a swap, but its value does not.
         if pairs.is_empty() || pairs.iter().any(|(left, right)| left != right || names_in_sum(left).any(is_inquiry)) {
             return None;

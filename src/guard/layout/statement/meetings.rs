@@ -161,8 +161,8 @@ impl<'s> ComparedStatement<'_, 's> {
         let old_dummy = declaration.and_then(|dummy| self.calls.old_dummy(old, dummy));
         let verdict = match old_dummy.filter(|(_, dummy)| dummy.bounds.len() == shape.old_rank).zip(new_dummy) {
             Some(dummies) => self.dummy_verdict(uses, dummies.into(), shape, context),
-            None if let Some(verdict) =
-                old_dummy.and(new_dummy).and_then(|dummy| self.sequence_verdict(uses, dummy, shape)) =>
+            None if let Some(dummies) = old_dummy.zip(new_dummy)
+                && let Some(verdict) = self.sequence_verdict(uses, dummies.into(), shape, context) =>
             {
                 verdict
             }
@@ -180,15 +180,23 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Checks an actual argument for a dummy array of another rank, if both have at most a new order of the dimensions
     /// that they have in common.
-    fn sequence_verdict(&self, uses: [&ArrayUse; 2], dummy: Dummy<'s>, shape: &ShapeChange) -> Option<UseVerdict> {
-        let pairs = self.changes.sequence_association(uses, dummy)?;
-        let (_, declaration) = dummy;
-        let layout = self.changes.layout(&declaration.array, declaration.bounds.len());
-        if pairs.actual.order(&shape.layout()?)? == pairs.dummy.order(&layout)? {
-            return Some(UseVerdict::up_to_date());
+    fn sequence_verdict(
+        &self,
+        uses: [&ArrayUse; 2],
+        dummies: [Dummy<'s>; 2],
+        shape: &ShapeChange,
+        context: &UseContext<'s>,
+    ) -> Option<UseVerdict> {
+        let pairs = self.changes.sequence_association(uses, dummies[New])?;
+        let (_, dummy) = dummies[New];
+        let layout = &self.changes.layout(&dummy.array, dummy.bounds.len());
+        let actual_order = pairs.actual.order(&shape.layout()?)?;
+        if actual_order != pairs.dummy.order(layout)? {
+            let cause = self.odd_one_out([&uses[New].array, &dummy.array]);
+            return Some(ArgumentFault::new(uses[New], dummies[New], cause).other_order(false));
         }
-        let cause = self.odd_one_out([&uses[New].array, &declaration.array]);
-        Some(ArgumentFault::new(uses[New], dummy, cause).other_order(false))
+        let meeting = &self.call_meeting(uses, dummies, [shape, &ShapeChange::of_array(layout)], context);
+        self.shapes.had_equal_extents(meeting, [&pairs.actual.paired, &pairs.dummy.paired]).then(UseVerdict::up_to_date)
     }
 
     /// Files the review of an actual argument under its procedure, if that has no source.
@@ -210,9 +218,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let (callee, dummy) = dummies[New];
         let arrays = [&uses[New].array, &dummy.array];
         let dummy_shape = &ShapeChange::of_array(&self.changes.layout(&dummy.array, dummy.bounds.len()));
-        let sites = self.sites(uses, context);
-        let parties = [self.shapes.party(sites, shape), Party::dummy(dummies, sites, dummy_shape)];
-        let meeting = &self.meeting(sites, parties, arrays, context);
+        let meeting = &self.call_meeting(uses, dummies, [shape, dummy_shape], context);
 
         // If some caller passes other bounds now, the fault is in this call and not in the declaration.
         let gets_other_bounds = !self.changes.is_changed(&dummy.array) && self.edits.may_change_bounds(callee, dummy);
@@ -290,6 +296,19 @@ impl<'s> ComparedStatement<'_, 's> {
             Site { unit: context.old_unit, index: context.old_index, array_use: old },
             Site { unit: self.unit, index: self.index, array_use: new },
         ]
+    }
+
+    /// Returns the meeting of an actual argument and its dummy array, given the change of each.
+    fn call_meeting<'m>(
+        &self,
+        uses: [&'m ArrayUse; 2],
+        dummies: [Dummy<'s>; 2],
+        [shape, dummy_shape]: [&ShapeChange; 2],
+        context: &'m UseContext<'s>,
+    ) -> Meeting<'m, 's> {
+        let sites = self.sites(uses, context);
+        let parties = [self.shapes.party(sites, shape), Party::dummy(dummies, sites, dummy_shape)];
+        self.meeting(sites, parties, [&uses[New].array, &dummies[New].1.array], context)
     }
 
     fn meeting<'m>(

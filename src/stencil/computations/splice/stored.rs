@@ -93,11 +93,12 @@ impl<'t> Splice<'_, 't> {
     ) -> Option<NodeId> {
         let (&ValueContext { tree, resolved, flow, .. }, functions) = (self.values, self.unit.functions);
         let variable = resolved.symbol(symbol);
-        let is_local = functions.procedures.is_local(flow.unit, variable) && tree.units[flow.unit].contains.is_none();
-        // The flow of the unit already knows its other scalars, apart from those that DATA or an internal procedure sets.
+        let is_only_set_here =
+            functions.procedures.is_local(flow.unit, variable) && tree.units[flow.unit].contains.is_none();
+        // The flow of the unit knows its other scalars, apart from those that DATA or an internal procedure sets.
         let is_shared = variable.use_associated || variable.in_common;
         let may_be_stored =
-            !indices.is_empty() || variable.is_saved || is_shared || !is_local || self.detail != Detail::Plain;
+            !indices.is_empty() || variable.is_saved || is_shared || !is_only_set_here || self.detail != Detail::Plain;
         if !may_be_stored || self.values.follows_all_loops() || !has_only_its_name(variable) {
             return None;
         }
