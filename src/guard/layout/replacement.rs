@@ -66,8 +66,8 @@ impl NewSubscript {
 pub(crate) enum Conversion {
     /// TRANSPOSE or RESHAPE puts the dimension `order[k]` of the value in position `k`.
     Reorder(Vec<usize>),
-    /// The use is the target of an assignment, whose whole right side is transposed.
-    TransposeValue,
+    /// The use is the target of an assignment, whose dimension `order[k]` gets the position `k` of the right side.
+    ReorderValue(Vec<usize>),
     /// Implied DO loops run over these dimensions, the innermost first.
     Loops(Vec<LoopedDimension>),
 }
@@ -142,7 +142,7 @@ impl Replacement {
 
         match &self.conversion {
             None => {}
-            Some(Conversion::TransposeValue) => new.reorder(&[1, 0]),
+            Some(Conversion::ReorderValue(order)) => new.reorder(order),
             Some(Conversion::Reorder(order)) => {
                 new.reorder(order);
                 new.storage = StorageUse::Value;

@@ -9,7 +9,7 @@ use camfort_syntax::directives::ParsedDirective;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::intrinsics::ResultShape;
 use camfort_syntax::visit::walk_references;
-use camfort_syntax::{Part, Reference, StatementId, StatementKind};
+use camfort_syntax::{Expression, ExpressionKind, Part, Reference, StatementId, StatementKind};
 
 use super::lists::{Item, List};
 use super::text::EditedText;
@@ -67,7 +67,7 @@ impl<'w> FileWriter<'w> {
             }
         }
         uses.sort_by_key(|edited| {
-            let encloses_value = edited.edit.replacement.conversion == Some(Conversion::TransposeValue);
+            let encloses_value = matches!(edited.edit.replacement.conversion, Some(Conversion::ReorderValue(_)));
             (encloses_value, edited.span().end, Reverse(edited.span().start))
         });
         for edited in uses {
@@ -113,8 +113,8 @@ impl<'w> FileWriter<'w> {
                 return Err("an impure elemental function may notice the order");
             }
             None => change.replacements.extend(subscripts),
-            Some(Conversion::TransposeValue) => {
-                change.replacements.extend(subscripts.into_iter().chain([self.transposed_value(edited, text)?]));
+            Some(Conversion::ReorderValue(order)) => {
+                change.replacements.extend(subscripts.into_iter().chain([self.reordered_value(edited, order, text)?]));
             }
             Some(Conversion::Reorder(order)) => {
                 change.replacements.push(self.reordered(
@@ -208,8 +208,13 @@ impl<'w> FileWriter<'w> {
         Ok(format!("{}({arguments})", self.spelling(function, edited.edit)))
     }
 
-    /// Returns the replacement that transposes the right side of an assignment.
-    fn transposed_value(&self, edited: EditedUse<'_>, text: &EditedText<'_>) -> Result<(Span, String), Obstacle> {
+    /// Returns the replacement that gives the right side of an assignment the order of its target.
+    fn reordered_value(
+        &self,
+        edited: EditedUse<'_>,
+        order: &[usize],
+        text: &EditedText<'_>,
+    ) -> Result<(Span, String), Obstacle> {
         let StatementKind::Assignment { value, .. } =
             self.recorder.tree.statements[edited.id].kind.executed_statement()
         else {
@@ -219,6 +224,11 @@ impl<'w> FileWriter<'w> {
         if self.recorder.has_mask(edited.id) {
             return Err("an operand that is not an array has the old order, and the assignment has a mask");
         }
+        if order.len() > 2 {
+            let replacement = self.reshaped_in_order(edited, value, order, text);
+            return replacement
+                .ok_or("an operand that is not an array has the old order, and more than two dimensions");
+        }
         let matrix = as_reference(value).and_then(|call| self.transposed_matrix(edited.id, call));
         let new = match matrix.and_then(|matrix| text.current(matrix).ok()) {
             Some(matrix) if self.needs_value(edited.id, value.span) => format!("({matrix})"),
@@ -226,6 +236,30 @@ impl<'w> FileWriter<'w> {
             None => self.call_text(edited, "transpose", &text.current(value.span)?)?,
         };
         Ok((value.span, new))
+    }
+
+    /// Returns the replacement that turns `a = reshape(v, [n,m,l])` into `a = reshape(v, [m,n,l], order=[2,1,3])`.
+    fn reshaped_in_order(
+        &self,
+        edited: EditedUse<'_>,
+        value: &Expression,
+        order: &[usize],
+        text: &EditedText<'_>,
+    ) -> Option<(Span, String)> {
+        let (function, list) = self.recorder.context(edited.id).intrinsic(as_reference(value)?)?;
+        let is_whole = edited.part().lists.is_empty() && edited.edit.replacement.list.is_empty();
+        if function.shape != ResultShape::Reshaped || list.items.len() != 2 || !is_whole {
+            return None;
+        }
+        let shape = function.argument("shape", list, &self.recorder.tree.names)?;
+        let ExpressionKind::ArrayConstructor { values, .. } = &shape.kind else { return None };
+
+        let mut extents = vec![String::new(); order.len()];
+        for (position, &dimension) in order.iter().enumerate() {
+            extents[dimension] = text.current(values.get(position)?.span).ok()?;
+        }
+        let numbers = Vec::from_iter(order.iter().map(|dimension| (dimension + 1).to_string()));
+        Some((shape.span, format!("[{}], order=[{}]", extents.join(", "), numbers.join(","))))
     }
 
     /// Returns the replacement that puts the dimension `order[k]` of a `value` in position `k`.

@@ -441,6 +441,14 @@ impl ArrayUse {
         self.operands.number == other.operands.number && other.spanned_dimensions != 0 && !std::ptr::eq(self, other)
     }
 
+    /// Returns whether an assigned array is also an operand among the `uses` of its statement. `a = a + b` keeps the
+    /// bounds of `a`.
+    pub(crate) fn is_own_operand(&self, uses: &[ArrayUse]) -> bool {
+        let mut operands = uses.iter().filter(|other| self.is_combined_with(other));
+        operands
+            .any(|other| other.name == self.name && other.subscripts.is_none() && other.axis_order == self.axis_order)
+    }
+
     /// Returns the actual argument for a dummy argument of the procedure to which the use is passed.
     pub(crate) fn actual_argument(&self, callee: &UnitSnapshot, dummy: &str) -> Option<&SymbolicSum> {
         let mut arguments = self.call_arguments.as_deref()?.iter();

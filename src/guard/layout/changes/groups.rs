@@ -51,7 +51,7 @@ impl<'s> ChangedArrays<'s> {
             while let Some(leader) = leaders.pop_front() {
                 for link in links.of(leader) {
                     let ends @ [_, other] = link.ends_from(leader);
-                    if self.may_follow(other.array(), &visited)
+                    if self.may_follow(links, other.array(), &visited)
                         && let Some(layout) = self.required_layout(links, link, ends)
                         && self.follow(versions, Some(link), ends, layout)
                     {
@@ -61,7 +61,7 @@ impl<'s> ChangedArrays<'s> {
                 }
                 for link in links.sequences(leader) {
                     let ends @ [_, other] = link.ends_from(leader);
-                    if self.may_follow(other.array(), &visited)
+                    if self.may_follow(links, other.array(), &visited)
                         && let Some(layout) = self.layout_of_sequence(links, link, ends)
                         && self.follow(versions, Some(link), ends, layout)
                     {
@@ -70,7 +70,7 @@ impl<'s> ChangedArrays<'s> {
                     }
                 }
                 for &declarations @ [_, (_, other)] in links.counterparts(leader) {
-                    if self.may_follow(&other.array, &visited)
+                    if self.may_follow(links, &other.array, &visited)
                         && let Some(layout) = self.layout_of_counterpart(declarations)
                         && self.follow(versions, None, declarations.map(End::Dummy), layout)
                     {
@@ -84,9 +84,16 @@ impl<'s> ChangedArrays<'s> {
             visited.into_iter().filter(|array| self.has_changed_as_its_arguments(links, array)).collect();
     }
 
-    /// Returns whether an array may still get a layout from another.
-    fn may_follow(&self, array: &EntityId, visited: &FxHashSet<&EntityId>) -> bool {
-        !visited.contains(array) && !self.has_certain_layout(array) && !self.kept.contains(array)
+    /// Returns whether an array may still get a layout from another. A procedure is kept with its interface bodies.
+    fn may_follow(&self, links: &Links<'s>, array: &EntityId, visited: &FxHashSet<&EntityId>) -> bool {
+        let has_kept_counterpart = links
+            .counterparts(array)
+            .iter()
+            .any(|[_, (_, other)]| self.kept.contains(&other.array) && !self.is_changed(&other.array));
+        !visited.contains(array)
+            && !self.has_certain_layout(array)
+            && !self.kept.contains(array)
+            && !has_kept_counterpart
     }
 
     /// Returns the change that a declaration in a procedure or in an interface body requires of the other.
@@ -215,8 +222,10 @@ impl<'s> ChangedArrays<'s> {
         }
 
         let is_edited = self.bounds(follower.array()).is_some_and(|[old, new]| old != new);
+        let is_result = matches!(leader, End::Use([_, new]) if new.is_result);
         let mut takes_extents = link.shares_bounds() || is_edited;
-        let mut takes_rank = takes_extents;
+        // The result of a function has no section that could hide a new dimension.
+        let mut takes_rank = takes_extents || is_result;
         match ends {
             [_, End::Dummy(dummy)] if !links.has_body(dummy.0) || links.has_unknown_callers(dummy, &layout) => {
                 return None;

@@ -36,7 +36,7 @@ use super::constants::Constants;
 use super::replacement::BoundsOrigin;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, Renamings};
-use crate::snapshot::affine::{is_zero, names_in_list};
+use crate::snapshot::affine::{is_zero, names_in_list, replace_references};
 use crate::snapshot::designators::last_name;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
 
@@ -350,6 +350,20 @@ fn deduce_layouts(
         declarations[array].account_for_single_elements(&mut layout);
         layouts.insert(array.clone(), layout);
     }
+
+    // `allocate(a(first(1,k):last(1,k)))` keeps its bounds if only the subscripts of these tables have moved.
+    let tables = uses.iter().filter(|(array, _)| layouts.get(**array).is_some_and(LayoutChange::moves_indices));
+    let mut references =
+        Vec::from_iter(tables.flat_map(|(_, uses)| uses).filter_map(|matched| {
+            Some([matched.old.nested_reference.clone()?, matched.new.nested_reference.clone()?])
+        }));
+    references.retain(|[old, new]| old != new);
+    let has_same_values = |[old, new]: BoundsPair<'_>| {
+        old != new
+            && old.iter().map(|old| old.map(&|bound| replace_references(bound, &references))).eq(new.iter().cloned())
+    };
+    layouts.retain(|array, _| !has_same_values(bounds[array]));
+
     withdraw_lone_swaps(&mut layouts, &uses, &|array| bounds[array][Old] == bounds[array][New]);
     layouts
 }

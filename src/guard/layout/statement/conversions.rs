@@ -114,10 +114,7 @@ impl<'s> ComparedStatement<'_, 's> {
             UseKind::InputOutput if array_use.storage == StorageUse::Variable => {
                 return self.add_implied_loops(array_use, &order, replacement);
             }
-            UseKind::Write if self.statement.is_assignment() && order.len() == 2 => Conversion::TransposeValue,
-            UseKind::Write if self.statement.is_assignment() => {
-                return Err("an operand that is not an array has the old order, and more than two dimensions");
-            }
+            UseKind::Write if self.statement.is_assignment() => Conversion::ReorderValue(order),
             _ => {
                 self.check_is_read_only(array_use)?;
                 Conversion::Reorder(order)

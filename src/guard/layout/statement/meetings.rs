@@ -88,7 +88,10 @@ impl<'s> ComparedStatement<'_, 's> {
         let takes_shape = uses[0].operands.is_association || (shares_bounds || may_reallocate) && !loses_bounds;
         // The bounds that an array takes from a section or an expression start at 1.
         let takes_section = shares_bounds && uses[0].may_take_shape() && uses[1].subscripts.is_some();
-        let takes_expression = !shares_bounds && may_reallocate && !self.changes.is_allocated(arrays[0]);
+        let takes_expression = !shares_bounds
+            && may_reallocate
+            && !self.changes.is_allocated(arrays[0])
+            && !uses[0].is_own_operand(&self.statement.uses);
         let is_converted = (shares_bounds || first.old.operands.shares_bounds)
             && (first.old.axis_order != uses[0].axis_order || second.old.axis_order != uses[1].axis_order);
         let agreement = if takes_shape {

@@ -139,13 +139,10 @@ impl ComparedStatement<'_, '_> {
         let Some(owner) = self.changes.units_with_bounds(array).find(is_procedure) else { return false };
         let takes_bounds = |unit: &UnitSnapshot, uses: &[ArrayUse], whole: &ArrayUse| {
             let is_passed = self.calls.dummy(unit, whole).is_some_and(|(_, dummy)| dummy.has_deferred_shape());
-            let operands = Vec::from_iter(uses.iter().filter(|other| whole.is_combined_with(other)));
-            let keeps_shape = operands.iter().any(|other| {
-                other.array == *array && other.subscripts.is_none() && other.axis_order == whole.axis_order
-            });
+            let has_operand = uses.iter().any(|other| whole.is_combined_with(other));
             let is_assigned = whole.may_take_shape()
-                && !keeps_shape
-                && (!operands.is_empty() || whole.operands.has_unknown_extents());
+                && !whole.is_own_operand(uses)
+                && (has_operand || whole.operands.has_unknown_extents());
             is_passed || is_assigned || whole.operands.shares_bounds && whole.role != UseKind::Read
         };
         let reallocates = |unit: &UnitSnapshot| {

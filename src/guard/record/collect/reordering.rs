@@ -67,6 +67,19 @@ impl<'t> UseCollector<'_, 't> {
         extents.iter().for_each(|extent| self.consume_value(UseKind::Sequence, extent));
     }
 
+    /// Records the order in which `a = reshape(v, [m,n,l], order=[2,1,3])` fills the dimensions of its target. With two
+    /// dimensions, a repair writes TRANSPOSE instead.
+    pub(super) fn record_order_of_filling(&mut self, value: &Expression) {
+        if let Some(order) = order_of_filling(value, self.recorder.context(self.id))
+            && let Some(target) = self.uses.iter_mut().rfind(|target| target.role == UseKind::Write)
+            && order.len() > 2
+            && order.len() == target.axes().len()
+            && !self.recorder.has_mask(self.id)
+        {
+            target.reorder(&order);
+        }
+    }
+
     /// Visits the right side of an assignment, after its target. In `t = transpose(…)`, the target counts as
     /// transposed instead, so that the source may have operands which are not uses.
     pub(super) fn collect_assigned_value(&mut self, value: &'t Expression) {
@@ -83,6 +96,15 @@ impl<'t> UseCollector<'_, 't> {
         }
         self.expression(value, Access::Read);
     }
+}
+
+/// Returns the dimensions, from 0, in the ORDER argument of a RESHAPE, if they are a constant permutation.
+fn order_of_filling(value: &Expression, context: ExpressionContext<'_>) -> Option<Vec<usize>> {
+    let (function, list) = context.intrinsic(as_reference(value)?)?;
+    let numbers = listed_values(function.argument("order", list, &context.tree.names)?)?;
+    let dimension = |number| usize::try_from(context.integer_constant(number)?).ok()?.checked_sub(1);
+    let order = numbers.iter().map(dimension).collect::<Option<Vec<_>>>()?;
+    (0..order.len()).all(|dimension| order.contains(&dimension)).then_some(order)
 }
 
 fn listed_values(list: &Expression) -> Option<&[Expression]> {

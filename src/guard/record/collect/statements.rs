@@ -87,6 +87,7 @@ impl<'t> UseCollector<'_, 't> {
         if let Some(shape) = reshape_shape(value, target, context)
             && as_reference(value).and_then(|call| self.reordering(call)).is_none()
         {
+            self.record_order_of_filling(value);
             self.record_reshape(shape);
         }
 
