@@ -386,6 +386,13 @@ pub fn closing_text(claim: Claim, results: &[ProcedureResult]) -> String {
         0 => format!("no procedure {changed}, so none was run"),
         count => format!("{} {changed}: {}", counted(count, "procedure"), tally_text(&procedures)),
     };
+    // The gate may have no finding for such a procedure.
+    if claim == Claim::SameStencils
+        && let Some(ProcedureResult { name, .. }) =
+            procedures.iter().find(|result| result.verdict == Verdict::NotCompared)
+    {
+        text += &format!("; --same-results=algebraic says why '{name}' was not compared");
+    }
     if !others.is_empty() {
         text += &format!("; {}: {}", counted(others.len(), "other change"), tally_text(&others));
     }

@@ -9,8 +9,9 @@ use std::rc::Rc;
 use camfort_semantics::flow::{
     Definition, DefinitionKind, FlowPosition, SsaValue, VariableId, canonical_symbol, selector_of,
 };
-use camfort_semantics::names::{ScopeKind, SymbolId};
+use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
 use camfort_source::limits;
+use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::{Expression, StatementKind};
 
 use super::context::ValueContext;
@@ -89,6 +90,19 @@ impl<'t> ValueContext<'t> {
         }
         cache.insert(key, Rc::clone(&values));
         Some(values)
+    }
+
+    /// Returns the named constant from which a scalar differs by a literal, as `nl1` does after `nl1 = kx - 1`.
+    pub fn constant_source(&self, position: FlowPosition, symbol: SymbolId) -> Option<SymbolId> {
+        let step = |&(position, symbol): &(FlowPosition, SymbolId)| {
+            let (defined, value) = self.only_assignment(position, symbol)?;
+            Some((
+                defined,
+                self.resolved.symbol_at(self.flow.statements[defined], ShiftedExpression::new(value).name?)?,
+            ))
+        };
+        let (_, source) = std::iter::successors(Some((position, symbol)), step).take(MAX_DEPTH).last()?;
+        matches!(self.resolved.symbol(source).kind, SymbolKind::Parameter(_)).then_some(source)
     }
 
     fn scalar_atom(&self, position: FlowPosition, symbol: SymbolId, version: FlowPosition) -> Index {

@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use super::{
     Approximation, BoundarySubscript, ComputationKind, InferredComputation, InferredSpecification, ListedRead,
-    Omission, StatedArrays, UnspecifiedArray, without_covered,
+    Omission, Protection, StatedArrays, UnspecifiedArray, without_covered,
 };
 use crate::drawing::weight_grid;
 use crate::index_record::{IndexRecord, RangeRecord, range_records};
@@ -57,6 +57,9 @@ impl ListedComputation<'_> {
             names.entry(array.omission).or_default().push(format!("'{}'", array.variable));
         }
         let mut texts = Vec::new();
+        if self.computation.protection() == Some(Protection::Nothing) {
+            texts.push("unprotected: no specification covers the neighbours that this statement reads".to_owned());
+        }
         for (omission, names) in names {
             texts.push(format!("{} left alone: {}: {}", names.join(", "), omission.name(), omission.explanation()));
         }

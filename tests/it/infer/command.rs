@@ -80,6 +80,7 @@ fn why_names_the_arrays_without_a_specification() {
     insta::assert_snapshot!(outcome.output, @r"
     a.f90:5:5  step
        5 | b(i) = a(i) + a(2*i)
+         = unprotected: no specification covers the neighbours that this statement reads
          = no specification for 'a': non-neighbour-index: an index is neither i + c nor fixed in the loop ('2*i' at 5:21)
     ");
     insta::assert_snapshot!(outcome.notes, @r"
