@@ -113,11 +113,11 @@ fn preview(plan: &RepairPlan, is_verbose: bool) -> Vec<String> {
 
     if !kept_arrays.is_empty() {
         lines.push(
-            "note: these arrays keep their layout, because a use of each cannot be repaired; the conversions for them \
-            may make copies; to let one follow, edit its bounds before the repair"
+            "note: these arrays have a use that cannot be repaired, so they stay as they are and values are copied"
                 .to_owned(),
         );
         lines.extend(kept_arrays.iter().map(|(array, obstacle)| format!("  {array} at {}", place(obstacle))));
+        lines.push("help: to let one of them follow, edit its bounds before the repair".to_owned());
     }
 
     if !cut_dummies.is_empty() {

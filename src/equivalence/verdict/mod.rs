@@ -386,7 +386,7 @@ pub fn closing_text(claim: Claim, results: &[ProcedureResult]) -> String {
         0 => format!("no procedure {changed}, so none was run"),
         count => format!("{} {changed}: {}", counted(count, "procedure"), tally_text(&procedures)),
     };
-    // The gate may have no finding for such a procedure.
+    // In the gate, a procedure that was not compared may have no finding that names it.
     if claim == Claim::SameStencils
         && let Some(ProcedureResult { name, .. }) =
             procedures.iter().find(|result| result.verdict == Verdict::NotCompared)

@@ -9,12 +9,13 @@ use camfort_syntax::directives::ParsedDirective;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::intrinsics::ResultShape;
 use camfort_syntax::visit::walk_references;
-use camfort_syntax::{Expression, ExpressionKind, Part, Reference, StatementId, StatementKind};
+use camfort_syntax::{Expression, Part, Reference, StatementId, StatementKind};
 
 use super::lists::{Item, List};
 use super::text::EditedText;
 use super::{CONTAINS_MACRO, Change, Draft, FileWriter};
 use crate::layout::replacement::{Conversion, LoopedDimension, Obstacle, UseEdit};
+use crate::record::collect::listed_values;
 use crate::record::directives::clause_references;
 use crate::snapshot::affine::{Atom, SymbolicSum, is_inquiry, map_atoms, names_in_sum, variable_of, written};
 
@@ -227,7 +228,7 @@ impl<'w> FileWriter<'w> {
         if order.len() > 2 {
             let replacement = self.reshaped_in_order(edited, value, order, text);
             return replacement
-                .ok_or("an operand that is not an array has the old order, and more than two dimensions");
+                .ok_or("the value has the old order and more than two dimensions, and is not a plain RESHAPE");
         }
         let matrix = as_reference(value).and_then(|call| self.transposed_matrix(edited.id, call));
         let new = match matrix.and_then(|matrix| text.current(matrix).ok()) {
@@ -252,14 +253,23 @@ impl<'w> FileWriter<'w> {
             return None;
         }
         let shape = function.argument("shape", list, &self.recorder.tree.names)?;
-        let ExpressionKind::ArrayConstructor { values, .. } = &shape.kind else { return None };
-
-        let mut extents = vec![String::new(); order.len()];
-        for (position, &dimension) in order.iter().enumerate() {
-            extents[dimension] = text.current(values.get(position)?.span).ok()?;
+        let extents = listed_values(shape).filter(|extents| extents.len() == order.len())?;
+        // Inquiries are paired with their old versions by their position, so they must not move.
+        let has_list = |inner: &&Reference| shape.span.encloses(inner.span()) && inner.arguments().next().is_some();
+        if self.references(edited.id).iter().any(has_list) {
+            return None;
         }
+
+        let mut new = String::new();
+        let mut offset = shape.span.start;
+        for (dimension, extent) in extents.iter().enumerate() {
+            new += &text.current(Span::new(offset, extent.span.start)).ok()?;
+            new += &text.current(extents[order.iter().position(|&filled| filled == dimension)?].span).ok()?;
+            offset = extent.span.end;
+        }
+        new += &text.current(Span::new(offset, shape.span.end)).ok()?;
         let numbers = Vec::from_iter(order.iter().map(|dimension| (dimension + 1).to_string()));
-        Some((shape.span, format!("[{}], order=[{}]", extents.join(", "), numbers.join(","))))
+        Some((shape.span, format!("{new}, order=[{}]", numbers.join(","))))
     }
 
     /// Returns the replacement that puts the dimension `order[k]` of a `value` in position `k`.

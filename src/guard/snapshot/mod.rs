@@ -444,6 +444,10 @@ impl ArrayUse {
     /// Returns whether an assigned array is also an operand among the `uses` of its statement. `a = a + b` keeps the
     /// bounds of `a`.
     pub(crate) fn is_own_operand(&self, uses: &[ArrayUse]) -> bool {
+        // The name of `level(k)%a` does not show which array is meant.
+        if uses.iter().any(|parent| parent.provenance.start == self.provenance.start && parent.array != self.array) {
+            return false;
+        }
         let mut operands = uses.iter().filter(|other| self.is_combined_with(other));
         operands
             .any(|other| other.name == self.name && other.subscripts.is_none() && other.axis_order == self.axis_order)

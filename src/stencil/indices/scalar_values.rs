@@ -9,7 +9,7 @@ use std::rc::Rc;
 use camfort_semantics::flow::{
     Definition, DefinitionKind, FlowPosition, SsaValue, VariableId, canonical_symbol, selector_of,
 };
-use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::names::{ScopeKind, SymbolId};
 use camfort_source::limits;
 use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::{Expression, StatementKind};
@@ -92,17 +92,16 @@ impl<'t> ValueContext<'t> {
         Some(values)
     }
 
-    /// Returns the named constant from which a scalar differs by a literal, as `nl1` does after `nl1 = kx - 1`.
-    pub fn constant_source(&self, position: FlowPosition, symbol: SymbolId) -> Option<SymbolId> {
-        let step = |&(position, symbol): &(FlowPosition, SymbolId)| {
-            let (defined, value) = self.only_assignment(position, symbol)?;
-            Some((
-                defined,
-                self.resolved.symbol_at(self.flow.statements[defined], ShiftedExpression::new(value).name?)?,
-            ))
-        };
-        let (_, source) = std::iter::successors(Some((position, symbol)), step).take(MAX_DEPTH).last()?;
-        matches!(self.resolved.symbol(source).kind, SymbolKind::Parameter(_)).then_some(source)
+    /// Returns the first name in a chain of assignments that only add literals: `kx` after `k = kx; nl1 = k - 1`.
+    pub fn first_source(&self, mut position: FlowPosition, mut symbol: SymbolId) -> Option<SymbolId> {
+        for depth in 0..MAX_DEPTH {
+            let Some((defined, value)) = self.only_assignment(position, symbol) else {
+                return (depth > 0).then_some(symbol);
+            };
+            symbol = self.resolved.symbol_at(self.flow.statements[defined], ShiftedExpression::new(value).name?)?;
+            position = defined;
+        }
+        None
     }
 
     fn scalar_atom(&self, position: FlowPosition, symbol: SymbolId, version: FlowPosition) -> Index {

@@ -50,7 +50,8 @@ impl ListedComputation<'_> {
         specifications.filter_map(|specification| without_covered(specification, self.covered)).collect()
     }
 
-    /// Returns a sentence for each reason why `infer` leaves out arrays that have no specification yet.
+    /// Returns a sentence for each reason why `infer` leaves out arrays that have no specification yet, after
+    /// one that marks an unprotected statement.
     fn omission_texts(&self) -> Vec<String> {
         let mut names = BTreeMap::<Omission, Vec<String>>::new();
         for array in self.computation.omitted.iter().filter(|array| !self.is_covered(&array.variable)) {

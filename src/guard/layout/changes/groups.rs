@@ -25,7 +25,7 @@ use crate::layout::shape::ShapeChange;
 use crate::layout::subscripts::{LoopChange, UsePair};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_zero, names_in_sum, renamed_sum, variable_of};
 use crate::snapshot::footprints::substituted;
-use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The kinds of dummy arrays that serve actual arguments of several layouts.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -84,16 +84,14 @@ impl<'s> ChangedArrays<'s> {
             visited.into_iter().filter(|array| self.has_changed_as_its_arguments(links, array)).collect();
     }
 
-    /// Returns whether an array may still get a layout from another. A procedure is kept with its interface bodies.
+    /// Returns whether an array may still get a layout from another. If a procedure or its interface body keeps an
+    /// array, both do.
     fn may_follow(&self, links: &Links<'s>, array: &EntityId, visited: &FxHashSet<&EntityId>) -> bool {
-        let has_kept_counterpart = links
-            .counterparts(array)
-            .iter()
-            .any(|[_, (_, other)]| self.kept.contains(&other.array) && !self.is_changed(&other.array));
+        let mut counterparts = links.counterparts(array).iter().map(|[_, (_, other)]| &other.array);
         !visited.contains(array)
             && !self.has_certain_layout(array)
             && !self.kept.contains(array)
-            && !has_kept_counterpart
+            && counterparts.all(|other| !self.kept.contains(other) || self.is_changed(other))
     }
 
     /// Returns the change that a declaration in a procedure or in an interface body requires of the other.
@@ -222,10 +220,8 @@ impl<'s> ChangedArrays<'s> {
         }
 
         let is_edited = self.bounds(follower.array()).is_some_and(|[old, new]| old != new);
-        let is_result = matches!(leader, End::Use([_, new]) if new.is_result);
         let mut takes_extents = link.shares_bounds() || is_edited;
-        // The result of a function has no section that could hide a new dimension.
-        let mut takes_rank = takes_extents || is_result;
+        let mut takes_rank = takes_extents;
         match ends {
             [_, End::Dummy(dummy)] if !links.has_body(dummy.0) || links.has_unknown_callers(dummy, &layout) => {
                 return None;
@@ -249,6 +245,8 @@ impl<'s> ChangedArrays<'s> {
                 // describe both changes.
                 let keeps_start = layout.bounds.iter().all(|change| is_zero(&change.growth[0]));
                 takes_extents = link.shares_bounds() || self.takes_shape(new) && keeps_start;
+                // The result of a function has no section that could hide a new dimension.
+                takes_rank |= new.operands.has_result && self.has_result_of_other_rank(link);
             }
         }
 
@@ -288,6 +286,16 @@ impl<'s> ChangedArrays<'s> {
         } else {
             ShapeChange::after_repair(old, layout)
         }
+    }
+
+    /// Returns whether the expression of a link calls a function whose result has gained or lost a dimension.
+    fn has_result_of_other_rank(&self, link: Link<'_>) -> bool {
+        let has_link =
+            |statement: &&StatementSnapshot| statement.uses.iter().any(|first| std::ptr::eq(first, link.first[New]));
+        let uses = link.unit.statements.iter().find(has_link).into_iter().flat_map(|statement| &statement.uses);
+        let results =
+            uses.filter(|result| result.is_result && result.operands.number == link.first[New].operands.number);
+        results.map(|result| self.layout_of_use(result)).any(|layout| layout.rank() != layout.old_rank)
     }
 
     /// Returns whether a use gives its array the extents of a value, because no ALLOCATE statement gives it others.

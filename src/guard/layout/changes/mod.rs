@@ -17,7 +17,7 @@ mod votes;
 mod wanted;
 mod written;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_project::workspace::Side::{New, Old};
 use camfort_semantics::identity::EntityId;
@@ -35,8 +35,8 @@ use super::array_report::ArrayReport;
 use super::constants::Constants;
 use super::replacement::BoundsOrigin;
 use crate::align::dimensions::{self, LayoutChange};
-use crate::align::{AlignedVersions, Renamings};
-use crate::snapshot::affine::{is_zero, names_in_list, replace_references};
+use crate::align::{AlignedVersions, MatchedUse, Renamings};
+use crate::snapshot::affine::{Atom, is_zero, names_in_list, replace_references};
 use crate::snapshot::designators::last_name;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
 
@@ -352,18 +352,31 @@ fn deduce_layouts(
     }
 
     // `allocate(a(first(1,k):last(1,k)))` keeps its bounds if only the subscripts of these tables have moved.
-    let tables = uses.iter().filter(|(array, _)| layouts.get(**array).is_some_and(LayoutChange::moves_indices));
-    let mut references =
-        Vec::from_iter(tables.flat_map(|(_, uses)| uses).filter_map(|matched| {
-            Some([matched.old.nested_reference.clone()?, matched.new.nested_reference.clone()?])
-        }));
-    references.retain(|[old, new]| old != new);
-    let has_same_values = |[old, new]: BoundsPair<'_>| {
-        old != new
-            && old.iter().map(|old| old.map(&|bound| replace_references(bound, &references))).eq(new.iter().cloned())
-    };
-    layouts.retain(|array, _| !has_same_values(bounds[array]));
+    let references = &moved_references(&layouts, &uses);
+    layouts.retain(|array, _| {
+        let [old, new] = bounds[array];
+        let restated = old.iter().map(|old| old.map(&|bound| replace_references(bound, references)));
+        old == new || restated.ne(new.iter().cloned())
+    });
 
     withdraw_lone_swaps(&mut layouts, &uses, &|array| bounds[array][Old] == bounds[array][New]);
     layouts
+}
+
+/// Returns the old and the new form of each reference in bounds or subscripts that has followed its array's layout.
+fn moved_references(
+    layouts: &FxHashMap<EntityId, LayoutChange>,
+    uses: &FxHashMap<&EntityId, Vec<MatchedUse<'_>>>,
+) -> Vec<[Atom; 2]> {
+    let mut references = BTreeSet::new();
+    for MatchedUse { old, new, .. } in uses.values().flatten() {
+        if let (Some(before), Some(after)) = (&old.nested_reference, &new.nested_reference)
+            && let Some(moved) = old.subscripts.as_deref().and_then(|old| layouts[&new.array].moved_subscripts(old))
+            && new.subscripts.as_deref() == Some(&moved)
+            && before != after
+        {
+            references.insert([before.clone(), after.clone()]);
+        }
+    }
+    Vec::from_iter(references)
 }

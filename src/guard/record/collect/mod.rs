@@ -23,6 +23,7 @@ use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, 
 use camfort_syntax::*;
 use thin_vec::ThinVec;
 
+pub(crate) use self::reordering::listed_values;
 use super::footprints::IndexValue;
 use super::outline::is_procedure;
 use super::units::FileRecorder;

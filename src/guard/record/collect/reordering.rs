@@ -107,7 +107,8 @@ fn order_of_filling(value: &Expression, context: ExpressionContext<'_>) -> Optio
     (0..order.len()).all(|dimension| order.contains(&dimension)).then_some(order)
 }
 
-fn listed_values(list: &Expression) -> Option<&[Expression]> {
+/// Returns the items of an array constructor.
+pub(crate) fn listed_values(list: &Expression) -> Option<&[Expression]> {
     if let ExpressionKind::ArrayConstructor { values, .. } = &list.kind { Some(values) } else { None }
 }
 

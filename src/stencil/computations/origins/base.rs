@@ -58,14 +58,14 @@ impl Classifier<'_, '_> {
         // to its source, so that `a(c)` and `a(next)` have one base after `next = c + 1`.
         let base = written
             .filter(|name| is_constant(name) || is_counter(name))
-            .or(source.map(|(symbol, _)| (symbol, index.offset())))
-            .or_else(|| self.constant_base(written?.0, index.form.as_constant()?));
+            .or(source.map(|(symbol, _)| (symbol, index.offset())));
 
         let text = |(symbol, offset)| shifted_name(&self.spelling(symbol, subscript.span), offset).into();
         BasedIndex {
             kind,
             name: base.map(|(symbol, _)| self.spelling(symbol, subscript.span).into()),
             written: if written == base { None } else { written.map(text) },
+            from_constant: written.and_then(|(name, _)| self.constant_base(name, index.form.as_constant()?)).map(text),
             form: index.form.clone(),
             offset: base.map_or(index.form.constant_term(), |(_, offset)| offset),
             value_of_name: written.and_then(|(_, offset)| index.form.as_constant()?.checked_sub(offset)),
@@ -76,7 +76,7 @@ impl Classifier<'_, '_> {
     /// constant. A comment with the bare number would fail at another resolution.
     fn constant_base(&self, variable: SymbolId, value: i64) -> Option<(SymbolId, i64)> {
         let values @ ValueContext { resolved, flow, .. } = &self.unit.values;
-        let source = values.constant_source(self.position, variable)?;
+        let source = values.first_source(self.position, variable)?;
         let constant = resolved.symbol(source);
         let SymbolKind::Parameter(Some(base)) = constant.kind else { return None };
         let is_visible = resolved.symbol_at(flow.statements[self.position], constant.name) == Some(source);

@@ -178,9 +178,11 @@ fn fixed_index(read: &ClassifiedRead, dimension: usize, usage: &DimensionUse) ->
     }
 
     match coordinate {
-        Coordinate::Absolute(index) => index
-            .encoded
-            .map_or(Measure::Open(None), |code| Measure::Fixed(code, read.subscripts[dimension].constant_name.clone())),
+        Coordinate::Absolute(index) => {
+            let name = read.subscripts[dimension].constant_name.clone();
+            let name = name.or_else(|| read.based_index(dimension)?.from_constant.clone());
+            index.encoded.map_or(Measure::Open(None), |code| Measure::Fixed(code, name))
+        }
         Coordinate::Relative(..) | Coordinate::Other(..) => Measure::Open(coordinate.reason()),
     }
 }

@@ -115,6 +115,8 @@ pub struct BasedIndex {
     pub name: Option<Box<str>>,
     /// The subscript as written, if it is another name plus a constant.
     pub written: Option<Box<str>>,
+    /// The subscript as a named constant plus a number, if its variable was computed from that constant.
+    pub from_constant: Option<Box<str>>,
     /// The value of the whole subscript.
     pub form: IndexSum,
     /// The constant that is added to the base.
@@ -131,7 +133,7 @@ impl BasedIndex {
     /// Returns the index with the same base and another constant, or `None` on overflow.
     pub fn with_offset(&self, offset: i64) -> Option<Self> {
         let form = self.form.clone().checked_add_constant(offset.checked_sub(self.offset)?)?;
-        Some(BasedIndex { written: None, form, offset, ..self.clone() })
+        Some(BasedIndex { written: None, from_constant: None, form, offset, ..self.clone() })
     }
 
     /// Returns the index as Fortran text, unless its base is an expression.
