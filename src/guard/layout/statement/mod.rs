@@ -185,6 +185,18 @@ impl<'s> ComparedStatement<'_, 's> {
             return in_order;
         }
 
+        // In `a(e(1,2),e(2,1))`, a swap of `e` alone must not be taken for an exchange of the two.
+        let moves_nested_use = |outer: &ArrayUse| {
+            let is_inside = |&inner: &usize| {
+                !std::ptr::eq(outer, &new.uses[inner])
+                    && outer.provenance.location().encloses(&new.uses[inner].provenance.location())
+            };
+            self.changes.moves_indices(&outer.array) && new_nested.iter().any(is_inside)
+        };
+        if !new.uses.iter().any(moves_nested_use) {
+            return in_order;
+        }
+
         // `a(map(i),map(j))` may have become `a(map(j),map(i))`. Each nested use takes the first of the remaining old
         // uses that give it the best verdict.
         for index in new_nested {
