@@ -192,7 +192,13 @@ impl Planner<'_> {
             Purpose::Border { dummy: Some((dummy, declaration)) } => Some((dummy.clone(), declaration.location())),
             _ => None,
         };
-        let places_left = &faults - &repaired;
+        let mut places_left = &faults - &repaired;
+        let edits = repairs.iter().flat_map(ComparedUse::edits);
+        places_left.extend(
+            edits
+                .filter(|edit| matches!(edit.purpose, Purpose::MismatchedArgument))
+                .map(|edit| edit.location.location()),
+        );
         let unfinished_arrays = comparison.arrays.iter().filter_map(|array| {
             let places = array.uses.iter().map(|report| report.location.location());
             Some((array.array.clone(), places.filter(|place| places_left.contains(place)).min()?))

@@ -177,6 +177,8 @@ pub(crate) enum Purpose {
     Bounds,
     /// Subscripts follow the layout.
     Subscripts,
+    /// The subscripts of an actual argument follow the layout, but it then does not fit its dummy array.
+    MismatchedArgument,
     /// A value keeps its old shape, for a consumer that does not follow.
     Border {
         /// The dummy array that gets the old section, and so does not see the new elements.

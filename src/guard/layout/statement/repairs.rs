@@ -43,6 +43,9 @@ impl<'s> ComparedStatement<'_, 's> {
                     Some(Err(self.repair_obstacle(array_use, replacement, context).unwrap_or(obstacle)))
                 }
                 _ if replacement.is_empty() => None,
+                Some(Err(_)) if self.calls.passes_elements(self.unit, array_use) => {
+                    Some(self.edit(array_use, replacement, Purpose::MismatchedArgument, context).map(|edit| vec![edit]))
+                }
                 _ => {
                     let purpose = if array_use.has_bounds() { Purpose::Bounds } else { Purpose::Subscripts };
                     Some(self.edit(array_use, replacement, purpose, context).map(|edit| vec![edit]))
