@@ -193,7 +193,7 @@ impl<'s> ComparedStatement<'_, 's> {
             };
             self.changes.moves_indices(&outer.array) && new_nested.iter().any(is_inside)
         };
-        if !new.uses.iter().any(moves_nested_use) {
+        if old_nested.len() == new_nested.len() && !new.uses.iter().any(moves_nested_use) {
             return in_order;
         }
 

@@ -296,11 +296,11 @@ impl<'s, 't> FileWrites<'s, 't> {
             return None;
         }
 
-        let mut reads = Vec::from_iter((id.raw()..=unit.last.raw()).map(StatementId::from_raw));
-        reads.retain(|&read| {
+        let is_read = |&read: &StatementId| {
             matches!(tree.statements[read].kind.executed_statement(), StatementKind::InputOutput(transfer)
                 if transfer.operation.is_input() && transfer.format_or_group(&tree.names).and_then(as_name) == Some(name))
-        });
+        };
+        let reads = Vec::from_iter((id.raw()..=unit.last.raw()).map(StatementId::from_raw).filter(is_read));
         let members = |id| group.entities.iter().map(move |member| resolved.symbol_at(id, member.name.name));
         reads.iter().all(|&read| members(read).eq(members(id))).then_some(reads)
     }
