@@ -28,7 +28,7 @@ pub(super) fn doubt_about_reads(
     // A left side with subscripts is an array whatever its declaration, but its bounds may be unknown.
     let is_bare = |target: &Reference| target.parts.iter().all(|part| part.lists.is_empty());
     let mut indices =
-        access.classified.iter().flat_map(|read| &read.subscripts).filter_map(|subscript| subscript.based.as_ref());
+        access.classified.iter().flat_map(|read| &read.subscripts).filter_map(|subscript| subscript.based.as_deref());
     let has_shifted_section = indices.any(|index| index.kind == BaseKind::Section);
     let on_left = || {
         let target = left_side(input, claim.computation)

@@ -149,8 +149,8 @@ impl Classifier<'_, '_> {
         for combination in combinations {
             let values: Option<SmallVec<[Value; 3]>> = combination.into_iter().map(|(value, _)| value).collect();
             let Some(values) = values else { continue };
-            let written = |((coordinate, based), subscript)| {
-                (coordinate, WrittenSubscript { based, ..WrittenSubscript::new(subscript) })
+            let written = |((coordinate, based), subscript): (Value, _)| {
+                (coordinate, WrittenSubscript { based: based.map(Box::new), ..WrittenSubscript::new(subscript) })
             };
             let (coordinates, subscripts): (Vec<_>, _) = values.into_iter().zip(&read.subscripts).map(written).unzip();
             let is_new = is_single || seen.insert(coordinates.clone());
@@ -424,7 +424,7 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         let written = |subscript: &Subscript| {
             let exact = subscript.exact.as_deref().or(subscript.values().first());
             let based = exact.and_then(|index| classifier.value(index, subscript, reference.ordinal == 0).1);
-            WrittenSubscript { based, ..WrittenSubscript::new(subscript) }
+            WrittenSubscript { based: based.map(Box::new), ..WrittenSubscript::new(subscript) }
         };
         let span = written_span(tree, tree.statements[statement].span, reference, target);
         left.array = Some(reference.array.clone());

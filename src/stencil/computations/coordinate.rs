@@ -136,7 +136,7 @@ impl LeftSide {
     /// Returns the subscripts that are not neighbourhood indices but can be origins, each with its dimension (from 0).
     pub fn bases(&self) -> impl Iterator<Item = (usize, &BasedIndex)> {
         let subscripts = self.written.iter().flat_map(|target| &target.subscripts);
-        subscripts.enumerate().filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)))
+        subscripts.enumerate().filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_deref()?)))
     }
 
     /// Returns the dimensions (from 0) whose subscripts move with the loops or are sections.
@@ -185,7 +185,7 @@ pub struct ClassifiedRead {
 impl ClassifiedRead {
     /// Returns the subscript in a dimension (from 0) as a base plus a constant, unless it is a neighbourhood index.
     pub fn based_index(&self, dimension: usize) -> Option<&BasedIndex> {
-        self.subscripts.get(dimension)?.based.as_ref()
+        self.subscripts.get(dimension)?.based.as_deref()
     }
 
     /// Returns whether some subscript has a [base](Self::based_index).
@@ -225,7 +225,7 @@ pub struct WrittenSubscript {
     /// Whether the subscript is written directly, is computed, or selects several indices.
     pub form: WrittenForm,
     /// The subscript as a base plus a constant, if it is not a neighbourhood index and other origins are considered.
-    pub based: Option<BasedIndex>,
+    pub based: Option<Box<BasedIndex>>,
     /// Whether the subscript is a section whose length differs from that of the left side, or seems to.
     pub has_other_length: bool,
 }

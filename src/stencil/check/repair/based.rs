@@ -17,7 +17,8 @@ pub(super) fn based_subscript_changes(
     let bases = named_bases(statement);
     let change = |mistake, edits: &[(usize, &BasedIndex, i64)]| rebased(texts, mistake, edits);
     let subscripts = written_subscripts.iter().enumerate().filter(|(_, subscript)| is_one_index(subscript));
-    let based_subscripts = subscripts.filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)));
+    let based_subscripts =
+        subscripts.filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_deref()?)));
 
     let mut candidates = Vec::new();
     for (dimension, index) in based_subscripts.clone() {
@@ -49,7 +50,7 @@ fn named_bases(statement: &CheckedStatement<'_>) -> BTreeSet<BasedIndex> {
     let on_left = statement.computation.left.written.iter().flat_map(|target| &target.subscripts);
     let subscripts = statement.all_reads().flat_map(|read| &read.subscripts).chain(on_left);
     let indices =
-        subscripts.filter(|subscript| is_one_index(subscript)).filter_map(|subscript| subscript.based.as_ref());
+        subscripts.filter(|subscript| is_one_index(subscript)).filter_map(|subscript| subscript.based.as_deref());
     indices
         .filter(|index| index.name.is_some() && index.written.is_none())
         .filter_map(|index| index.with_offset(0))

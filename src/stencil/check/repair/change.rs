@@ -112,7 +112,7 @@ impl CoordinateEdit {
             CoordinateEdit::Rebase(new) => {
                 for (dimension, index) in new {
                     coordinates[*dimension] = index.coordinate();
-                    subscripts[*dimension].based = Some(index.clone());
+                    subscripts[*dimension].based = Some(Box::new(index.clone()));
                 }
             }
         }
