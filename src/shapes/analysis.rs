@@ -142,7 +142,7 @@ impl Analysis for Shapes {
             shapes
         };
         // A selection changes the summary of a file, but not the stored results of its procedures.
-        let file_cache = cache.filter(|_| self.selection.is_none());
+        let file_cache = if self.selection.is_none() { cache } else { None };
         rules.deserialise_with(|| summaries.load_or_summarise(file_cache, view, &summarise))
     }
 

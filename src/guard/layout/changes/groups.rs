@@ -49,20 +49,10 @@ impl<'s> ChangedArrays<'s> {
         for source in sources {
             let mut leaders = VecDeque::from_iter(visited.insert(source).then_some(source));
             while let Some(leader) = leaders.pop_front() {
-                for link in links.of(leader) {
+                for link in links.of(leader).chain(links.sequences(leader)) {
                     let ends @ [_, other] = link.ends_from(leader);
                     if self.may_follow(links, other.array(), &visited)
                         && let Some(layout) = self.required_layout(links, link, ends)
-                        && self.follow(versions, Some(link), ends, layout)
-                    {
-                        visited.insert(other.array());
-                        leaders.push_back(other.array());
-                    }
-                }
-                for link in links.sequences(leader) {
-                    let ends @ [_, other] = link.ends_from(leader);
-                    if self.may_follow(links, other.array(), &visited)
-                        && let Some(layout) = self.layout_of_sequence(links, link, ends)
                         && self.follow(versions, Some(link), ends, layout)
                     {
                         visited.insert(other.array());
@@ -213,6 +203,10 @@ impl<'s> ChangedArrays<'s> {
         link: Link<'s>,
         ends @ [leader, follower]: [End<'s>; 2],
     ) -> Option<LayoutChange> {
+        if link.is_sequence {
+            return self.layout_of_sequence(links, link, ends);
+        }
+
         let value = self.change_at(leader)?;
         let mut layout = if link.shares_bounds() { value.layout_with_bounds() } else { value.layout() }?;
         if layout.is_identity() {

@@ -50,6 +50,8 @@ pub(super) struct Link<'s> {
     /// The old and the new version of the actual argument, or of the first operand.
     pub first: [&'s ArrayUse; 2],
     pub second: End<'s>,
+    /// Whether this is a call in which the two arrays had [different ranks](super::sequences).
+    pub is_sequence: bool,
 }
 
 impl<'s> Link<'s> {
@@ -91,7 +93,7 @@ impl<'s> Link<'s> {
 #[derive(Default)]
 pub(super) struct Links<'s> {
     by_array: FxHashMap<&'s EntityId, Vec<Link<'s>>>,
-    /// The calls in which the two arrays had [different ranks](super::sequences).
+    /// The calls with [sequence association](Link::is_sequence), which `by_array` omits.
     sequences: FxHashMap<&'s EntityId, Vec<Link<'s>>>,
     /// The dummy arrays with an actual argument that is new, or that had another rank.
     partly_linked: FxHashSet<&'s EntityId>,
@@ -137,7 +139,8 @@ impl<'s> Links<'s> {
                     for dummy in [dummy].into_iter().chain(twin_dummies(&mut twins, unit, new, dummy.0)) {
                         match actual.zip(old_dummy) {
                             Some(((_, &first), (_, old))) => {
-                                links.add_call(Link { unit, first, second: End::Dummy(dummy) }, old)
+                                let is_sequence = rank(first[Old]) != old.bounds.len();
+                                links.add_call(Link { unit, first, second: End::Dummy(dummy), is_sequence });
                             }
                             None => _ = links.partly_linked.insert(&dummy.1.array),
                         }
@@ -148,12 +151,12 @@ impl<'s> Links<'s> {
         links
     }
 
-    fn add_call(&mut self, call: Link<'s>, old_dummy: &ArrayDeclaration) {
-        if rank(call.first[Old]) == old_dummy.bounds.len() {
-            call.add_to(&mut self.by_array);
-        } else {
+    fn add_call(&mut self, call: Link<'s>) {
+        if call.is_sequence {
             call.add_to(&mut self.sequences);
             self.partly_linked.insert(call.second.array());
+        } else {
+            call.add_to(&mut self.by_array);
         }
     }
 
@@ -197,7 +200,7 @@ impl<'s> Links<'s> {
                 first[New].is_combined_with(second[New]) && rank(first[Old]) == rank(second[Old])
             };
             if let Some(&first) = values[..position].iter().find(conforms) {
-                Link { unit, first, second: End::Use(second) }.add_to(&mut self.by_array);
+                Link { unit, first, second: End::Use(second), is_sequence: false }.add_to(&mut self.by_array);
             }
         }
     }
