@@ -143,9 +143,8 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot, goal: Goal<'_>) ->
         let arrays = new.units.iter().flat_map(|unit| &unit.arrays).map(|declaration| &declaration.array);
         kept.extend(arrays.filter(|array| kept_names.iter().any(|name| is_named(array, name))).cloned());
     }
-    let matched =
-        ProgramComparison { correspondence, units, indirect_allocations, kept, ..ProgramComparison::default() };
-    let (versions, changes) = matched.deduce_layouts([old, new]);
+    let matched = ProgramComparison { correspondence, units, indirect_allocations, ..ProgramComparison::default() };
+    let (versions, changes) = matched.deduce_layouts([old, new], &kept);
     let calls = ProceduresByName::new(&versions, &changes);
     ProgramComparison {
         footprints: footprint::compare(&versions, &changes, &calls),
@@ -154,28 +153,32 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot, goal: Goal<'_>) ->
 }
 
 impl ProgramComparison {
-    fn deduce_layouts<'s>(&'s self, [old, new]: [&'s Snapshot; 2]) -> (AlignedVersions<'s>, ChangedArrays<'s>) {
+    fn deduce_layouts<'s>(
+        &'s self,
+        [old, new]: [&'s Snapshot; 2],
+        kept: &KeptArrays,
+    ) -> (AlignedVersions<'s>, ChangedArrays<'s>) {
         let mut versions = AlignedVersions::new(old, new, &self.correspondence, self.units.clone());
-        let mut changes = ChangedArrays::new(&versions, self.kept.clone());
+        let mut changes = ChangedArrays::new(&versions, kept.clone());
         let layouts = changes.changed_layouts();
         if !layouts.is_empty() {
             // The statements are matched again, now that the expected changes of their subscripts are known.
             versions.align(Some(&layouts));
-            changes = ChangedArrays::new(&versions, self.kept.clone());
+            changes = ChangedArrays::new(&versions, kept.clone());
         }
         (versions, changes)
     }
 
     /// Compares the layouts again, after some bounds in the new snapshot have changed.
     pub(crate) fn repeated_with(&self, snapshots: [&Snapshot; 2]) -> ProgramComparison {
-        let (versions, changes) = self.deduce_layouts(snapshots);
-        self.classify(&versions, &changes, &ProceduresByName::new(&versions, &changes))
+        self.keeping([], snapshots)
     }
 
     /// Compares the layouts again, with further arrays that stay as they are.
-    pub(crate) fn keeping(mut self, arrays: impl Iterator<Item = EntityId>, snapshots: [&Snapshot; 2]) -> Self {
-        self.kept.extend(arrays);
-        self.repeated_with(snapshots)
+    pub(crate) fn keeping(&self, arrays: impl IntoIterator<Item = EntityId>, snapshots: [&Snapshot; 2]) -> Self {
+        let kept = self.kept.iter().cloned().chain(arrays).collect();
+        let (versions, changes) = self.deduce_layouts(snapshots, &kept);
+        self.classify(&versions, &changes, &ProceduresByName::new(&versions, &changes))
     }
 
     /// Lets the layouts spread from the `first` followers to all further ones, except the `frozen` arrays. Returns the
@@ -186,7 +189,7 @@ impl ProgramComparison {
         first: &FxHashSet<EntityId>,
         frozen: &FxHashSet<EntityId>,
     ) -> (Vec<(EntityId, ComparedUse)>, Vec<Follower>) {
-        let (versions, mut changes) = self.deduce_layouts(snapshots);
+        let (versions, mut changes) = self.deduce_layouts(snapshots, &self.kept);
         let reports = changes
             .complete_groups(&versions, first, frozen)
             .into_iter()
@@ -211,15 +214,19 @@ impl ProgramComparison {
         let edits = EditedValues::new(versions, changes, calls);
         let scalars = FormerScalars::new(versions, changes);
         let removed_uses = RemovedUses::new(versions, changes);
+        let twins = &mut TwinIndex::new(new);
+        for (array, report) in new.units.iter().flat_map(|unit| calls.stale_interfaces(unit, twins)) {
+            ArrayReport::entry(&mut arrays, array).uses.push(report);
+        }
         let (other_edits, followed_names, nests) =
             report_uses(versions, changes, calls, &edits, &scalars, &removed_uses, &mut arrays);
 
         report_indirect_allocations(&self.indirect_allocations, &versions.renamings, &mut arrays);
-        report_twin_callees(new, changes, calls, &mut arrays);
+        report_twin_callees(new, changes, calls, twins, &mut arrays);
         // The faults that are known by now show which followers are stale.
         changes.report_followers(&mut arrays);
         report_stale_members(&correspondence.stale_members, &mut arrays);
-        report_mentions(versions, changes, &scalars, &mut arrays);
+        report_mentions(versions, changes, &scalars, twins, &mut arrays);
         report_storage_accesses(new, changes, &scalars, &mut arrays);
         report_former_arrays(versions, changes, calls, &mut arrays);
         report_redirected_uses(versions, &mut arrays);
@@ -230,7 +237,7 @@ impl ProgramComparison {
         let arrays = sorted_reports(new, changes, arrays);
         let mut wanted_words = changes.wanted_words(versions, scalars.layouts().map(|(array, _)| array));
         wanted_words.extend(followed_names.into_iter().chain(correspondence.wanted_words.iter().cloned()));
-        wanted_words.extend(names_needed_by_twins(new, &arrays));
+        wanted_words.extend(names_needed_by_twins(twins, &arrays));
 
         ProgramComparison {
             may_concern_users: !arrays.is_empty()
@@ -247,7 +254,7 @@ impl ProgramComparison {
             correspondence: correspondence.clone(),
             units: self.units.clone(),
             indirect_allocations: Arc::clone(&self.indirect_allocations),
-            kept: self.kept.clone(),
+            kept: changes.kept.clone(),
         }
     }
 }
@@ -269,8 +276,7 @@ fn sorted_reports(
 }
 
 /// Returns the names that must be recorded to find all files that may be built with a changed twin.
-fn names_needed_by_twins(new: &Snapshot, arrays: &[ArrayReport]) -> BTreeSet<String> {
-    let mut twins = TwinIndex::new(new);
+fn names_needed_by_twins(twins: &mut TwinIndex<'_>, arrays: &[ArrayReport]) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for ArrayReport { array, .. } in arrays.iter().filter(|report| report.is_changed()) {
         names.extend(twins.declaring(array).missing_names(array).map(str::to_owned));
@@ -278,7 +284,7 @@ fn names_needed_by_twins(new: &Snapshot, arrays: &[ArrayReport]) -> BTreeSet<Str
     names
 }
 
-/// Classifies the uses that a changed layout concerns, and reports the stale interface bodies and loop terms.
+/// Classifies the uses that a changed layout concerns, and reports the stale loop terms.
 /// Returns the new and the edited uses in the other statements, the names that strided sections reach, and the strided
 /// nests.
 fn report_uses<'s>(
@@ -291,14 +297,9 @@ fn report_uses<'s>(
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) -> (Vec<Provenance>, BTreeSet<String>, Vec<StridedNest>) {
     let (mut other_edits, mut nests) = (Vec::new(), Vec::new());
-    let mut twins = TwinIndex::new(versions.new);
     let contiguity = &Contiguity::new(calls);
     let shapes = &ShapeComparer::new([versions.old, versions.new], edits);
     for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
-        for (array, report) in calls.stale_interfaces(unit, &mut twins) {
-            ArrayReport::entry(arrays, array).uses.push(report);
-        }
-
         let is_concerned = |array_use: &ArrayUse| {
             changes.is_changed(&array_use.array)
                 || calls.dummy_layout(unit, array_use).is_some_and(|layout| !layout.is_identity())

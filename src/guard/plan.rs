@@ -88,7 +88,7 @@ pub fn plan_repair(
     let leaders = &leaders_of(&whole_plan.followers);
     let Some(mut kept_arrays) = whole_plan.obstacles(leaders) else { return whole_plan };
     for _ in 0..MAX_BORDER_MOVES {
-        let mut narrower = driver.install(|| comparison.clone().keeping(kept_arrays.keys().cloned(), snapshots));
+        let mut narrower = driver.install(|| comparison.keeping(kept_arrays.keys().cloned(), snapshots));
         complete_comparison(driver, recordings, versions, &mut narrower);
         let plan = plan_within_border(driver, recordings, versions, &mut narrower, limits);
         comparison.add_needs_of(&narrower);

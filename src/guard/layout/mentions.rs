@@ -26,6 +26,7 @@ pub(crate) fn report_mentions(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
     scalars: &FormerScalars<'_>,
+    twins: &mut TwinIndex<'_>,
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) {
     let program = versions.new;
@@ -43,7 +44,6 @@ pub(crate) fn report_mentions(
         return;
     }
 
-    let mut twins = TwinIndex::new(program);
     let indirect_calls = &IndirectCalls::new(program);
     for (unit, pairs) in program.units.iter().zip(&versions.statements) {
         for mention in &unit.mentions {

@@ -8,6 +8,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::array_report::{ArrayReport, ComparedUse, Doubt};
 use super::calls::{Dummy, ProceduresByName};
+use super::changes::Helper;
 use super::{ChangedArrays, all_bounds};
 use crate::align::AlignedVersions;
 use crate::align::twins::TwinIndex;
@@ -71,17 +72,18 @@ pub(crate) fn report_twin_callees(
     program: &Snapshot,
     changes: &ChangedArrays<'_>,
     calls: &ProceduresByName<'_, '_>,
+    twins: &mut TwinIndex<'_>,
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) {
     if changes.changed_arrays().next().is_none() {
         return;
     }
-    let mut twin_index = TwinIndex::new(program);
+    let is_indifferent = |dummy: &EntityId| changes.helper(dummy) == Some(Helper::Indifferent);
     for unit in &program.units {
         for argument in unit.uses() {
             let UseKind::Argument(_, Some(position)) = &argument.role else { continue };
             let Some((callee, dummy)) = calls.dummy(unit, argument) else { continue };
-            for twin in twin_index.alternatives(callee, &unit.file) {
+            for twin in twins.alternatives(callee, &unit.file) {
                 let Some(rival) = twin.dummy_at(position).map(|name| twin.path.entity(name)) else { continue };
                 let dummies = [&dummy.array, &rival];
                 let mut arrays_of_call = dummies.into_iter().chain([&argument.array]);
@@ -96,10 +98,12 @@ pub(crate) fn report_twin_callees(
                 let may_define_copy = !argument.axis_order.is_empty()
                     && dummy.is_intent_in
                     && other.is_none_or(|other| !other.is_intent_in);
-                if has_other_layout || has_other_bounds || may_define_copy {
+                // A stub with `x = 0` suits any layout, but its twin may have `x(i,j)`.
+                let may_need_old_layout = is_indifferent(&dummy.array) && !is_indifferent(&rival);
+                if has_other_layout || has_other_bounds || may_define_copy || may_need_old_layout {
                     let [first, second] = dummies.map(quoted);
                     let name = quoted(&argument.name);
-                    let message = message!(name, " may be passed to ", first, " or to ", second, ", which now differ");
+                    let message = message!(name, " may be passed to ", first, " or to ", second, ", which differ");
                     let report = ComparedUse::not_compared(Doubt::Twin, &argument.provenance, &unit.path, message);
                     ArrayReport::entry(arrays, changed).uses.push(report);
                 }

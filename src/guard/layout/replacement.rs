@@ -66,7 +66,7 @@ impl NewSubscript {
 pub(crate) enum Conversion {
     /// TRANSPOSE or RESHAPE puts the dimension `order[k]` of the value in position `k`.
     Reorder(Vec<usize>),
-    /// The use is the target of an assignment, whose dimension `order[k]` gets the position `k` of the right side.
+    /// The use is the target of an assignment. Dimension `k` of the right side fills its dimension `order[k]`.
     ReorderValue(Vec<usize>),
     /// Implied DO loops run over these dimensions, the innermost first.
     Loops(Vec<LoopedDimension>),

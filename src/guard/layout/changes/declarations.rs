@@ -1,6 +1,6 @@
 //! The declarations and allocations of an array in both versions, and the bounds among them that show its change.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::identity::{EntityId, Owner};
@@ -14,7 +14,7 @@ use crate::layout::replacement::{BoundsOrigin, UseEdit};
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{
-    Atom, SymbolicSubscript, SymbolicSum, is_zero, minus, names_in, names_in_list, names_in_sum,
+    Atom, SymbolicSubscript, SymbolicSum, is_zero, minus, names_in, names_in_list, names_in_sum, replace_references,
 };
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
@@ -68,6 +68,14 @@ impl<'s> DeclarationPair<'s> {
             && allocations(&self.old)
                 .zip(allocations(&self.new))
                 .is_some_and(|(old, new)| sources.are_alike([&old, &new]))
+    }
+
+    /// Returns whether all bounds are as before, once the old form of some references is replaced by the new one.
+    pub(super) fn has_same_bounds_with(&self, references: &[[Atom; 2]]) -> bool {
+        let restated = |bounds: &[SymbolicSubscript]| {
+            Vec::from_iter(bounds.iter().map(|old| old.map(&|bound| replace_references(bound, references))))
+        };
+        BTreeSet::from_iter(self.old.all_bounds().map(restated)) == self.new.all_bounds().map(<[_]>::to_vec).collect()
     }
 
     /// Returns the units of each version that declare or allocate the array.

@@ -25,7 +25,7 @@ use crate::layout::shape::ShapeChange;
 use crate::layout::subscripts::{LoopChange, UsePair};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_zero, names_in_sum, renamed_sum, variable_of};
 use crate::snapshot::footprints::substituted;
-use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, StatementSnapshot, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, UnitSnapshot, UseKind};
 
 /// The kinds of dummy arrays that serve actual arguments of several layouts.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -74,8 +74,8 @@ impl<'s> ChangedArrays<'s> {
             visited.into_iter().filter(|array| self.has_changed_as_its_arguments(links, array)).collect();
     }
 
-    /// Returns whether an array may still get a layout from another. If a procedure or its interface body keeps an
-    /// array, both do.
+    /// Returns whether an array may still get a layout from another. An array that is kept in a procedure or in its
+    /// interface body is kept in both.
     fn may_follow(&self, links: &Links<'s>, array: &EntityId, visited: &FxHashSet<&EntityId>) -> bool {
         let mut counterparts = links.counterparts(array).iter().map(|[_, (_, other)]| &other.array);
         !visited.contains(array)
@@ -284,9 +284,7 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns whether the expression of a link calls a function whose result has gained or lost a dimension.
     fn has_result_of_other_rank(&self, link: Link<'_>) -> bool {
-        let has_link =
-            |statement: &&StatementSnapshot| statement.uses.iter().any(|first| std::ptr::eq(first, link.first[New]));
-        let uses = link.unit.statements.iter().find(has_link).into_iter().flat_map(|statement| &statement.uses);
+        let uses = link.statement.uses.iter();
         let results =
             uses.filter(|result| result.is_result && result.operands.number == link.first[New].operands.number);
         results.map(|result| self.layout_of_use(result)).any(|layout| layout.rank() != layout.old_rank)

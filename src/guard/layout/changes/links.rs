@@ -47,6 +47,7 @@ impl<'s> End<'s> {
 pub(super) struct Link<'s> {
     /// The unit with the statement.
     pub unit: &'s UnitSnapshot,
+    pub statement: &'s StatementSnapshot,
     /// The old and the new version of the actual argument, or of the first operand.
     pub first: [&'s ArrayUse; 2],
     pub second: End<'s>,
@@ -127,7 +128,7 @@ impl<'s> Links<'s> {
                 values.retain(|uses| {
                     uses.iter().all(|value| value.spanned_dimensions != 0 && value.role != UseKind::Reshape)
                 });
-                links.add_operands(unit, &values);
+                links.add_operands(unit, statement, &values);
 
                 for new in &statement.uses {
                     let Some(dummy) = dummy_declaration(&procedures[New], unit, new) else { continue };
@@ -140,7 +141,7 @@ impl<'s> Links<'s> {
                         match actual.zip(old_dummy) {
                             Some(((_, &first), (_, old))) => {
                                 let is_sequence = rank(first[Old]) != old.bounds.len();
-                                links.add_call(Link { unit, first, second: End::Dummy(dummy), is_sequence });
+                                links.add_call(Link { unit, statement, first, second: End::Dummy(dummy), is_sequence });
                             }
                             None => _ = links.partly_linked.insert(&dummy.1.array),
                         }
@@ -194,13 +195,14 @@ impl<'s> Links<'s> {
     }
 
     /// Links each of the whole arrays and sections of a statement with the first one that it must conform to.
-    fn add_operands(&mut self, unit: &'s UnitSnapshot, values: &[[&'s ArrayUse; 2]]) {
+    fn add_operands(&mut self, unit: &'s UnitSnapshot, statement: &'s StatementSnapshot, values: &[[&'s ArrayUse; 2]]) {
         for (position, &second) in values.iter().enumerate() {
             let conforms = |first: &&[&ArrayUse; 2]| {
                 first[New].is_combined_with(second[New]) && rank(first[Old]) == rank(second[Old])
             };
             if let Some(&first) = values[..position].iter().find(conforms) {
-                Link { unit, first, second: End::Use(second), is_sequence: false }.add_to(&mut self.by_array);
+                Link { unit, statement, first, second: End::Use(second), is_sequence: false }
+                    .add_to(&mut self.by_array);
             }
         }
     }

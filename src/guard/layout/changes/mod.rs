@@ -36,7 +36,7 @@ use super::constants::Constants;
 use super::replacement::BoundsOrigin;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, MatchedUse, Renamings};
-use crate::snapshot::affine::{Atom, is_zero, names_in_list, replace_references};
+use crate::snapshot::affine::{Atom, is_zero, names_in_list};
 use crate::snapshot::designators::last_name;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
 
@@ -58,7 +58,7 @@ pub(crate) struct ChangedArrays<'s> {
     confirmed_dummies: FxHashSet<&'s EntityId>,
     /// The arrays that take their layout from others: from actual arguments, targets or the arrays in their bounds.
     inherited: FxHashMap<&'s EntityId, Lead<'s>>,
-    kept: KeptArrays,
+    pub kept: KeptArrays,
     /// The inquiries in bounds such as `w(size(q,1),size(q,2))`, through which an array follows a swap.
     following_inquiries: Vec<&'s Provenance>,
     /// The arrays whose uses have a new layout, but whose bounds do not.
@@ -337,8 +337,7 @@ fn deduce_layouts(
     }
 
     let uses = versions.matched_uses(&|array| bounds.contains_key(array));
-    let mut layouts = FxHashMap::default();
-    for (&array, &[old, new]) in &bounds {
+    let deduce = |(&array, &[old, new]): (&&EntityId, &BoundsPair<'_>)| {
         let uses = uses.get(array).map(Vec::as_slice).unwrap_or_default();
         let is_renaming =
             bound_names.is_renaming(array, [old, new]) && !declarations[array].has_replaced_living_name(versions.new);
@@ -348,19 +347,26 @@ fn deduce_layouts(
         declarations[array].account_for_edited_width(&mut layout);
         layout.is_known &= !layout.moves_indices() || declarations[array].has_one_layout(&layout);
         declarations[array].account_for_single_elements(&mut layout);
-        layouts.insert(array.clone(), layout);
-    }
+        (array.clone(), layout)
+    };
+    let deduce_all = |bounds: &FxHashMap<&EntityId, BoundsPair<'_>>| {
+        let mut layouts = bounds.iter().map(deduce).collect();
+        withdraw_lone_swaps(&mut layouts, &uses, &|array| bounds[array][Old] == bounds[array][New]);
+        layouts
+    };
+    let layouts = deduce_all(&bounds);
 
     // `allocate(a(first(1,k):last(1,k)))` keeps its bounds if only the subscripts of these tables have moved.
-    let references = &moved_references(&layouts, &uses);
-    layouts.retain(|array, _| {
-        let [old, new] = bounds[array];
-        let restated = old.iter().map(|old| old.map(&|bound| replace_references(bound, references)));
-        old == new || restated.ne(new.iter().cloned())
-    });
-
-    withdraw_lone_swaps(&mut layouts, &uses, &|array| bounds[array][Old] == bounds[array][New]);
-    layouts
+    let references = moved_references(&layouts, &uses);
+    if references.is_empty() {
+        return layouts;
+    }
+    for (&array, [old, new]) in &mut bounds {
+        if declarations[array].has_same_bounds_with(&references) {
+            *old = *new;
+        }
+    }
+    deduce_all(&bounds)
 }
 
 /// Returns the old and the new form of each reference in bounds or subscripts that has followed its array's layout.
@@ -371,7 +377,8 @@ fn moved_references(
     let mut references = BTreeSet::new();
     for MatchedUse { old, new, .. } in uses.values().flatten() {
         if let (Some(before), Some(after)) = (&old.nested_reference, &new.nested_reference)
-            && let Some(moved) = old.subscripts.as_deref().and_then(|old| layouts[&new.array].moved_subscripts(old))
+            && let Some(layout) = layouts.get(&new.array)
+            && let Some(moved) = old.subscripts.as_deref().and_then(|old| layout.moved_subscripts(old))
             && new.subscripts.as_deref() == Some(&moved)
             && before != after
         {
