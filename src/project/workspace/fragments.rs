@@ -10,7 +10,8 @@
 //!   then compile it both ways, with different branches.
 //! - By itself, it defines a module that is in use and that the host lacks. So the build compiles it both ways.
 //!
-//! A quick scan finds the candidates. Their hosts are then parsed, but only until one of them compiles the file.
+//! A quick scan finds the candidates. Their hosts are then parsed, but only until one of them compiles the file. The
+//! cache keeps the result for each host.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
@@ -20,8 +21,9 @@ use camfort_diagnostics::paths;
 use camfort_source::{SourceText, words};
 use camfort_syntax::{Tree, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
+use serde::{Deserialize, Serialize};
 
-use super::{Driver, FileView, ModuleSearch, OnceMap, Project, SourceOptions};
+use super::{Driver, FileView, ModuleSearch, OnceMap, Project, ResultCache, SourceOptions};
 
 /// The fragments among some files.
 #[derive(Clone, Hash, Debug, Default)]
@@ -91,9 +93,12 @@ impl<'p> FileView<'p> {
 }
 
 /// The way in which a host compiles a source file.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Serialize, Deserialize)]
 enum IncludedAs {
-    Fragment,
+    /// The file defines `own_modules` only by itself. If one of them is in use, it is a source after all.
+    Fragment {
+        own_modules: Vec<String>,
+    },
     Source,
 }
 
@@ -102,6 +107,7 @@ pub struct FragmentSearch<'s> {
     driver: &'s Driver,
     /// A project without modules, which suffices to parse files.
     project: Project,
+    cache: Option<ResultCache>,
     /// The possible hosts of each source file, by its real path.
     hosts: FxHashMap<PathBuf, Vec<PathBuf>>,
     sources: Vec<PathBuf>,
@@ -114,8 +120,7 @@ pub struct FragmentSearch<'s> {
 impl<'s> FragmentSearch<'s> {
     /// Scans all source files of a project for the files that they include.
     pub fn new(driver: &'s Driver, sources: &[PathBuf], options: &SourceOptions) -> Self {
-        let project = Project::new(&[], Vec::new(), options.clone());
-        let search = ModuleSearch::new(project.options());
+        let search = ModuleSearch::new(options);
         let source_names = FxHashSet::from_iter(sources.iter().map(|path| path.file_name()));
         let scans = driver.map(sources, |source| {
             let bytes = options.files.read(source).unwrap_or_default();
@@ -136,9 +141,13 @@ impl<'s> FragmentSearch<'s> {
         }
         hosts.values_mut().for_each(|hosts| hosts.sort());
 
+        let mut options = options.clone();
+        let candidates = BTreeSet::from_iter(hosts.keys());
+        let cache = ResultCache::open(&mut options).map(|cache| cache.with_variant(&(candidates, options.omission)));
         FragmentSearch {
             driver,
-            project,
+            project: Project::new(&[], Vec::new(), options),
+            cache,
             hosts,
             sources: sources.to_vec(),
             used_modules: OnceLock::new(),
@@ -169,11 +178,16 @@ impl<'s> FragmentSearch<'s> {
     fn hosts_of_fragment(&self, file: &Path) -> Option<&[PathBuf]> {
         let real_path = paths::canonical(file);
         let hosts = self.hosts.get(&real_path)?;
-        let included_as = hosts.iter().find_map(|host| {
-            let sources = self.compiled_sources.get_or_init(host.clone(), || Arc::new(self.classify_sources(host)));
-            sources.get(&real_path).copied()
-        })?;
-        (included_as == IncludedAs::Fragment).then_some(hosts)
+        let included_as = hosts.iter().find_map(|host| self.compiled_sources(host).get(&real_path).cloned())?;
+        let IncludedAs::Fragment { own_modules } = included_as else { return None };
+        own_modules.iter().all(|module| !self.is_used(module)).then_some(hosts)
+    }
+
+    /// Like [`FragmentSearch::classify_sources`], but parses a host only if it or one of its included files has changed.
+    fn compiled_sources(&self, host: &Path) -> Arc<FxHashMap<PathBuf, IncludedAs>> {
+        let classify = || self.classify_sources(host);
+        let load = || self.cache.as_ref().map_or_else(classify, |cache| cache.get_or_compute_for(host, &classify));
+        self.compiled_sources.get_or_init(host.to_path_buf(), || Arc::new(load()))
     }
 
     /// Classifies each source file that a host compiles, by its first inclusion.
@@ -201,20 +215,23 @@ impl<'s> FragmentSearch<'s> {
         };
         let begins_unit = |id| host.units.iter().any(|unit| unit.parent.is_none() && unit.first == id);
         if !first_statement(host).is_none_or(begins_unit) {
-            return IncludedAs::Fragment;
+            return IncludedAs::Fragment { own_modules: Vec::new() };
         }
 
         let view = self.project.view(&text.path, &text.bytes[..]);
         let alone = view.tree();
         if first_statement(alone).is_none() {
-            return IncludedAs::Fragment;
+            return IncludedAs::Fragment { own_modules: Vec::new() };
         }
 
         let is_complete = alone.nesting_errors.is_empty()
             && !alone.units.indices().any(|unit| alone.is_fragment(unit))
             && !needs_macro(alone, host);
-        let supplies_module = || module_names(alone).difference(&module_names(host)).any(|name| self.is_used(name));
-        if is_complete || supplies_module() { IncludedAs::Source } else { IncludedAs::Fragment }
+        if is_complete {
+            return IncludedAs::Source;
+        }
+        let own_modules = module_names(alone).difference(&module_names(host)).map(|&name| name.to_owned()).collect();
+        IncludedAs::Fragment { own_modules }
     }
 
     fn is_used(&self, module: &str) -> bool {

@@ -218,6 +218,8 @@ fn stencil_project() -> EditedProject {
         ("body.inc", "do i = 2, 7\nb(i) = a(i+k) - a(i)\nend do\n"),
         ("first.f90", &includer("first")),
         ("second.f90", &includer("second")),
+        ("host.f90", "subroutine host(a, b)\nreal a(9), b(9)\ninclude 'part.f90'\nend\n"),
+        ("part.f90", "do i = 2, 8\nb(i) = a(i) - a(i-1)\nend do\n"),
     ]);
     project.run(&["infer"], "off");
     git(&project.folder, "code", &["commit", "--quiet", "--all", "--message", "Annotated"], "");
@@ -262,6 +264,25 @@ fn the_stencil_commands_notice_that_the_includers_of_a_file_disagree() {
 }
 
 #[test]
+fn an_included_source_becomes_a_fragment_and_back() {
+    let part = "#ifndef INSIDE\nmodule extra\ncontains\n#endif\nsubroutine part(a)\nreal :: a(N)\na(9) = 0\nend\n\
+        #ifndef INSIDE\nend module\n#endif\n";
+    let host = "#define INSIDE\n#define N 4\n#include \"part.F90\"\n";
+    let project = project_of(&[("host.F90", host), ("part.F90", part), ("main.f90", "use other\nend\n")]);
+    let analyses_part = |history| {
+        project.compare(&["lint", "--pedantic"], history);
+        !logged(&project, &[], r#"file{path="./part.F90"}"#).is_empty()
+    };
+    // The part is a source if its own module is in use, or if it needs no macro of its host.
+    for (name, old, new) in [("main.f90", "other", "extra"), ("part.F90", "a(N)", "a(4)"), ("host.F90", "N 4", "M 4")] {
+        assert!(!analyses_part(name), "{name}");
+        project.replace(name, old, new);
+        assert!(analyses_part(name), "{name}");
+        project.replace(name, new, old);
+    }
+}
+
+#[test]
 fn guard_notices_a_new_size_in_another_file() {
     let sizes = "module sizes\ninteger :: n\nreal, allocatable :: a(:)\nend module\n";
     let set_up = "subroutine prepare\nuse sizes\nread *, n\nallocate (a(n))\nend\n";
@@ -300,6 +321,8 @@ fn the_stencil_commands_store_new_results_only_for_an_edited_file() {
         let log = project.run(arguments, "debug").1;
         let missing = Vec::from_iter(log.lines().filter(|line| line.contains("not in the cache")));
         assert!(!missing.is_empty() && missing.iter().all(|line| line.contains("apart.f90")), "{missing:#?}");
+        // The search for fragments comes before the index, and would parse `host.f90`.
+        assert!(!log.split_once("index{").unwrap().0.contains("parse: close"), "{log}");
         let mut parsed = log.lines().filter(|line| line.contains("}:parse"));
         assert!(arguments == ["guard"] || parsed.all(|line| line.contains("apart.f90")), "{log}");
     }
