@@ -69,6 +69,11 @@ pub fn record_word(key: WordKey) {
     with_trace(|trace| _ = trace.direct.words.insert(key));
 }
 
+/// Records that the current computation has looked up which shared variables a file may change, but not how.
+pub fn record_overview(path: &Path) {
+    with_trace(|trace| _ = trace.direct.overviews.insert(path.to_path_buf()));
+}
+
 /// The hash of a word, and a code for the way in which it is mentioned.
 pub type WordKey = (u64, u8);
 
@@ -109,6 +114,8 @@ pub struct Dependencies {
     pub headers: FxHashSet<String>,
     /// The words that were searched for in the whole project.
     pub words: FxHashSet<WordKey>,
+    /// The files of which only [an overview](record_overview) was used.
+    pub overviews: FxHashSet<PathBuf>,
 }
 
 /// A value with the inputs from which it was computed. A computation that uses the value depends on these inputs too.
@@ -207,6 +214,7 @@ impl Trace {
             dependencies.files.extend(dependency.files.iter().cloned());
             dependencies.headers.extend(dependency.headers.iter().cloned());
             dependencies.words.extend(&dependency.words);
+            dependencies.overviews.extend(dependency.overviews.iter().cloned());
         }
         dependencies
     }

@@ -95,7 +95,8 @@ impl<'p> FileView<'p> {
 /// The way in which a host compiles a source file.
 #[derive(Clone, Serialize, Deserialize)]
 enum IncludedAs {
-    /// The file defines `own_modules` only by itself. If one of them is in use, it is a source after all.
+    /// `own_modules` are the modules that the file defines if it is compiled alone, and that the host lacks. If one of
+    /// them is in use, the file is a source after all.
     Fragment {
         own_modules: Vec<String>,
     },

@@ -312,6 +312,26 @@ fn the_stencil_commands_notice_a_new_assignment_to_a_weight() {
 }
 
 #[test]
+fn a_result_depends_on_a_file_that_mentions_a_weight_only_if_the_file_changes_it() {
+    let project = stencil_project();
+    let text = "subroutine show(x)\nuse grid\nreal :: x(n)\nprint *, far*x(1)\nend\n";
+    fs::write(project.folder.path("code/show.f90"), text).unwrap();
+    let clean = project.compare_stencils("");
+
+    project.replace("show.f90", "print *, far*x(1)", "x(2) = 0\nprint *, far*x(3)");
+    let log = project.run(&["check"], "debug").1;
+    assert!(log.lines().all(|line| !line.contains("not in the cache") || line.contains("show.f90")), "{log}");
+
+    for change in ["read *, far,", "call unknown(far); print *,", "namelist /weights/ far\nread (5, weights); print *,"]
+    {
+        fs::write(project.folder.path("code/show.f90"), text.replace("print *, far*", change)).unwrap();
+        assert_ne!(project.compare_stencils(change)[0], clean[0], "{change}");
+        fs::write(project.folder.path("code/show.f90"), text).unwrap();
+        assert_eq!(project.compare_stencils(change), clean, "{change}");
+    }
+}
+
+#[test]
 fn the_stencil_commands_store_new_results_only_for_an_edited_file() {
     let project = stencil_project();
     project.replace("apart.f90", "a(i+1)", "a(i+3)");

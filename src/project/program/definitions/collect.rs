@@ -1,6 +1,7 @@
 //! Lists the changes and the calls of one file.
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::hash::BuildHasher;
 use std::ops::RangeInclusive;
 
@@ -54,8 +55,10 @@ impl FileRecord {
                 .add_to(&mut record);
         }
         record.changes.sort_by(|left, right| left.subject.word().cmp(right.subject.word()));
-        record.aliases.sort_unstable();
-        record.aliases.dedup();
+        let words = record.changes.iter().map(|change| change.subject.word()).collect::<BTreeSet<_>>();
+        record.overview.changed_words = words.into_iter().map(str::to_owned).collect();
+        record.overview.aliases.sort_unstable();
+        record.overview.aliases.dedup();
         record.untimed_callees.sort_unstable();
         record.untimed_callees.dedup();
         record
@@ -110,7 +113,7 @@ impl Collector<'_, '_> {
             }
         }
         self.add_hidden_text(record);
-        record.aliases.extend(text.aliases.iter().cloned());
+        record.overview.aliases.extend(text.aliases.iter().cloned());
         record.callees.push(text.callees.clone());
     }
 
@@ -172,9 +175,9 @@ impl Collector<'_, '_> {
                 && matches!(tree.statements[id].kind, declarative!())
                 && !matches!(kind, StatementKind::Namelist(_) | StatementKind::Equivalence(_));
             let path = &tree.source.texts.text_at(span.start).path;
-            match record.headers.iter_mut().rfind(|(header_path, _)| header_path == path) {
+            match record.overview.headers.iter_mut().rfind(|(header_path, _)| header_path == path) {
                 Some((_, only_declares)) => *only_declares &= is_plain,
-                None => record.headers.push((path.clone(), is_plain)),
+                None => record.overview.headers.push((path.clone(), is_plain)),
             }
         }
     }

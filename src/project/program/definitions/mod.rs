@@ -29,6 +29,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_source::dependencies::Traced;
+use serde::{Deserialize, Serialize};
 
 pub use bounds::{AllocatingCall, Allocation, AllocationSite};
 use record::FileRecord;
@@ -38,7 +39,17 @@ pub use value::{Relation, RelationKind};
 pub use variable::Variable;
 
 use crate::workspace::mentions::Mention;
-use crate::workspace::{Memo, PerFile, Project};
+use crate::workspace::{Memo, PerFile, Project, digest};
+
+/// Returns a hash of the present [overview](camfort_source::dependencies::record_overview) of a file.
+pub(crate) fn overview_digest(project: &Project, path: &Path) -> u128 {
+    // The hash has an entry of its own, so that an unchanged file is not read again. `infer` may have rewritten it.
+    #[derive(Serialize, Deserialize)]
+    struct OverviewDigest(u128);
+
+    let compute = || OverviewDigest(digest(&(path, FileRecord::read(project, path).map(|record| record.overview))));
+    project.cache().map_or_else(compute, |cache| cache.get_or_compute_for(path, &compute)).0
+}
 
 /// The reason why a variable that has a definition has no relation. It is displayed as a clause.
 #[derive(Clone, Debug)]

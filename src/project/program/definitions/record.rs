@@ -1,8 +1,9 @@
 //! The changes and the calls of one file in all its configurations, as plain data.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::ops::{Range, RangeInclusive};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use camfort_syntax::{StatementId, Tree};
 use serde::{Deserialize, Serialize};
@@ -11,6 +12,7 @@ use super::position::ControlPosition;
 use super::variable::{Owner, Variable};
 use crate::program::effects::DummyEffect;
 use crate::program::scan::{CalleeId, CalleeName, PassedArgument};
+use crate::workspace::Project;
 
 #[derive(Default, Debug, Serialize, Deserialize)]
 pub(super) struct FileRecord {
@@ -21,6 +23,14 @@ pub(super) struct FileRecord {
     pub callees: Vec<Vec<CalleeName>>,
     /// The names that may be called at any time, for example through a pointer.
     pub untimed_callees: Vec<String>,
+    pub overview: FileOverview,
+}
+
+/// The part of a record from which a search decides whether it needs the rest. Most edits leave it unchanged.
+#[derive(Default, Hash, Debug, Serialize, Deserialize)]
+pub(super) struct FileOverview {
+    /// The [words](Subject::word) of the subjects of the changes.
+    pub changed_words: BTreeSet<String>,
     /// Pairs of a generic name, a binding or a new name, and a name that it may stand for.
     pub aliases: Vec<(String, String)>,
     /// The included files whose statements were seen, and whether these only declare names.
@@ -28,6 +38,12 @@ pub(super) struct FileRecord {
 }
 
 impl FileRecord {
+    /// Returns the record of a file, from the cache if possible, or `None` if the file cannot be read.
+    pub(super) fn read(project: &Project, path: &Path) -> Option<Self> {
+        let view = project.read(path).ok()?;
+        Some(view.cached(&|| FileRecord::collect(&view)))
+    }
+
     /// Returns the positions of the changes whose subjects have a word.
     pub(super) fn changes_of(&self, word: &str) -> Range<usize> {
         self.changes.partition_point(|change| change.subject.word() < word)

@@ -5,12 +5,13 @@ use std::ops::Deref;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use camfort_source::dependencies::{record_overview, untraced};
 use camfort_syntax::intrinsics::library_procedure;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::order::{CallOrder, Event, TimedCall};
 use super::position::ControlPosition;
-use super::record::{Change, FileRecord, Procedure, Subject, ValueChange};
+use super::record::{Change, FileOverview, FileRecord, Procedure, Subject, ValueChange};
 use super::variable::{Owner, Variable};
 use super::{Definitions, Obstacle};
 use crate::program::effects::{DummyEffect, receiving_dummies};
@@ -84,6 +85,17 @@ fn may_be_in_project(callee: &CalleeName) -> bool {
     callee.form != CalleeForm::ArrayOrFunction && library_procedure(&callee.name).is_none()
 }
 
+/// A record of which only the overview may be read.
+struct Overview(Arc<FileRecord>);
+
+impl Deref for Overview {
+    type Target = FileOverview;
+
+    fn deref(&self) -> &FileOverview {
+        &self.0.overview
+    }
+}
+
 /// A lookup in an index.
 #[derive(Clone, Copy)]
 pub(super) struct Search<'s> {
@@ -118,17 +130,22 @@ impl<'s> Search<'s> {
     fn record(self, path: &Path) -> Option<Arc<FileRecord>> {
         self.index.files.get_or_compute(path, |path| {
             tracing::debug!("looking for definitions in {}", path.display());
-            let view = self.project.read(path).ok()?;
-            Some(view.cached(&|| FileRecord::collect(&view)))
+            FileRecord::read(self.project, path)
         })
+    }
+
+    /// Returns the overview of a file. The current computation does not come to depend on the rest of the file.
+    fn overview(self, path: &Path) -> Option<Overview> {
+        record_overview(path);
+        untraced(|| self.record(path)).map(Overview)
     }
 
     /// Returns the source files that mention a word. Those that only include a file with declarations of the word are
     /// left out, unless `matters` accepts that file.
     fn paths(self, word: &str, mention: Mention, matters: &dyn Fn(&Path) -> bool) -> Vec<&'s Path> {
         let only_declares = |header: &Text| {
-            let mut records = header.includers.iter().take(3).filter_map(|path| self.record(path));
-            records.find_map(|record| record.headers.iter().find(|(path, _)| *path == header.path).map(|entry| entry.1))
+            let mut files = header.includers.iter().take(3).filter_map(|path| self.overview(path));
+            files.find_map(|file| file.headers.iter().find(|(path, _)| *path == header.path).map(|entry| entry.1))
         };
         let mut paths = Vec::new();
         for text in self.project.words().texts(word, mention) {
@@ -156,8 +173,8 @@ impl<'s> Search<'s> {
         let (mut names, mut groups, mut seen) = (vec![variable.name.clone()], Vec::new(), FxHashSet::default());
         let in_next_file = move || {
             let path = paths.pop_front()?;
-            let Some(file) = self.record(path) else { return Some(Vec::new()) };
-            for (alias, name) in &file.aliases {
+            let Some(overview) = self.overview(path) else { return Some(Vec::new()) };
+            for (alias, name) in &overview.aliases {
                 if variable.group().is_none() && names.contains(name) && !names.contains(alias) {
                     paths.extend(self.paths(alias, mention, &|_| false));
                     names.push(alias.clone());
@@ -165,7 +182,12 @@ impl<'s> Search<'s> {
             }
             let mut words = Vec::from_iter(variable.group().into_iter().chain([variable.name()]).map(str::to_owned));
             words.extend(groups.iter().cloned());
-            words.retain(|word| seen.insert((path, word.clone())));
+            words.retain(|word| overview.changed_words.contains(word) && seen.insert((path, word.clone())));
+            // Most files only read the variable. An edit of such a file must not invalidate the result.
+            if words.is_empty() {
+                return Some(Vec::new());
+            }
+            let file = self.record(path)?;
             let mut found = Vec::new();
             for index in words.iter().flat_map(|word| file.changes_of(word)) {
                 let change = &file.changes[index];
@@ -282,7 +304,7 @@ impl<'s> Search<'s> {
                 let Some(file) = self.record(path) else { continue };
                 // An alias may stand for another one.
                 while let Some((alias, _)) =
-                    file.aliases.iter().find(|(alias, name)| names.contains(name) && !names.contains(alias))
+                    file.overview.aliases.iter().find(|(alias, name)| names.contains(name) && !names.contains(alias))
                 {
                     paths.extend(mentioning(alias));
                     names.push(alias.clone());

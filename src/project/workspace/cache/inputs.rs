@@ -9,11 +9,14 @@ use camfort_diagnostics::paths;
 use camfort_source::dependencies::Dependencies;
 use rustc_hash::FxHashMap;
 
+use crate::program::definitions::overview_digest;
 use crate::workspace::digest::digest;
 use crate::workspace::files::Files;
 use crate::workspace::header_search::HeaderSearch;
 use crate::workspace::options::SourceOptions;
+use crate::workspace::project::Project;
 use crate::workspace::roots::SourceRoots;
+use crate::workspace::sharing::Memo;
 
 /// The state of a file that could be read.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -31,6 +34,8 @@ pub struct InputLog {
     headers: HeaderSearch,
     /// The state of each file when it was first read, or `None` if it could not be read.
     states: Mutex<FxHashMap<PathBuf, Option<FileState>>>,
+    /// The hash of the overview of each file on which some result depends.
+    overviews: Memo<PathBuf, u128>,
     has_seen_change: AtomicBool,
 }
 
@@ -42,6 +47,7 @@ impl InputLog {
             roots: options.roots.clone(),
             headers: options.headers.clone(),
             states: Mutex::default(),
+            overviews: Memo::default(),
             has_seen_change: AtomicBool::new(false),
         });
         let reader = Arc::clone(&log);
@@ -59,17 +65,24 @@ impl InputLog {
     /// having seen a change.
     pub fn as_new_run<R>(&self, work: impl FnOnce() -> R) -> R {
         self.states().clear();
+        self.overviews.table().clear();
         self.has_seen_change.store(false, Ordering::SeqCst);
         let result = work();
         self.has_seen_change.store(true, Ordering::SeqCst);
         result
     }
 
-    /// Returns a hash of the files that a computation depends on, in any order.
-    pub(super) fn digest_of(&self, dependencies: &Dependencies) -> u128 {
+    /// Returns a hash of the files that a computation depends on, in any order. Returns `None` if it used overviews,
+    /// but there is no `project`.
+    pub(super) fn digest_of(&self, dependencies: &Dependencies, project: Option<&Project>) -> Option<u128> {
         let files = dependencies.files.iter().map(|path| digest(&(path, self.state(path))));
         let headers = dependencies.headers.iter().map(|name| digest(&(name, self.headers.digest_of_candidates(name))));
-        files.chain(headers).fold(0, u128::wrapping_add)
+        let mut sum = files.chain(headers).fold(0, u128::wrapping_add);
+        for path in &dependencies.overviews {
+            let project = project?;
+            sum = sum.wrapping_add(self.overviews.get_or_compute(path, || overview_digest(project, path)));
+        }
+        Some(sum)
     }
 
     /// Returns the state of a file when it was first read, and reads it if necessary.

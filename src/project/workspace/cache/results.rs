@@ -24,6 +24,7 @@ use super::store::Cache;
 use crate::workspace::digest::{digest, serialised_digest};
 use crate::workspace::mentions::WordSearch;
 use crate::workspace::options::SourceOptions;
+use crate::workspace::project::Project;
 use crate::workspace::view::FileView;
 
 /// The number of results that are kept for one computation: for the work tree, for the base of `--since`, and for the
@@ -103,6 +104,8 @@ struct Request<'r> {
     /// A hash of the text that the computation works on.
     text_digest: u128,
     path: &'r Path,
+    /// The project that the computation works on, if it has one.
+    project: Option<&'r Project>,
 }
 
 /// The conditions under which a stored result is valid.
@@ -188,14 +191,15 @@ impl ResultCache {
     /// Like [`ResultCache::get_or_compute`], for a computation that reads its files itself.
     /// `path` and the type of the result identify the computation.
     pub fn get_or_compute_for<T: Serialize + DeserializeOwned>(&self, path: &Path, compute: &dyn Fn() -> T) -> T {
-        let request = Request { key: digest(&(self.variant, type_name::<T>(), path)), text_digest: 0, path };
+        let key = digest(&(self.variant, type_name::<T>(), path));
+        let request = Request { key, text_digest: 0, path, project: None };
         self.load_or_compute(request, &|()| None, &|| (compute(), Vec::new()))
     }
 
     fn request<'v>(&self, computation: &str, view: &'v FileView<'_>) -> Request<'v> {
         let configurations = (view.configuration(), view.omits_further_configurations());
         let key = digest(&(self.variant, computation, view.path(), configurations));
-        Request { key, text_digest: view.text_digest(), path: view.path() }
+        Request { key, text_digest: view.text_digest(), path: view.path(), project: Some(view.project()) }
     }
 
     fn load_or_compute<T: Serialize + DeserializeOwned, P: Serialize + DeserializeOwned>(
@@ -252,7 +256,7 @@ impl ResultCache {
     ) -> Option<Version<P>> {
         let is_valid = |version: &Version<P>| {
             version.text_digest == request.text_digest
-                && version.state_digest == self.state_digest(&version.dependencies)
+                && Some(version.state_digest) == self.state_digest(request, &version.dependencies)
                 && version.probes.iter().all(|(probe, answer)| untraced(|| answer_probe(probe)) == *answer)
         };
         let position = versions.iter().position(is_valid)?;
@@ -274,10 +278,10 @@ impl ResultCache {
     ) -> Option<(usize, u128)> {
         versions.truncate(MAX_VERSIONS - 1);
         let slot = (0..MAX_VERSIONS).find(|&slot| versions.iter().all(|version| version.slot != slot))?;
-        let (text_digest, state_digest) = (request.text_digest, self.state_digest(dependencies));
-        if probes.iter().any(|(_, answer)| answer.is_none()) {
+        if self.log.has_seen_change() || probes.iter().any(|(_, answer)| answer.is_none()) {
             return None;
         }
+        let (text_digest, state_digest) = (request.text_digest, self.state_digest(request, dependencies)?);
         let answers = serialised_digest(&probes)?;
         let (stamp, dependencies) = (digest(&(text_digest, state_digest, answers)), dependencies.clone());
         versions.insert(0, Version { text_digest, dependencies, state_digest, probes, slot, stamp });
@@ -285,12 +289,12 @@ impl ResultCache {
         Some((slot, stamp))
     }
 
-    /// Returns a hash of the present state of some dependencies.
-    fn state_digest(&self, dependencies: &Dependencies) -> u128 {
+    /// Returns a hash of the present state of some dependencies, if it can be determined.
+    fn state_digest(&self, request: Request<'_>, dependencies: &Dependencies) -> Option<u128> {
         let facts = Vec::from_iter(self.facts.iter().map(|facts| facts.combined(&dependencies.facts)));
         let words = self.words.iter().flat_map(|words| dependencies.words.iter().map(|&key| words.digest_of(key)));
-        let files = untraced(|| self.log.digest_of(dependencies));
-        digest(&(files, words.fold(0, u128::wrapping_add), facts, self.common_facts))
+        let files = untraced(|| self.log.digest_of(dependencies, request.project))?;
+        Some(digest(&(files, words.fold(0, u128::wrapping_add), facts, self.common_facts)))
     }
 
     fn get<T: DeserializeOwned>(&self, key: u128) -> Option<T> {
