@@ -38,6 +38,9 @@ FORMULA = re.compile(r"^ +[a-z]\w*\([^=!&\n]*\) *=[^!&'\"\n]*?\b\d+\.\d*(\d)[^!&
 MODULE = re.compile(r"^ *module +\w+ *(?:!.*)?\n(?:(?! *(?:contains|interface|end)\b).*\n)*? *implicit +none.*\n",
                     re.I | re.M)
 
+# The CPU time of a run in seconds, its peak memory in MB, and its exit status with both of its outputs.
+Run = collections.namedtuple("Run", "seconds memory result")
+
 
 class RunFailed(Exception):
     """A program did not complete a command; the message says why."""
@@ -83,29 +86,47 @@ def choose_edit(sources, pattern, change):
 
 
 def run(program, arguments, root, cache):
-    """Runs a program on the code in `root`. Returns its CPU time in seconds and its peak memory in MB."""
-    with tempfile.TemporaryFile() as errors:
+    """Runs a program on the code in `root`, and returns the `Run`."""
+    with tempfile.TemporaryFile() as output, tempfile.TemporaryFile() as errors:
         process = subprocess.Popen(
             [program, *arguments, "."], cwd=root, env={**os.environ, "CAMFORT_CACHE_DIR": str(cache)},
-            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=errors,
+            stdin=subprocess.DEVNULL, stdout=output, stderr=errors,
         )
         _, status, usage = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
+        output.seek(0)
         errors.seek(0)
-        messages = errors.read().decode(errors="replace").strip()
+        printed, messages = output.read(), errors.read().decode(errors="replace").strip()
     # A file that cannot be read gives status 2 as well, but without an error message, and the run is complete.
     if process.returncode not in (0, 1) and (process.returncode != 2 or "error:" in messages):
         command = " ".join([str(program), *arguments])
         raise RunFailed("; ".join([f"'{command}' ended with status {process.returncode}", *messages.splitlines()[-3:]]))
-    return usage.ru_utime + usage.ru_stime, usage.ru_maxrss / (1 << 20 if sys.platform == "darwin" else 1 << 10)
+    memory = usage.ru_maxrss / (1 << 20 if sys.platform == "darwin" else 1 << 10)
+    return Run(usage.ru_utime + usage.ru_stime, memory, (process.returncode, printed, messages))
+
+
+def time_fortitude(program, root, sources):
+    """Returns the CPU time of `fortitude check` on the same files as camfort-rs."""
+    extensions = ",".join(sorted({path.suffix[1:] for path in sources}))
+    return run(program, ["check", f"--file-extensions={extensions}"], root, os.devnull).seconds
+
+
+def git(root, *arguments):
+    """Runs git in a repository, and returns its output."""
+    options = ["-c", "user.name=bench", "-c", "user.email=bench@example.org", "-c", "gc.auto=0"]
+    return subprocess.run(["git", *options, *arguments], cwd=root, check=True, capture_output=True).stdout
+
+
+def commit(root):
+    git(root, "add", "--all", "--force")
+    git(root, "commit", "--no-gpg-sign", "--no-verify", "-m", "Copy")
 
 
 def commit_copy(checkout, root):
     """Copies a checkout without its history, and makes the copy a repository with one commit."""
     shutil.copytree(checkout, root, symlinks=True, ignore=shutil.ignore_patterns(".git"))
-    git = ["git", "-c", "user.name=bench", "-c", "user.email=bench@example.org", "-c", "gc.auto=0"]
-    for command in (["init"], ["add", "--all", "--force"], ["commit", "--no-gpg-sign", "--no-verify", "-m", "Copy"]):
-        subprocess.run([*git, *command], cwd=root, check=True, capture_output=True)
+    git(root, "init")
+    commit(root)
 
 
 @contextlib.contextmanager
@@ -123,19 +144,18 @@ def measure_round(options, root, annotated, sources, edits):
         (caches / "new-lint").mkdir()
         for command, label in itertools.product((LINT, INFER, CHECK), ("old", "new")):
             code = annotated if command == CHECK else root
-            seconds, memory = run(getattr(options, label), command, code, caches / f"{label}-{command[0]}")
+            seconds, memory, _ = run(getattr(options, label), command, code, caches / f"{label}-{command[0]}")
             yield (label, command), seconds
             yield (label, command, "memory"), memory
         for label in ("old", "new") if "formula" in edits else ():
             with edited(sources, *edits["formula"]):
-                yield (label, GUARD), run(getattr(options, label), GUARD, root, caches / f"{label}-guard")[0]
+                yield (label, GUARD), run(getattr(options, label), GUARD, root, caches / f"{label}-guard").seconds
         for (name, edit), command in itertools.product(edits.items(), (LINT, SINCE)):
             cache = shutil.copytree(caches / "new-lint", caches / "-".join([name, *command]))
             with edited(sources, *edit):
-                yield (name, command), run(options.new, command, root, cache)[0]
+                yield (name, command), run(options.new, command, root, cache).seconds
         if options.fortitude:
-            extensions = ",".join(sorted({path.suffix[1:] for path in sources}))
-            yield "fortitude", run(options.fortitude, ["check", f"--file-extensions={extensions}"], root, caches)[0]
+            yield "fortitude", time_fortitude(options.fortitude, root, sources)
 
 
 def measure(options, name, checkout):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests of diff.py, bench.py, history.py, round_trip.py and the injection tools, with a real camfort-rs.
+"""Tests of the scripts in this folder, with a real camfort-rs.
 
     corpus/scripts/test_tools.py target/debug/camfort-rs
 """
@@ -199,6 +199,21 @@ class Bench(ToolTest):
     def test_a_run_that_fails_gives_no_table(self):
         source, broken = self.write("code/m.f90", self.MODULE), self.variant("broken", "exit 101")
         self.expect([HERE / "bench.py", self.binary, broken, source.parent], 1, "lint' ended with status 101")
+
+
+class SecondRun(ToolTest):
+    def command(self, program):
+        for name in ("first", "second"):
+            self.write(f"code/{name}.f90", FAULTY.replace("smooth", name))
+        return [HERE / "second_run.py", program, f"demo={self.folder / 'code'}", "--files", "1"]
+
+    def test_each_command_gets_a_row(self):
+        rows = [f"| demo | `{command}` | " for command in ("check --require", "infer --update", "guard")]
+        self.expect(self.command(self.binary), 0, *rows)
+
+    def test_a_cache_that_changes_the_output_gives_no_row(self):
+        stale = self.variant("stale", 'case "$*" in *--no-cache*) ;; *) echo stale ;; esac; exec "$real" "$@"')
+        self.expect(self.command(stale), 1, "the cache changes the result of 'check --require'")
 
 
 class InjectNamelists(ToolTest):
