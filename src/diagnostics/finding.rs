@@ -84,14 +84,12 @@ pub struct Finding {
     /// the code unchanged.
     pub has_other_repairs: bool,
     /// A change of comment lines that removes the finding.
-    #[serde(serialize_with = "must_be_absent", skip_deserializing)]
     pub fix: Option<Fix>,
     /// The suspect statement beside a similar statement that serves as evidence. The comparison is computed only for
     /// the output formats that show it.
     #[serde(serialize_with = "must_be_absent", skip_deserializing)]
     pub comparison: Option<Box<StatementComparison>>,
     /// Additional data for machine-readable output.
-    #[serde(serialize_with = "must_be_absent", skip_deserializing)]
     pub records: Vec<DataRecord>,
     /// The external cause of the finding, such as the name of a missing module. Thousands of files may report the same
     /// cause, and the user needs to see it only once.
@@ -251,11 +249,11 @@ impl Finding {
     }
 
     /// Adds machine-readable data under `name`, unless that name is already used.
-    pub fn add_record(&mut self, name: &'static str, value: &impl Serialize) {
+    pub fn add_record(&mut self, name: &str, value: &impl Serialize) {
         if self.records.iter().all(|record| record.name != name)
             && let Ok(json) = serde_json::value::to_raw_value(value)
         {
-            self.records.push(DataRecord { name, json });
+            self.records.push(DataRecord { name: name.to_owned(), json });
         }
     }
 
@@ -348,10 +346,10 @@ pub struct Suggestion {
 }
 
 /// A change of comment lines in the file of a finding.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Fix {
     /// An imperative description, such as `Replace the specification by the inferred one`.
-    pub description: &'static str,
+    pub description: String,
     /// The changed lines, sorted and non-overlapping.
     pub changes: Vec<LineChange>,
     /// The line changes that apply only the [safe](Rule::is_fix_safe) fixes, or `None` if this fix is unsafe.
@@ -359,12 +357,27 @@ pub struct Fix {
 }
 
 /// Machine-readable data that is specific to one analysis. [JSON](super::render::json) shows it under its name.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DataRecord {
     /// The key in JSON.
-    pub name: &'static str,
+    pub name: String,
     /// The serialised value.
+    #[serde(with = "json_text")]
     pub json: Box<RawValue>,
+}
+
+/// Stores raw JSON as a string. Only the JSON format can read a `RawValue` back, and the cache has another format.
+mod json_text {
+    use serde::{Deserialize, Deserializer, Serializer, de};
+    use serde_json::value::RawValue;
+
+    pub(super) fn serialize<S: Serializer>(json: &RawValue, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(json.get())
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Box<RawValue>, D::Error> {
+        RawValue::from_string(String::deserialize(deserializer)?).map_err(de::Error::custom)
+    }
 }
 
 impl DataRecord {

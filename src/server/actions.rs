@@ -107,7 +107,7 @@ fn actions_for_finding(context: &ActionContext<'_>, finding: &Finding) -> Vec<Pr
     }
     if let Some(fix) = &finding.fix {
         let edits = fix.changes.iter().map(|change| line_change_edit(context.positions, change)).collect();
-        let proposal = Proposal::quick_fix(fix.description.to_owned(), edits, EditKind::Comments);
+        let proposal = Proposal::quick_fix(fix.description.clone(), edits, EditKind::Comments);
         actions.push(Proposal { is_preferred: fix.safe_changes.is_some(), ..proposal });
     }
     if context.document.is_fortran && finding.rule.is_silenceable && finding.location.path == context.path {

@@ -69,7 +69,8 @@ pub fn record_word(key: WordKey) {
     with_trace(|trace| _ = trace.direct.words.insert(key));
 }
 
-/// Records that the current computation has looked up which shared variables a file may change, but not how.
+/// Records that the current computation has used the *overview* of a file: the names that it may change, its aliases
+/// and its included files. Most edits leave the overview unchanged.
 pub fn record_overview(path: &Path) {
     with_trace(|trace| _ = trace.direct.overviews.insert(path.to_path_buf()));
 }
@@ -114,7 +115,7 @@ pub struct Dependencies {
     pub headers: FxHashSet<String>,
     /// The words that were searched for in the whole project.
     pub words: FxHashSet<WordKey>,
-    /// The files of which only [an overview](record_overview) was used.
+    /// The files whose [overviews](record_overview) were used.
     pub overviews: FxHashSet<PathBuf>,
 }
 

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use camfort_source::line_end;
+use serde::{Deserialize, Serialize};
 
 use super::{line_end_at, lines, split_byte_order_mark, without_line_end};
 
 /// A replacement of whole lines.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct LineChange {
     /// The number of the first line to replace, counted from 1. If `line_count` is 0, the new lines are inserted above
     /// this line.

@@ -336,7 +336,7 @@ impl Serialize for OtherRecords<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut map = serializer.serialize_map(None)?;
         for record in self.0.iter().filter(|record| record.name != DataRecord::WITNESS) {
-            map.serialize_entry(record.name, &record.json)?;
+            map.serialize_entry(&record.name, &record.json)?;
         }
         map.end()
     }
@@ -410,7 +410,7 @@ impl<'f> FixRecord<'f> {
     /// Converts a fix to its JSON record. Returns `None` if the new lines are not valid Unicode, which JSON requires.
     fn new(fix: &'f Fix) -> Option<Self> {
         let changes = fix.changes.iter().map(ChangeRecord::new).collect::<Option<_>>()?;
-        Some(FixRecord { description: fix.description, is_safe: fix.safe_changes.is_some(), changes })
+        Some(FixRecord { description: &fix.description, is_safe: fix.safe_changes.is_some(), changes })
     }
 }
 

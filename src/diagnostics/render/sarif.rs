@@ -231,7 +231,7 @@ fn sarif_fix(root: &Path, texts: Option<&SourceTexts>, path: &Path, fix: &Fix) -
     let text = texts.and_then(|texts| texts.find_by_path(path));
     let replacements = fix.changes.iter().map(|change| replacement(text, change)).collect::<Option<_>>()?;
     let changes = ArtifactChange { artifact_location: artifact(root, path), replacements };
-    Some(SarifFix { description: message(fix.description.to_owned()), artifact_changes: [changes] })
+    Some(SarifFix { description: message(fix.description.clone()), artifact_changes: [changes] })
 }
 
 fn code_fix(root: &Path, suggestion: &Suggestion) -> SarifFix {

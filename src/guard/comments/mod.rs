@@ -232,8 +232,8 @@ fn update_findings(update: &RegionUpdate) -> Vec<Finding> {
         match (&text.location.lines, is_edited) {
             (Some(lines), true) => {
                 let changes = vec![lines.replacement(&text.text)];
-                finding.fix =
-                    SPECIFICATION_OUT_OF_DATE.fix.map(|description| Fix { description, changes, safe_changes: None });
+                let description = SPECIFICATION_OUT_OF_DATE.fix.map(str::to_owned);
+                finding.fix = description.map(|description| Fix { description, changes, safe_changes: None });
             }
             _ if is_editable(text) => {
                 finding.add_remark("No automatic fix: another comment would have to change too, and cannot be edited");

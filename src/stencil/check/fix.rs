@@ -63,7 +63,7 @@ pub(super) fn attach_fixes(input: CheckInput<'_>, request: CheckRequest<'_>, fin
         {
             let safe_changes = finding.rule.is_fix_safe.then(|| changes(&safe_edits));
             let changes = changes(&all_edits);
-            finding.fix = (!changes.is_empty()).then_some(Fix { description, changes, safe_changes });
+            finding.fix = (!changes.is_empty()).then(|| Fix { description: description.into(), changes, safe_changes });
         }
     }
 }
@@ -131,7 +131,7 @@ fn editable_lines(tree: &Tree, text: &SpecificationText) -> Option<CommentLines>
 
 /// Returns a fix that is safe to apply without any other fix.
 fn safe_fix(rule: &Rule, change: LineChange) -> Option<Fix> {
-    Some(Fix { description: rule.fix?, safe_changes: Some(vec![change.clone()]), changes: vec![change] })
+    Some(Fix { description: rule.fix?.into(), safe_changes: Some(vec![change.clone()]), changes: vec![change] })
 }
 
 /// Returns the fix for an old spelling (S017) in the declaration of a region variable.

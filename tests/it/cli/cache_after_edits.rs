@@ -332,6 +332,22 @@ fn a_result_depends_on_a_file_that_mentions_a_weight_only_if_the_file_changes_it
 }
 
 #[test]
+fn a_finding_is_stored_with_its_fix_and_its_witness() {
+    let project = stencil_project();
+    project.replace("apart.f90", "a(i+1) - a(i)", "max(a(i+2), a(i))");
+    project.run(&["infer", "--update"], "off");
+    project.replace("apart.f90", "a(i+2)", "a(i+3)");
+    let arguments = ["check", "--format", "json"];
+    project.run(&arguments, "off");
+
+    let log = project.run(&arguments, "debug").1;
+    assert!(!log.contains("not in the cache"), "{log}");
+    let document: serde_json::Value = serde_json::from_str(&project.compare(&arguments, "")).unwrap();
+    let finding = &document["findings"][0];
+    assert!(finding["fix"].is_object() && finding["witness"].is_object(), "{document}");
+}
+
+#[test]
 fn the_stencil_commands_store_new_results_only_for_an_edited_file() {
     let project = stencil_project();
     project.replace("apart.f90", "a(i+1)", "a(i+3)");
@@ -410,13 +426,14 @@ mod long {
             for _ in 0..count {
                 history += &(self.edit(&sources, &mut random) + "\n");
                 outputs.push(self.compare_stencils(&history));
-                let commands: [&[&str]; 4] = [
+                let commands: [&[&str]; 5] = [
+                    &["check", "--require", "--format", "json"],
                     &["infer", "--report", "--why"],
                     &["check", "--since", "HEAD"],
                     &["guard", "--same-stencils"],
                     &["guard", "--diff", "--fix-code"],
                 ];
-                self.compare(commands[random.below(4) as usize], &history);
+                self.compare(commands[random.below(5) as usize], &history);
                 if random.chance(30) {
                     history += "all restored\n";
                     git(&self.folder, "code", &["checkout", "--quiet", "."], "");

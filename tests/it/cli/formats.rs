@@ -62,7 +62,7 @@ fn full_finding(path: &Path) -> Finding {
     finding.add_record("more", &[1, 2]);
     finding.suggestions = vec![Suggestion { location: location(path, 6, (37, 46)), replacement: "a(i+1, j)".into() }];
     finding.fix = Some(Fix {
-        description: "Replace the specification by the inferred one",
+        description: "Replace the specification by the inferred one".into(),
         changes: vec![LineChange {
             first_line: 5,
             line_count: 1,

@@ -15,7 +15,7 @@ fn nasty() -> Vec<Case> {
     finding.message = "Wrong \0\u{1b}[31m\r\n::error::\u{7}\u{fffe}]]> & <b> \"quoted\" \u{1f600}".into();
     finding.notes = vec![Note::Remark("\u{85}\u{2028}{0} [text](1)".into()), Note::Remark(String::new())];
     let change = LineChange { first_line: 1, line_count: 0, lines: vec![b"\xff\xfe".to_vec()] };
-    finding.fix = Some(Fix { description: "Replace", changes: vec![change], safe_changes: None });
+    finding.fix = Some(Fix { description: "Replace".into(), changes: vec![change], safe_changes: None });
     let texts = Some(SourceTexts::new(&path, b"\xff\xfe\r\n\0\r\n".to_vec()));
     vec![Case { path, texts, findings: vec![finding.clone(), finding] }]
 }
