@@ -184,7 +184,7 @@ impl<'s> FragmentSearch<'s> {
         own_modules.iter().all(|module| !self.is_used(module)).then_some(hosts)
     }
 
-    /// Like [`FragmentSearch::classify_sources`], but parses a host only if it or one of its included files has changed.
+    /// Like [`FragmentSearch::classify_sources`], but parses a host only if it or an included file has changed.
     fn compiled_sources(&self, host: &Path) -> Arc<FxHashMap<PathBuf, IncludedAs>> {
         let classify = || self.classify_sources(host);
         let load = || self.cache.as_ref().map_or_else(classify, |cache| cache.get_or_compute_for(host, &classify));
