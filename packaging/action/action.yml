@@ -27,13 +27,6 @@ runs:
         python3 -m venv "$RUNNER_TEMP/camfort-rs"
         "$RUNNER_TEMP/camfort-rs/bin/pip" install --quiet "$INSTALL"
         echo "$RUNNER_TEMP/camfort-rs/bin" >> "$GITHUB_PATH"
-    - name: Restore the cache
-      id: cache
-      uses: actions/cache/restore@v4
-      with:
-        path: ~/.cache/camfort-rs
-        key: camfort-rs-${{ runner.os }}-${{ github.job }}-${{ github.sha }}
-        restore-keys: camfort-rs-${{ runner.os }}-${{ github.job }}-
     - name: Verify the stencils
       shell: bash
       env:
@@ -60,9 +53,3 @@ runs:
         BASE: ${{ inputs.base }}
         PATHS: ${{ inputs.paths }}
       run: camfort-rs lint --since "$BASE" --format github $PATHS
-    - name: Save the cache
-      if: ${{ !cancelled() && steps.cache.outputs.cache-hit != 'true' }}
-      uses: actions/cache/save@v4
-      with:
-        path: ~/.cache/camfort-rs
-        key: ${{ steps.cache.outputs.cache-primary-key }}
