@@ -3,6 +3,7 @@
 
 Runs two binaries on each code and prints, by command and rule, the findings, specifications and requirements that
 appeared or disappeared. A finding is identified by its rule, severity, file and line, so rewording it is not a change.
+Each code also gets a line with the CPU time of both binaries, without the cache.
 
 The findings of NEW are also compared with the reviewed findings in shapes_verdicts.tsv. It is a failure if a reviewed
 defect (`bug`) is not reported as an error or a warning, or if a reviewed false finding (`false`) is. A fault that OLD
@@ -15,6 +16,7 @@ import collections
 import csv
 import json
 import os
+import resource
 import subprocess
 import sys
 from pathlib import Path
@@ -60,7 +62,7 @@ def has_command(binary, command):
 def run(binary, command, folder, jobs):
     """Returns the results of one command on the code in `folder`."""
     # Without --isolated, a package in target/corpus would use the modules of this repository's fixtures.
-    arguments = [binary, command, *COMMANDS[command], "--format", "json", "--isolated", "--quiet", "."]
+    arguments = [binary, command, *COMMANDS[command], "--format", "json", "--isolated", "--no-cache", "--quiet", "."]
     if jobs:
         arguments += ["--jobs", str(jobs)]
     done = subprocess.run(arguments, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True)
@@ -92,22 +94,30 @@ def location(record):
     return os.path.normpath(record["span"].get("path", record["path"])), record["span"]["start"]["line"]
 
 
+def cpu_seconds():
+    """Returns the CPU time of all child processes that have ended."""
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
 def run_commands(binary, label, folder, options):
-    """Returns the results of each command, and a message for each command that failed.
+    """Returns the results and the CPU seconds of each command, and a message for each command that failed.
 
     A command that the binary lacks has no results. A command that failed is missing from the results.
     """
-    results, failures = {}, []
+    results, seconds, failures = {}, {}, []
     for command in options.commands:
         if not has_command(binary, command):
             print(f"  {label} has no command '{command}'")
             results[command] = []
             continue
         try:
+            start = cpu_seconds()
             results[command] = run(binary, command, folder, options.jobs)
+            seconds[command] = cpu_seconds() - start
         except RunFailed as problem:
             failures.append(f"'{command}' of {label} failed: {problem}")
-    return results, failures
+    return results, seconds, failures
 
 
 # ---- OLD against NEW -------------------------------------------------------------------------------------------------
@@ -142,6 +152,13 @@ def print_changes(command, old, new, limit):
                 print(f"    {sign} {result}")
             if len(shown) < len(results):
                 print(f"    {sign} and {len(results) - len(shown)} more")
+
+
+def print_times(old, new):
+    """Prints the CPU seconds of each command that both binaries completed, and the ratio of NEW to OLD."""
+    commands = [command for command in new if old.get(command)]
+    times = (f"{name} {new[name]:.1f} s against {old[name]:.1f} ({new[name] / old[name]:.2f})" for name in commands)
+    print("  CPU time of NEW against OLD:", ", ".join(times))
 
 
 # ---- NEW against the reviewed findings -------------------------------------------------------------------------------
@@ -183,15 +200,16 @@ def faults(results, verdicts, require_review):
 
 def compare(folder, verdicts, options):
     """Prints the comparison for one code, and returns the number of failures."""
-    new, failures = run_commands(options.new, "NEW", folder, options)
+    new, new_seconds, failures = run_commands(options.new, "NEW", folder, options)
     old = None
     if options.old:
-        old, failures_of_old = run_commands(options.old, "OLD", folder, options)
+        old, old_seconds, failures_of_old = run_commands(options.old, "OLD", folder, options)
         for message in failures_of_old:
             print(f"  {message}")
         for command in options.commands:
             if command in old and command in new:
                 print_changes(command, old[command], new[command], options.limit)
+        print_times(old_seconds, new_seconds)
     if any(command in new for command in REVIEWED_COMMANDS):
         print(f"  reviewed findings: {len(verdicts)}")
         # A run that failed says nothing about the faults of OLD.

@@ -81,6 +81,9 @@ class Diff(ToolTest):
         twin = self.variant("twin", 'exec "$real" "$@"')
         self.expect(self.diff(twin, self.binary, "false"), 0, "as with OLD, reviewed false", "shapes: no change")
 
+    def test_the_times_of_both_binaries_are_reported(self):
+        self.expect(self.diff(self.blind, self.binary), 0, "CPU time of NEW against OLD: lint ")
+
     def test_a_single_binary_is_compared_with_the_verdicts(self):
         self.expect(self.diff("-", self.binary, "bug"), 0)
         self.expect(self.diff("-", self.binary, "false"), 1, "FAILURE: reviewed false")
