@@ -11,7 +11,7 @@ use camfort_diagnostics::baseline::{Baseline, BaselineError, DEFAULT_FILE, Known
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Levels, Rule, Severity, edit, paths};
 use camfort_project::workspace::revision::{self, Revision};
-use camfort_project::workspace::{FileView, SourceRoots, files};
+use camfort_project::workspace::{FileView, Files, SourceRoots, files};
 use camfort_source::SourceTexts;
 use clap::Args;
 
@@ -53,7 +53,7 @@ impl BaselineArguments {
             ensure!(is_default, "cannot read the baseline '{}': --write-baseline creates it", file.display());
             return Ok(None);
         }
-        BaselineUse::open(file, self.write_baseline, current_text).map(Some)
+        BaselineUse::open(file, &settings.source.files, self.write_baseline, current_text).map(Some)
     }
 }
 
@@ -71,6 +71,8 @@ pub(super) fn default_file(named_paths: &[PathBuf], roots: &SourceRoots) -> Opti
 #[derive(Debug)]
 pub(super) struct BaselineUse {
     file: PathBuf,
+    /// The snapshot of the sources.
+    files: Files,
     pub is_to_be_written: bool,
     pub known: Baseline,
     current: Mutex<CurrentFindings>,
@@ -86,7 +88,12 @@ struct CurrentFindings {
 
 impl BaselineUse {
     /// Reads a baseline from its file, or from the `current_text` that replaces that file.
-    fn open(file: &Path, is_to_be_written: bool, current_text: Option<io::Result<Vec<u8>>>) -> anyhow::Result<Self> {
+    fn open(
+        file: &Path,
+        sources: &Files,
+        is_to_be_written: bool,
+        current_text: Option<io::Result<Vec<u8>>>,
+    ) -> anyhow::Result<Self> {
         let (directory, name) = (paths::normalised(&file.join("..")), file.display());
         // Reading the old file first also keeps a configuration from having any other file overwritten.
         let baseline = match current_text {
@@ -101,12 +108,22 @@ impl BaselineUse {
                 let should_keep = |line: &&str| !(is_to_be_written && line.starts_with(['<', '|', '=', '>']));
                 let text = String::from_iter(text.split_inclusive('\n').filter(should_keep));
                 match Baseline::parse(&text, &directory) {
-                    Err(BaselineError::OtherVersion) if is_to_be_written => Baseline::new(&directory),
+                    Err(BaselineError::OtherVersion) if is_to_be_written => {
+                        let lines = text.split_inclusive('\n').skip(1);
+                        let comments = String::from_iter(lines.filter(|line| line.starts_with('#')));
+                        Baseline::parse(&(Baseline::new(&directory).text() + &comments), &directory)?
+                    }
                     result => result.with_context(|| format!("'{name}'"))?,
                 }
             }
         };
-        Ok(BaselineUse { file: file.to_path_buf(), is_to_be_written, known: baseline, current: Mutex::default() })
+        Ok(BaselineUse {
+            file: file.to_path_buf(),
+            files: sources.clone(),
+            is_to_be_written,
+            known: baseline,
+            current: Mutex::default(),
+        })
     }
 
     /// Removes the known findings of a file, or records all its findings if the baseline is to be written.
@@ -158,7 +175,7 @@ impl BaselineUse {
     /// least the severity `failing`.
     pub(super) fn accepts_change(&self, texts: &SourceTexts, finding: &Finding, failing: Severity) -> bool {
         let entry = self.known.entries_for(texts, std::slice::from_ref(finding)).remove(0);
-        let known_entry = self.known.entry_hiding(&entry, &|path| files::read(path).ok());
+        let known_entry = self.known.entry_hiding(&entry, &|path| self.files.read(path).ok());
         let mut current_run = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         match known_entry {
             Some(_) if self.is_to_be_written => {}

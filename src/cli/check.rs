@@ -2,7 +2,7 @@
 //! turned off or already known, and apply fixes.
 
 use camfort_diagnostics::counts::{Additive, counted};
-use camfort_diagnostics::{Contents, Finding, Report, Severity, edit, rules};
+use camfort_diagnostics::{Contents, Finding, RenderedFile, Report, Severity, rules};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::FileView;
 use camfort_project::workspace::discovery::Submodules;
@@ -18,6 +18,7 @@ use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::fixing::{FileFixes, FixScope};
 use super::flags::Flags;
 use super::narrowing::{FindingFilter, NarrowingArguments};
+use super::plan::{Destination, FileEdit};
 use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
 use super::summary::{Summary, joined_clauses};
@@ -64,30 +65,12 @@ pub(super) struct CheckArguments {
     pub output_options: OutputArguments,
 }
 
-/// Whether fixes are applied or only reported.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum CheckMode {
-    Report,
-    Edit(FixDestination),
-}
-
-/// The destination of the fixed text.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum FixDestination {
-    /// The change is applied and shown, and the remaining findings are reported.
-    InPlace,
-    /// The change is only printed, as a diff.
-    Diff,
-    /// The fixed text of standard input is printed, and the remaining findings are reported.
-    Filter,
-}
-
 /// The behaviour in which `check` and `lint` differ.
 pub(super) trait FindingCommand: Sync {
     /// The analysis that produces the findings.
     type Analysis: Analysis<Options: Clone, Outcome: Send>;
     /// The counts that the summary at the end of a run reports.
-    type Counts: Additive;
+    type Counts: Additive + Sync;
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
     /// Lets the command change the default output settings.
     fn adjust_output(&self, settings: &mut OutputSettings, options: &OutputArguments);
@@ -188,19 +171,19 @@ fn explain_omitted_fixes(view: &FileView<'_>, findings: &mut [Finding]) {
     }
 }
 
-/// The findings of a file that are to be reported, and its counts.
-struct CheckedFile<C> {
+/// A text of a file, with the findings that are to be reported and its counts.
+struct CheckedFile<'p, C> {
+    view: FileView<'p>,
     findings: Vec<Finding>,
     counts: C,
 }
 
-/// The fixed text of a file, and the findings that remain in it.
-type FixedFile<'p, C> = (FileView<'p>, CheckedFile<C>);
+/// The edit that fixes a file, and the fixed text unless that is the same.
+type FixedFile<'p, C> = (FileEdit<C>, Option<CheckedFile<'p, C>>);
 
 /// The task that is run on each file.
 #[derive(Debug)]
 struct CheckTask<C> {
-    mode: CheckMode,
     fix_scope: FixScope,
     checker: C,
     edit_checker: EditChecker,
@@ -216,33 +199,18 @@ impl<C: FindingCommand> CheckTask<C> {
     /// Builds the task from the arguments. It is an error if they contradict each other.
     fn new(checker: C, arguments: &CheckArguments, settings: &Settings) -> anyhow::Result<Self> {
         let from_stdin = arguments.paths.reads_stdin()?;
-        let mode = match (arguments.diff, arguments.fix) {
-            (true, _) => CheckMode::Edit(FixDestination::Diff),
-            (false, true) if from_stdin => CheckMode::Edit(FixDestination::Filter),
-            (false, true) => CheckMode::Edit(FixDestination::InPlace),
-            (false, false) => CheckMode::Report,
+        let destination = match Destination::for_fixes(arguments.diff, arguments.fix, settings.format) {
+            Destination::InPlace { .. } if from_stdin => Destination::StandardOutput,
+            destination => destination,
         };
-        let prints_data = matches!(mode, CheckMode::Edit(FixDestination::Diff | FixDestination::Filter));
-        let writes_files = mode == CheckMode::Edit(FixDestination::InPlace);
         let options = &arguments.output_options;
-        let contents = Contents::Findings;
-        let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)?;
-        output_settings.syntax.take_if(|_| mode == CheckMode::Edit(FixDestination::Filter));
+        let mut output_settings = OutputSettings::new(options, settings, Contents::Findings, destination)?;
         checker.adjust_output(&mut output_settings, options);
         let fix_scope = if arguments.fix_code { FixScope::Code } else { FixScope::Safe };
         let lists_reading_problems = output_settings.output.gaps.is_listed || !options.select.is_empty();
         let (require, submodules) = (settings.require, Submodules::new(&arguments.paths.named_paths()));
         let edit_checker = EditChecker::new(&settings.stencils);
-        Ok(CheckTask {
-            mode,
-            fix_scope,
-            checker,
-            edit_checker,
-            lists_reading_problems,
-            require,
-            submodules,
-            output_settings,
-        })
+        Ok(CheckTask { fix_scope, checker, edit_checker, lists_reading_problems, require, submodules, output_settings })
     }
 
     /// Returns whether parsing the inactive branches of a file could not add a finding that the user would see.
@@ -255,17 +223,15 @@ impl<C: FindingCommand> CheckTask<C> {
     }
 
     /// Returns the findings to report for a file.
-    fn analyse(
+    fn analyse<'p>(
         &self,
         session: &Session<'_, C::Analysis>,
-        view: &FileView<'_>,
+        view: &FileView<'p>,
         filter: &FindingFilter<'_, C::Analysis>,
-    ) -> CheckedFile<C::Counts> {
-        if self.can_omit_branches(view) {
-            view.omit_further_configurations();
-        }
+    ) -> CheckedFile<'p, C::Counts> {
+        let view = &if self.can_omit_branches(view) { view.without_further_configurations() } else { view.clone() };
         let (findings, counts) = self.checker.analyse(session, view);
-        let mut result = CheckedFile { findings, counts };
+        let mut result = CheckedFile { view: view.clone(), findings, counts };
         // `infer` writes no comments into a submodule.
         result.findings.retain(|finding| {
             finding.rule != &MISSING_SPECIFICATION || self.submodules.containing(&finding.location.path).is_none()
@@ -281,59 +247,49 @@ impl<C: FindingCommand> CheckTask<C> {
         result
     }
 
-    /// Applies the fixes to a file. Returns the findings that remain in the fixed text, if they are to be reported.
+    /// Plans the fixes of a file.
     fn fix<'p>(
         &self,
-        destination: FixDestination,
-        session: &Session<'p, C::Analysis>,
+        session: &Session<'_, C::Analysis>,
         filter: &FindingFilter<'_, C::Analysis>,
-        view: &FileView<'_>,
-        result: &CheckedFile<C::Counts>,
-        outcome: &mut FileOutcome<C::Counts>,
-    ) -> anyhow::Result<Option<FixedFile<'p, C::Counts>>> {
-        let (path, bytes) = (view.path(), view.bytes());
-        let check = |text: &[u8]| self.checker.analyse(session, &session.project().view(path, text)).0;
-        let mut latest_fix: Option<FixedFile<'p, C::Counts>> = None;
+        original: &CheckedFile<'p, C::Counts>,
+    ) -> anyhow::Result<FixedFile<'p, C::Counts>> {
+        let check = |text: &[u8]| self.checker.analyse(session, &original.view.with_text(text.to_vec())).0;
+        let mut edit = FileEdit::new(&original.view, original.view.shared_bytes().clone());
+        let mut fixed_file = None;
         let mut changed_lines = 0;
         for _ in 0..MAX_FIX_ROUNDS {
-            let (view, findings) = match &latest_fix {
-                Some((view, checked_file)) => (view, &checked_file.findings),
-                None => (view, &result.findings),
-            };
+            let CheckedFile { view, findings, .. } = fixed_file.as_ref().unwrap_or(original);
             let changes = FileFixes::new(self.fix_scope, view, findings, &self.edit_checker, &check);
             if changes.lines.is_empty() {
                 break;
             }
-            let fixed_view = session.project().view(path, changes.applied_to(view, &self.edit_checker)?);
-            let rechecked_file = self.analyse(session, &fixed_view, filter);
-            changes.verify_progress(&fixed_view, &rechecked_file.findings)?;
+            let rechecked_file =
+                self.analyse(session, &view.with_text(changes.applied_to(view, &self.edit_checker)?), filter);
+            changes.verify_progress(&rechecked_file.view, &rechecked_file.findings)?;
             changed_lines += changes.lines.len();
-            latest_fix = Some((fixed_view, rechecked_file));
+            edit.new = rechecked_file.view.shared_bytes().clone();
+            edit.changes_code |= changes.repairs_code;
+            fixed_file = Some(rechecked_file);
             if !changes.has_deferred_repairs {
                 break;
             }
         }
-        let Some((fixed_view, rechecked_file)) = latest_fix else {
-            if destination == FixDestination::Filter {
-                outcome.diff_or_text = bytes.to_vec();
-            }
-            return Ok(None);
-        };
-        let fixed_text = fixed_view.bytes().to_vec();
-        // Write first, so that a change that fails is not reported.
-        if destination == FixDestination::InPlace {
-            edit::write_atomically(path, bytes, &fixed_text)?;
+        if self.output_settings.verbose && changed_lines > 0 {
+            edit.notes.push(format!("{}: {}", edit.path.display(), counted(changed_lines, "change")));
         }
-        outcome.summary.changed_files = 1;
-        if self.output_settings.verbose {
-            outcome.notes.push(format!("{}: {}", path.display(), counted(changed_lines, "change")));
+        Ok((edit, fixed_file))
+    }
+
+    fn render(&self, file: CheckedFile<'_, C::Counts>) -> (RenderedFile, Summary<C::Counts>) {
+        let CheckedFile { ref view, mut findings, counts } = file;
+        if self.output_settings.destination != Destination::Nowhere {
+            explain_omitted_fixes(view, &mut findings);
         }
-        if destination == FixDestination::Filter {
-            outcome.diff_or_text = fixed_text;
-        } else if destination == FixDestination::Diff || self.output_settings.output.format.is_human_readable() {
-            outcome.diff_or_text = edit::unified_diff(path, bytes, &fixed_text);
-        }
-        Ok((destination != FixDestination::Diff).then_some((fixed_view, rechecked_file)))
+        let summary = Summary::new(view, counts);
+        let findings = self.checker.prepare_for_printing(view, findings);
+        let report = Report::from_findings(view.path(), Some(view.all_texts()), findings);
+        (self.output_settings.output.render(report), summary)
     }
 }
 
@@ -352,24 +308,25 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         filter: &FindingFilter<'_, C::Analysis>,
     ) -> FileOutcome<C::Counts> {
         let mut outcome = FileOutcome::default();
-        let result = self.analyse(session, view, filter);
-        let mut left = None;
-        if let CheckMode::Edit(destination) = self.mode {
-            match self.fix(destination, session, filter, view, &result, &mut outcome) {
-                Ok(fixed_file) => left = fixed_file,
+        let original = self.analyse(session, view, filter);
+        let destination = &self.output_settings.destination;
+        let mut fixed_file = None;
+        if *destination != Destination::Nowhere {
+            match self.fix(session, filter, &original) {
+                Ok((edit, result)) => {
+                    outcome.edits.push(edit);
+                    // With `--diff`, the findings are still in the file.
+                    fixed_file = result.filter(|_| *destination != Destination::Diff);
+                }
                 Err(error) => outcome.failures.push(format!("{error:#}")),
             }
         }
-        let (fixed_view, rechecked_file) = left.unzip();
-        let view = fixed_view.as_ref().unwrap_or(view);
-        let CheckedFile { mut findings, counts } = rechecked_file.unwrap_or(result);
-        if self.mode != CheckMode::Report {
-            explain_omitted_fixes(view, &mut findings);
+
+        let mut rendered = self.render(original);
+        if let Some(fixed_file) = fixed_file {
+            outcome.unedited = Some(std::mem::replace(&mut rendered, self.render(fixed_file)));
         }
-        outcome.summary.add(&Summary::new(view, counts));
-        let findings = self.checker.prepare_for_printing(view, findings);
-        let report = Report::from_findings(view.path(), Some(view.all_texts()), findings);
-        outcome.report = self.output_settings.output.render(report);
+        (outcome.report, outcome.summary) = rendered;
         outcome
     }
 
@@ -383,15 +340,15 @@ impl<C: FindingCommand> Task for CheckTask<C> {
 
     fn closing_text(&self, summary: &Summary<C::Counts>, has_failed: bool) -> String {
         let files = counted(summary.changed_files, "file");
-        let edits = match self.mode {
-            CheckMode::Report | CheckMode::Edit(FixDestination::Filter) => String::new(),
-            CheckMode::Edit(_) if summary.changed_files == 0 && has_failed => String::new(),
-            CheckMode::Edit(_) if summary.changed_files == 0 && self.fix_scope == FixScope::Safe => {
+        let edits = match self.output_settings.destination {
+            Destination::Nowhere | Destination::StandardOutput => String::new(),
+            _ if summary.changed_files == 0 && has_failed => String::new(),
+            _ if summary.changed_files == 0 && self.fix_scope == FixScope::Safe => {
                 "nothing to fix safely in comments; --fix-code also corrects the code".to_owned()
             }
-            CheckMode::Edit(_) if summary.changed_files == 0 => "nothing to fix".to_owned(),
-            CheckMode::Edit(FixDestination::InPlace) => format!("{files} fixed"),
-            CheckMode::Edit(FixDestination::Diff) => format!("{files} would be fixed"),
+            _ if summary.changed_files == 0 => "nothing to fix".to_owned(),
+            Destination::Diff => format!("{files} would be fixed"),
+            Destination::InPlace { .. } | Destination::Copies(_) => format!("{files} fixed"),
         };
         let mut lines = vec![joined_clauses([self.checker.summary_text(summary, &self.output_settings), edits])];
         lines.extend(self.checker.advice(summary, &self.output_settings));

@@ -7,8 +7,8 @@ use anyhow::ensure;
 use camfort_diagnostics::edit::{self, LineChange};
 use camfort_diagnostics::{Finding, Location, Severity, Suggestion};
 use camfort_project::workspace::FileView;
-use camfort_source::LineColumn;
-use camfort_stencil::edits::{Edit, EditChecker, EditKind, RefusedEdit};
+use camfort_source::{LineColumn, SourceText};
+use camfort_stencil::edits::{EditChecker, EditKind, RefusedEdit};
 
 /// The kinds of fixes that are applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -29,7 +29,7 @@ pub(super) struct FileFixes {
     pub lines: Vec<LineChange>,
     /// The number of findings that the changes of comments should remove.
     comment_fixes: usize,
-    repairs_code: bool,
+    pub repairs_code: bool,
     /// Whether a repair was left out because it overlaps another. It may be possible in the edited text.
     pub has_deferred_repairs: bool,
 }
@@ -51,7 +51,7 @@ impl FileFixes {
         // A shorter region is not written into a comment that is wrong for another of its arrays.
         let comment_fixes = Vec::from_iter(comment_fixes(findings));
         let in_comments = accepted_by_bisection(&comment_fixes, |batch| {
-            checker.check(Edit::new(view, &with_fixes(view.bytes(), batch), EditKind::Comments)).is_ok()
+            checker.check(view, &with_fixes(view.bytes(), batch), EditKind::Comments).is_ok()
         });
         FileFixes {
             repairs_code: !in_code.is_empty(),
@@ -64,9 +64,11 @@ impl FileFixes {
     /// Collects the changes for some replacements, which must be in order and must not overlap. Those that would
     /// introduce an error are left out.
     pub(super) fn of_code(view: &FileView<'_>, repairs: &[&Suggestion], check: &Recheck<'_>) -> FileFixes {
+        let rules = LazyCell::new(|| view.line_rules());
+        let text = SourceText::new(view.path(), view.shared_bytes().clone());
         let proposed_lines: Vec<LineChange> = repairs
             .chunk_by(|left, right| left.location.end.line == right.location.start.line)
-            .filter_map(|line_repairs| edit::repaired_lines(&view.tree().source, line_repairs))
+            .filter_map(|line_repairs| rules.repaired_lines(&text, line_repairs))
             .collect();
         let lines = without_new_errors(view, &proposed_lines, check);
         FileFixes { repairs_code: !lines.is_empty(), lines, ..FileFixes::default() }
@@ -77,7 +79,7 @@ impl FileFixes {
         let edited_text = edit::apply_changes(view.bytes(), &self.lines);
         debug_assert!(edit::is_change_of(&edited_text, view.bytes(), &self.lines));
         let kind = if self.repairs_code { EditKind::Code } else { EditKind::CheckedComments };
-        checker.check(Edit::new(view, &edited_text, kind))?;
+        checker.check(view, &edited_text, kind)?;
         Ok(edited_text)
     }
 
@@ -120,7 +122,11 @@ fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck
         };
         let findings = check(&edit::apply_changes(view.bytes(), batch));
         let errors = findings.into_iter().filter(|finding| finding.severity == Severity::Error);
-        errors.map(|finding| (finding.location.path, old_line(finding.location.start.line), finding.message)).collect()
+        let identity = |Finding { location: Location { path, start, .. }, message, .. }| {
+            let is_edited = view.project().options().files.is_same_file(&path, view.path());
+            (path, if is_edited { old_line(start.line) } else { start.line }, message)
+        };
+        errors.map(identity).collect()
     };
     let original_errors = LazyCell::new(|| errors_in(&[]));
     accepted_by_bisection(lines, |batch| errors_in(batch).is_subset(&original_errors))

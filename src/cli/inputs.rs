@@ -21,6 +21,7 @@ use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::flags::Flags;
 use super::log_commands::StreamSyntax;
 use super::narrowing::FindingFilter;
+use super::plan::Destination;
 use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
 use super::summary::Summary;
@@ -113,7 +114,7 @@ impl Task for InputsTask {
         let mut outcome = FileOutcome { summary: Summary::new(view, ()), ..FileOutcome::default() };
         for plan in plans {
             if self.files.is_empty() && (self.is_json || self.output_settings.verbose || !reads_nothing(&plan)) {
-                outcome.diff_or_text.extend(self.plan_text(view.path(), &plan).into_bytes());
+                outcome.text += &self.plan_text(view.path(), &plan);
             } else {
                 self.plans.lock().unwrap_or_else(PoisonError::into_inner).push((view.path().to_path_buf(), plan));
             }
@@ -138,7 +139,7 @@ impl Task for InputsTask {
             (None, [(path, plan)]) => self.plan_text(path, plan),
             (None, _) => format!("{} programs read nothing\n", plans.len()),
         };
-        FileOutcome { diff_or_text: text.into_bytes(), ..FileOutcome::default() }
+        FileOutcome { text, ..FileOutcome::default() }
     }
 
     fn closing_text(&self, summary: &Summary<()>, has_failed: bool) -> String {
@@ -337,7 +338,7 @@ pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyho
         // A plan or a table is printed as it is, with nothing around it.
         settings.format = Format::Full;
     }
-    let mut output_settings = OutputSettings::new(output_options, &settings, Contents::Findings, false, false)?;
+    let mut output_settings = OutputSettings::new(output_options, &settings, Contents::Findings, Destination::Nowhere)?;
     if is_json || *namelists == Some(ReferenceFormat::Schema) {
         output_settings.syntax = Some(StreamSyntax::Json);
     }

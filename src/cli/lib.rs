@@ -33,6 +33,7 @@ mod log_commands;
 mod man;
 mod merge;
 mod narrowing;
+mod plan;
 mod process;
 mod progress;
 mod requires;

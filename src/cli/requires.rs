@@ -20,6 +20,7 @@ use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::flags::Flags;
 use super::log_commands::StreamSyntax;
 use super::narrowing::{FindingFilter, NarrowingArguments};
+use super::plan::Destination;
 use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
 use super::summary::Summary;
@@ -141,7 +142,8 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     flags.primary_only |= !*schema;
     let settings: Settings = narrowing.load_settings(&paths.named_paths(), flags, &source.config)?;
     let contents = Contents::Entries(RequirementsEntry::NAME);
-    let mut output_settings = OutputSettings::new(output_options, &settings, contents, *schema, false)?;
+    let destination = if *schema { Destination::StandardOutput } else { Destination::Nowhere };
+    let mut output_settings = OutputSettings::new(output_options, &settings, contents, destination)?;
     if *schema {
         output_settings.syntax = Some(StreamSyntax::Json);
     }

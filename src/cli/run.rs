@@ -1,8 +1,8 @@
 //! The runner that all analysis commands share.
 //!
 //! [`run`] finds the files, indexes their modules, and runs a [`Task`] on them in parallel. It prints the results in
-//! path order and returns the exit status. The result of a file is a [`FileOutcome`], which contains only text and
-//! counts, so little memory is needed while it waits to be printed.
+//! path order, carries out the [plan](super::plan) of their edits, and returns the exit status. The result of a file is
+//! a [`FileOutcome`], which contains only text and counts, so little memory is needed while it waits to be printed.
 
 use std::cell::LazyCell;
 use std::io::{self, Read};
@@ -29,6 +29,7 @@ use super::caching::RunCache;
 use super::flags::Flags;
 use super::log_commands::StreamSyntax;
 use super::narrowing::{FindingFilter, KnownFindings};
+use super::plan::{Destination, EditPlan, FileEdit, PlanResult, refuse_clashes};
 use super::progress::Progress;
 use super::run_sources::{RunSources, add_new_paths};
 use super::settings::{ExitSettings, Settings};
@@ -41,10 +42,10 @@ pub(super) trait Task: Sync {
     /// The analysis that the task runs.
     type Analysis: Analysis<Options: Clone, Outcome: Send>;
     /// The counts that the task produces for a file.
-    type Counts: Additive;
+    type Counts: Additive + Sync;
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
-    /// Analyses a file, and does the command's work on it, such as editing it. A task that has
-    /// `--baseline` and `--since` passes its findings through `filter`.
+    /// Analyses a file, and plans its edits. A task that has `--baseline` and `--since` passes its findings
+    /// through `filter`.
     fn process_file(
         &self,
         session: &Session<'_, Self::Analysis>,
@@ -52,32 +53,23 @@ pub(super) trait Task: Sync {
         filter: &FindingFilter<'_, Self::Analysis>,
     ) -> FileOutcome<Self::Counts>;
     fn output_settings(&self) -> &OutputSettings;
-    /// Returns the directory to which the run writes, which discovery must skip.
-    fn output_directory(&self) -> Option<&Path> {
-        None
-    }
     /// Removes the discovered files that the task leaves alone. They still supply their modules.
     fn select_files(&self, _discovery: &mut DiscoveredFiles) {}
     /// Returns whether the run fails if it finds no file.
     fn needs_files(&self) -> bool {
         false
     }
-    /// Inspects the discovered files before any work is done. An error stops the run.
-    fn inspect_files(&self, _files: &[PathBuf]) -> anyhow::Result<()> {
-        Ok(())
-    }
     /// Lets the task edit the files in memory. Returns the new contents, which are then analysed instead.
     fn revise(&self, _driver: &Driver, _project: &Project, _files: &[PathBuf]) -> anyhow::Result<Option<Files>> {
         Ok(None)
     }
-    /// Lets the task preview its effect, and ask the user for approval, before any file is processed. An error stops
-    /// the run.
-    fn approve(
+    /// Adds the edits that belong to no single input file, and lets the user approve the plan. An error stops the run.
+    /// `has_failed` says whether a failure has been reported.
+    fn complete_plan(
         &self,
-        _driver: &Driver,
         _project: &Project,
-        _session: &Session<'_, Self::Analysis>,
-        _files: &[PathBuf],
+        _plan: &mut EditPlan<Self::Counts>,
+        _has_failed: bool,
     ) -> anyhow::Result<()> {
         Ok(())
     }
@@ -99,8 +91,12 @@ pub(super) struct FileOutcome<C> {
     /// The rendered findings of the file and, if requested, its specifications and the reasons for missing
     /// specifications.
     pub report: RenderedFile,
-    /// The diff, or the edited text of standard input. The bytes keep the encoding of the source file.
-    pub diff_or_text: Vec<u8>,
+    /// Text for standard output that precedes the report.
+    pub text: String,
+    /// The checked edits of the file and of the files that it includes.
+    pub edits: Vec<FileEdit<C>>,
+    /// The report and the counts that apply instead if the edits cannot be written.
+    pub unedited: Option<(RenderedFile, Summary<C>)>,
     /// The counts for the file, excluding the counts of findings, which are in `report`.
     pub summary: Summary<C>,
     /// Whether the file could not be read. The run has failed then, whatever the severity of the finding.
@@ -118,12 +114,9 @@ pub(super) struct OutputSettings {
     pub output: Output,
     /// The results that are reported in addition to findings.
     pub contents: Contents,
-    /// Whether standard output is reserved for the edited text or a diff.
-    pub prints_diff_or_text: bool,
+    pub destination: Destination,
     /// The syntax of standard output, or `None` if it is the edited text of standard input, which must stay exact.
     pub syntax: Option<StreamSyntax>,
-    /// Whether the command writes files. If so, the run continues even if standard output is closed.
-    pub writes_files: bool,
     /// Whether the name of each changed file is printed.
     pub verbose: bool,
 }
@@ -135,10 +128,10 @@ impl OutputSettings {
         options: &OutputArguments,
         settings: &Settings,
         contents: Contents,
-        prints_diff_or_text: bool,
-        writes_files: bool,
+        destination: Destination,
     ) -> anyhow::Result<Self> {
-        if prints_diff_or_text && !settings.format.is_human_readable() {
+        let is_output_reserved = destination.needs_standard_output();
+        if is_output_reserved && !settings.format.is_human_readable() {
             bail!("standard output would mix the findings with the edited text or the diff");
         }
         let lowest_severity = match (options.quiet, options.verbose) {
@@ -148,7 +141,7 @@ impl OutputSettings {
             (_, true) => Severity::Note,
             _ => Severity::Warning,
         };
-        let in_colour = match (prints_diff_or_text, &options.output_file) {
+        let in_colour = match (is_output_reserved, &options.output_file) {
             (true, _) => is_stderr_coloured(),
             (false, Some(_)) => false,
             (false, None) => is_stdout_coloured(),
@@ -166,8 +159,8 @@ impl OutputSettings {
             root,
             causes: Causes::default(),
         };
-        let syntax = Some(settings.format.into());
-        Ok(OutputSettings { output, contents, prints_diff_or_text, syntax, writes_files, verbose: options.verbose })
+        let syntax = (destination != Destination::StandardOutput).then(|| settings.format.into());
+        Ok(OutputSettings { output, contents, destination, syntax, verbose: options.verbose })
     }
 
     /// Leaves the problems in reading the source to the closing line. They are reported only in a file with a
@@ -181,7 +174,7 @@ impl OutputSettings {
     /// Prints a part of the report. It goes to standard error if standard output is reserved for a diff or for edited
     /// source text.
     pub(super) fn print(&self, report: &str, terminal: &mut Terminal) -> anyhow::Result<()> {
-        if self.prints_diff_or_text {
+        if self.destination.needs_standard_output() {
             terminal.print_to_stderr(report);
         } else {
             terminal.print(report.as_bytes())?;
@@ -229,11 +222,12 @@ pub(super) fn run<T: Task>(
         return Ok(Exit::Clean);
     }
     let known_findings = Arc::clone(&settings.known_findings);
-    terminal.set_output(options.output_file.as_deref(), task.output_settings().syntax)?;
+    terminal.set_output(options.output_file.as_deref(), task.output_settings().syntax, &settings.source.files)?;
     settings.report_warnings(terminal);
     let driver =
         Driver::new(options.jobs.or_else(|| T::Analysis::HAS_DEPENDENCIES.then(Driver::thread_count_with_spare)?))?;
-    let exclusions = settings.exclusions(task.output_directory())?;
+    let copies = task.output_settings().destination.folder_of_copies();
+    let exclusions = settings.exclusions(copies)?;
     let from_stdin = paths.reads_stdin()?;
     let mut discovery = match from_stdin {
         true => DiscoveredFiles { files: vec![paths.stdin_name().to_path_buf()], ..DiscoveredFiles::default() },
@@ -252,10 +246,11 @@ pub(super) fn run<T: Task>(
         return show_files(&discovery, terminal);
     }
     if from_stdin {
-        let (name, text) = (paths.stdin_name().to_path_buf(), read_standard_input()?);
-        settings.source.files = settings.source.files.with_overlay(move |path| (path == name).then(|| text.clone()));
+        settings.source.files = settings.source.files.with_texts([(paths.stdin_name(), read_standard_input()?)]);
     }
-    task.inspect_files(&discovery.files)?;
+    if let Some(folder) = copies {
+        refuse_clashes(folder, &discovery.files)?;
+    }
     settings.source.omission = T::Analysis::OMISSION;
     let cache = if paths.no_cache || from_stdin { RunCache::default() } else { RunCache::open(&settings) };
     settings.source.store = cache.store();
@@ -395,28 +390,61 @@ impl<T: Task> Run<'_, T> {
             .map(|project| Session::with_collector(Collector::parallel(project, driver, &mut || ()), task.options()));
         let filter = known_findings.filter(&task.output_settings().output.levels, base_session);
         let mut advance = progress.counter("analysing files", files.len());
-        progress.suspend(|| task.approve(driver, &project, &session, files))?;
+        let destination = &task.output_settings().destination;
+        let mut plan = EditPlan::new(&project.options().files);
+        let mut waiting_outcomes = Vec::new();
         let process = |_: &PathBuf, view: &FileView<'_>| task.process_file(&session, view, &filter);
         let interruption = driver.for_each_file(&project, files, PathBuf::as_path, process, |path, outcome| {
             advance();
-            let outcome = outcome.unwrap_or_else(|failure| failure_outcome(task, path, &failure));
+            let mut outcome = outcome.unwrap_or_else(|failure| failure_outcome(task, path, &failure));
+            outcome.edits.drain(..).for_each(|edit| plan.add(edit));
+            if outcome.unedited.is_some() || !waiting_outcomes.is_empty() {
+                waiting_outcomes.push((path.clone(), outcome));
+                return ControlFlow::Continue(());
+            }
             match progress.suspend(|| self.print(outcome)) {
-                Ok(()) if self.terminal.is_output_closed() && !task.output_settings().writes_files => {
-                    ControlFlow::Break(Ok(()))
-                }
+                Ok(()) if self.terminal.is_output_closed() && !destination.writes_files() => ControlFlow::Break(Ok(())),
                 Ok(()) => ControlFlow::Continue(()),
                 Err(error) => ControlFlow::Break(Err(error)),
             }
         });
         progress.finish();
         interruption.unwrap_or(Ok(()))?;
-        self.print(task.finish(&session))
+        self.print(task.finish(&session))?;
+        task.complete_plan(&project, &mut plan, self.failed)?;
+        let result = plan.carry_out(destination, driver, self.terminal)?;
+        self.print_edits(result, waiting_outcomes)
+    }
+
+    /// Prints the outcomes of the files that had to wait for the edits, and then the result of the edits.
+    fn print_edits(
+        &mut self,
+        PlanResult { edits, failures }: PlanResult<T::Counts>,
+        waiting_outcomes: Vec<(PathBuf, FileOutcome<T::Counts>)>,
+    ) -> anyhow::Result<()> {
+        for (path, mut outcome) in waiting_outcomes {
+            if let Some(unedited) = outcome.unedited.take()
+                && !failures.is_empty()
+                && edits.iter().all(|edit| edit.path != path)
+            {
+                (outcome.report, outcome.summary) = unedited;
+            }
+            self.print(outcome)?;
+        }
+
+        let mut outcome = FileOutcome::<T::Counts> { failures, ..FileOutcome::default() };
+        for edit in edits {
+            outcome.summary.changed_files += usize::from(edit.is_change());
+            outcome.summary.counts.add(&edit.counts);
+            outcome.notes.extend(edit.notes);
+        }
+        self.print(outcome)
     }
 
     fn print(&mut self, outcome: FileOutcome<T::Counts>) -> anyhow::Result<()> {
         let EmittedFile { text: report, findings } = self.document.add(outcome.report)?;
         findings.iter().for_each(|finding| self.summary.findings.add(finding));
-        self.terminal.print(&outcome.diff_or_text)?;
+        self.terminal.print(outcome.text.as_bytes())?;
         self.task.output_settings().print(&report, self.terminal)?;
         if self.task.output_settings().output.lowest_severity < Severity::Error {
             outcome.notes.iter().for_each(|note| self.terminal.note(&format!("note: {note}")));
@@ -441,7 +469,7 @@ impl<T: Task> Run<'_, T> {
         document.set_closing(&with_coverage);
         document.print_tail(|text| task.output_settings().print(text, terminal))?;
         // If the output was closed, the run may have ended early, and counts would mislead.
-        let is_complete = !terminal.is_output_closed() || task.output_settings().writes_files;
+        let is_complete = !terminal.is_output_closed() || task.output_settings().destination.writes_files();
         if is_complete && (options.statistics || (always_table && !options.quiet)) {
             terminal.print_to_stderr(&task.statistics_table(&summary));
         }

@@ -15,7 +15,7 @@ use camfort_project::program::FailureOptions;
 use camfort_project::program::data::StatedFact;
 use camfort_project::workspace::discovery::Exclusions;
 use camfort_project::workspace::revision::Revision;
-use camfort_project::workspace::{HeaderSearch, SourceOptions};
+use camfort_project::workspace::{Files, HeaderSearch, SourceOptions};
 use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions};
 use camfort_shapes::ShapeOptions;
 use camfort_stencil::infer::describe_reads;
@@ -104,7 +104,10 @@ impl Settings {
         flags: Flags,
         config_arguments: &[String],
     ) -> Settings {
-        Settings::load_from(Some(revision), named_paths, flags, config_arguments).unwrap_or_else(|_| self.clone())
+        match Settings::load_from(Some(revision), named_paths, flags, config_arguments) {
+            Ok(settings) => Settings { source: settings.source.with_new_search(self.source.files.clone()), ..settings },
+            Err(_) => self.clone(),
+        }
     }
 
     /// Like [`Settings::load`], but takes the configuration and the build description from a revision, if there is one.
@@ -134,7 +137,9 @@ impl Settings {
         let max_configurations = merge.max_configurations(flags.primary_only, config);
         let configured_exclusions = (directory.clone(), merge.exclusion_globs(&flags.exclude, config)?);
         let exclusions = Arc::new(Exclusions::new(&flags.exclude, &configured_exclusions, None, roots.clone())?);
-        let headers = HeaderSearch::new(&searched_directories(named_paths, &roots, flags.isolated), exclusions);
+        let files = Files::default();
+        let headers =
+            HeaderSearch::new(&searched_directories(named_paths, &roots, flags.isolated), exclusions, files.clone());
         let baseline = merge.path("baseline", flags.baseline, config.baseline.as_ref(), &roots)?;
         let baseline = baseline.or_else(|| baseline::default_file(named_paths, &roots));
         let paper = merge.switch("paper", flags.paper, &config.paper);
@@ -161,6 +166,7 @@ impl Settings {
             headers,
             max_configurations,
             roots,
+            files,
             ..SourceOptions::default()
         };
         Ok(Settings {

@@ -10,6 +10,7 @@ use clap::Args;
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::narrowing::{FindingFilter, NarrowingArguments};
+use super::plan::Destination;
 use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::summary::Summary;
 use super::terminal::Terminal;
@@ -87,7 +88,7 @@ pub(super) fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyho
     let flags = run::common_flags(paths, source, output_options);
     let settings = narrowing.load_settings(&paths.named_paths(), flags, &source.config)?;
     let options = ShapeOptions { report_possible: *possible, ..settings.shape_options() };
-    let mut output_settings = OutputSettings::new(output_options, &settings, Contents::Findings, false, false)?;
+    let mut output_settings = OutputSettings::new(output_options, &settings, Contents::Findings, Destination::Nowhere)?;
     output_settings.output.gaps.summarised_rules.extend(run::unselected_rules(rules::SYNTAX, output_options));
     let task = ShapesTask { options, output_settings };
     run::run(&task, settings, paths, output_options, false, terminal)

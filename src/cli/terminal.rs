@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
 use camfort_diagnostics::edit::NewFile;
+use camfort_diagnostics::paths;
 use camfort_diagnostics::render::quotation::printable;
-use camfort_project::workspace::discovery;
+use camfort_project::workspace::{Files, discovery};
 
 use super::log_commands::{EscapingWriter, StreamSyntax};
 
@@ -16,8 +17,8 @@ use super::log_commands::{EscapingWriter, StreamSyntax};
 #[derive(Debug)]
 pub(super) struct Terminal {
     output_closed: bool,
-    /// The file that replaces standard output.
-    output_file: Option<(PathBuf, NewFile)>,
+    /// The file that replaces standard output, with the snapshot whose files it must not replace.
+    output_file: Option<(PathBuf, NewFile, Files)>,
     /// The syntax of standard output, or `None` if it is written byte for byte.
     syntax: Option<StreamSyntax>,
 }
@@ -30,12 +31,19 @@ pub(super) fn report_path(option: Option<&Path>) -> Option<&Path> {
 /// Starts to write a report to a file. A slip such as `-o *.f90` must not replace a source.
 pub(super) fn begin_report(path: &Path) -> anyhow::Result<NewFile> {
     let file = NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()))?;
-    ensure!(
-        !(path.is_file() && discovery::is_fortran(path)),
-        "cannot write '{}': it is a Fortran source",
-        path.display()
-    );
+    let is_source = |path: &Path| discovery::is_fortran(path) || discovery::is_header(path);
+    ensure!(!path.is_file() || !is_source(path) && !is_source(&paths::canonical(path)), source_refusal(path));
     Ok(file)
+}
+
+/// Fails if a report would replace a file that the run has read. An included file may have any name.
+pub(super) fn refuse_source(path: &Path, sources: &Files) -> anyhow::Result<()> {
+    ensure!(!sources.has_read(path), source_refusal(path));
+    Ok(())
+}
+
+fn source_refusal(path: &Path) -> String {
+    format!("cannot write '{}': it is a Fortran source", path.display())
 }
 
 impl Terminal {
@@ -49,11 +57,16 @@ impl Terminal {
     /// # Errors
     ///
     /// When the file cannot be created, or is a Fortran source.
-    pub(super) fn set_output(&mut self, file: Option<&Path>, syntax: Option<StreamSyntax>) -> anyhow::Result<()> {
+    pub(super) fn set_output(
+        &mut self,
+        file: Option<&Path>,
+        syntax: Option<StreamSyntax>,
+        sources: &Files,
+    ) -> anyhow::Result<()> {
         self.syntax = syntax;
         if let Some(path) = report_path(file) {
             let new = begin_report(path)?;
-            self.output_file = Some((path.to_path_buf(), new));
+            self.output_file = Some((path.to_path_buf(), new, sources.clone()));
         }
         Ok(())
     }
@@ -62,12 +75,16 @@ impl Terminal {
     ///
     /// # Errors
     ///
-    /// If the file cannot be moved.
+    /// If the file cannot be moved, or has turned out to be a source.
     pub(super) fn finish(&mut self) -> anyhow::Result<()> {
-        match self.output_file.take() {
-            Some((path, file)) => file.finish().with_context(|| format!("cannot write '{}'", path.display())),
-            None => Ok(()),
-        }
+        self.check_output_file()?;
+        let Some((path, file, _)) = self.output_file.take() else { return Ok(()) };
+        file.finish().with_context(|| format!("cannot write '{}'", path.display()))
+    }
+
+    /// Fails if the file that replaces standard output has turned out to be a source.
+    pub(super) fn check_output_file(&self) -> anyhow::Result<()> {
+        self.output_file.as_ref().map_or(Ok(()), |(path, _, sources)| refuse_source(path, sources))
     }
 
     /// Returns whether standard output has been closed by its reader.
@@ -80,7 +97,7 @@ impl Terminal {
         if self.output_closed || bytes.is_empty() {
             return Ok(());
         }
-        if let Some((_, file)) = &mut self.output_file {
+        if let Some((_, file, _)) = &mut self.output_file {
             return file.write_all(bytes);
         }
         let escaped_bytes = self.syntax.map_or(Cow::Borrowed(bytes), |syntax| syntax.escape(bytes));

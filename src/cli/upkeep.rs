@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, OnceLock};
 
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::check::StaleClaim;
-use camfort_stencil::edits::{Edit, EditChecker, EditKind};
+use camfort_stencil::edits::{EditChecker, EditKind};
 use camfort_stencil::infer::RequestedArrays;
 use camfort_stencil::upkeep::CommentedText;
 use camfort_stencil::{Check, CheckOptions, CheckOutcome, StencilOptions};
@@ -25,26 +25,35 @@ pub(super) enum Upkeep {
 /// A file from which specifications were deleted in memory.
 #[derive(Debug)]
 pub(super) struct Revision {
-    pub path: PathBuf,
+    path: PathBuf,
     /// The contents on the disk.
     pub original: CommentedText,
     /// The contents after the deletions.
-    pub revised: Vec<u8>,
+    revised: Vec<u8>,
+    /// Whether the run may edit the file. A host that was not named is revised only in memory.
+    is_reported: bool,
 }
 
-/// The results of the first step that have not been written or reported yet.
-#[derive(Debug, Default)]
-pub(super) struct Revisions {
-    by_resolved_path: Mutex<BTreeMap<PathBuf, Revision>>,
+impl Revision {
+    /// Returns the number of lines that were deleted.
+    pub(super) fn deleted_line_count(&self) -> usize {
+        let [before, after] =
+            [self.original.bytes(), &self.revised].map(|text| text.split_inclusive(|&byte| byte == b'\n').count());
+        before.saturating_sub(after)
+    }
 }
+
+/// The results of the first step, by the real paths of the files.
+#[derive(Debug, Default)]
+pub(super) struct Revisions(OnceLock<BTreeMap<Arc<Path>, Revision>>);
 
 /// A file with specifications to delete, as one of its includers sees it.
 struct Candidate {
     path: PathBuf,
     text: CommentedText,
     stale_claims: BTreeSet<StaleClaim>,
-    /// The input file that is, or includes, this file.
-    reader: PathBuf,
+    /// Whether the run may edit the file.
+    is_reported: bool,
 }
 
 impl Revisions {
@@ -64,7 +73,8 @@ impl Revisions {
     ) -> anyhow::Result<Option<Files>> {
         let stencils = StencilOptions { finds_hints: false, ..options.clone() };
         let session = Session::<Check>::new(project, CheckOptions { stencils, ..CheckOptions::default() });
-        let mut candidates: BTreeMap<PathBuf, Candidate> = BTreeMap::new();
+        let mut candidates: BTreeMap<Arc<Path>, Candidate> = BTreeMap::new();
+        let snapshot = &project.options().files;
         let find = |_: &PathBuf, view: &FileView<'_>| {
             let outcome = (upkeep == Upkeep::Update).then(|| session.outcome(view));
             find_candidates(outcome, view)
@@ -72,59 +82,46 @@ impl Revisions {
         driver.for_each_file(project, files, PathBuf::as_path, find, |_, found| {
             for mut candidate in found.into_iter().flatten() {
                 let claims = std::mem::take(&mut candidate.stale_claims);
-                candidates.entry(resolved(&candidate.path)).or_insert(candidate).stale_claims.extend(claims);
+                candidates.entry(snapshot.real_path(&candidate.path)).or_insert(candidate).stale_claims.extend(claims);
             }
             ControlFlow::<()>::Continue(())
         });
         let checker = EditChecker::new(options);
-        let revise = |(key, Candidate { path, text, stale_claims, reader }): &(PathBuf, Candidate)| {
+        let revise = |Candidate { path, text, stale_claims, .. }: &&Candidate| {
             let revised = match upkeep {
                 Upkeep::Update => text.without_claims(stale_claims, options),
                 Upkeep::Remove => text.without_specifications(),
             };
-            let reader = &project.read(reader)?;
-            checker.check(Edit { reader, path, text: &revised, kind: EditKind::CheckedComments })?;
-            Ok((key.clone(), revised))
+            checker.check(&project.read(path)?, &revised, EditKind::CheckedComments)?;
+            Ok(revised)
         };
-        let candidates = Vec::from_iter(candidates);
-        let new_texts: BTreeMap<PathBuf, Vec<u8>> =
-            driver.map(&candidates, revise).into_iter().collect::<anyhow::Result<_>>()?;
-        *self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner) =
-            BTreeMap::from_iter(candidates.into_iter().map(|(key, candidate)| {
-                let revised = new_texts[&key].clone();
-                (key, Revision { path: candidate.path, original: candidate.text, revised })
-            }));
-        let has_changes = !new_texts.is_empty();
-        let overlay = move |path: &Path| new_texts.get(&resolved(path)).cloned();
-        Ok(has_changes.then(|| project.options().files.clone().with_overlay(overlay)))
+        let texts: Vec<Vec<u8>> =
+            driver.map(&Vec::from_iter(candidates.values()), revise).into_iter().collect::<anyhow::Result<_>>()?;
+        let revisions =
+            candidates.into_iter().zip(texts).map(|((key, Candidate { path, text, is_reported, .. }), revised)| {
+                (key, Revision { path, original: text, revised, is_reported })
+            });
+        let revisions = self.0.get_or_init(|| revisions.collect());
+        let new_texts = revisions.iter().map(|(path, revision)| (path, revision.revised.clone()));
+        Ok((!revisions.is_empty()).then(|| snapshot.with_texts(new_texts)))
     }
 
     /// Returns the arrays whose specifications were deleted.
     pub(super) fn lost_arrays(&self) -> RequestedArrays {
         let arrays =
             |Revision { original, revised, .. }: &Revision| original.lost_arrays(&original.with_bytes(revised.clone()));
-        let revisions = self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner);
-        revisions.iter().map(|(path, revision)| (path.clone(), arrays(revision))).collect()
+        self.0.get().into_iter().flatten().map(|(path, revision)| (path.to_path_buf(), arrays(revision))).collect()
     }
 
-    /// Returns the number of lines that were deleted from a file.
-    pub(super) fn deleted_line_count(&self, path: &Path) -> usize {
-        let revisions = self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(Revision { original, revised, .. }) = revisions.get(&resolved(path)) else { return 0 };
-        let [before, after] =
-            [original.bytes(), revised].map(|text| text.split_inclusive(|&byte| byte == b'\n').count());
-        before.saturating_sub(after)
+    /// Returns the revision of a file, if it has one.
+    pub(super) fn get(&self, file: &FileView<'_>) -> Option<&Revision> {
+        self.0.get()?.get(&file.project().options().files.real_path(file.path()))
     }
 
-    /// Removes and returns the revision of a file.
-    pub(super) fn take(&self, path: &Path) -> Option<Revision> {
-        let mut revisions = self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner);
-        if revisions.is_empty() { None } else { revisions.remove(&resolved(path)) }
-    }
-
-    /// Removes and returns the remaining revisions, which are those of included files.
-    pub(super) fn take_all(&self) -> impl Iterator<Item = Revision> + use<> {
-        std::mem::take(&mut *self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner)).into_values()
+    /// Returns the revised files that the run may edit.
+    pub(super) fn paths(&self) -> impl Iterator<Item = &PathBuf> {
+        let revisions = self.0.get().into_iter().flat_map(BTreeMap::values);
+        revisions.filter(|revision| revision.is_reported).map(|revision| &revision.path)
     }
 }
 
@@ -144,14 +141,9 @@ fn find_candidates(outcome: Option<CheckOutcome>, view: &FileView<'_>) -> Vec<Ca
         let stale_claims = BTreeSet::from_iter(claims.map(|(_, claim)| claim.clone()));
         if removes_all || !stale_claims.is_empty() {
             let text = CommentedText::new(file.bytes.to_vec(), view.tree().source.form);
-            let (path, reader) = (file.path.clone(), view.path().to_path_buf());
-            candidates.extend(text.has_comments().then_some(Candidate { path, text, stale_claims, reader }));
+            let (path, is_reported) = (file.path.clone(), view.reports_on(&file.path));
+            candidates.extend(text.has_comments().then_some(Candidate { path, text, stale_claims, is_reported }));
         }
     }
     candidates
-}
-
-/// Returns a path with its links resolved, so that all includers of a file agree on it.
-fn resolved(path: &Path) -> PathBuf {
-    path.canonicalize().unwrap_or_else(|_| path.to_path_buf())
 }

@@ -7,12 +7,15 @@
 //!
 //! An entry may also accept a [change](Finding::change) between two versions. Its line goes on after a tab, with a
 //! description for the reviewer.
+//!
+//! The user's `#` lines are kept when the file is written again. Each stays above the entry that followed it, or takes
+//! that entry's place if it has gone.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use camfort_source::SourceTexts;
+use camfort_source::{FileBytes, SourceTexts};
 
 use super::fingerprint::{Fingerprints, enclosing_unit, has_unit};
 use super::render::quotation::printable;
@@ -57,10 +60,12 @@ pub struct Baseline {
     directory: PathBuf,
     findings: BTreeSet<KnownFinding>,
     by_fingerprint: HashMap<String, Vec<KnownFinding>>,
+    /// The user's `#` lines, by the entry that follows them. Those after the last entry have none.
+    comments: BTreeMap<Option<KnownFinding>, String>,
 }
 
 /// A function that returns the text of a source file, if it exists.
-pub type ReadSource<'r> = &'r dyn Fn(&Path) -> Option<Vec<u8>>;
+pub type ReadSource<'r> = &'r dyn Fn(&Path) -> Option<FileBytes>;
 
 /// A syntax error in a baseline file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
@@ -79,10 +84,15 @@ pub enum BaselineError {
 impl Baseline {
     /// Creates an empty baseline for a file in `directory`.
     pub fn new(directory: &Path) -> Self {
-        Baseline { directory: paths::normalised(directory), findings: BTreeSet::new(), by_fingerprint: HashMap::new() }
+        Baseline {
+            directory: paths::normalised(directory),
+            findings: BTreeSet::new(),
+            by_fingerprint: HashMap::new(),
+            comments: BTreeMap::new(),
+        }
     }
 
-    /// Parses a baseline file that is in `directory`. Empty lines and lines that begin with `#` are ignored.
+    /// Parses a baseline file that is in `directory`. Empty lines are ignored.
     ///
     /// # Errors
     ///
@@ -96,18 +106,36 @@ impl Baseline {
                 BaselineError::MissingHeader
             });
         }
-        for (number, line) in text.lines().enumerate() {
-            if !line.is_empty() && !line.starts_with('#') {
-                findings.insert(parse_known_finding(line).ok_or(BaselineError::InvalidLine(number + 1))?);
+        let (mut baseline, mut comment) = (Baseline::new(directory), String::new());
+        // A merge of two branches may repeat the header.
+        for (number, line) in text.lines().enumerate().filter(|(_, line)| !line.is_empty() && !line.starts_with(HEADER))
+        {
+            if line.starts_with('#') {
+                comment.extend([line, "\n"]);
+                continue;
             }
+            let finding = parse_known_finding(line).ok_or(BaselineError::InvalidLine(number + 1))?;
+            baseline.add_comment(Some(&finding), &std::mem::take(&mut comment));
+            findings.insert(finding);
         }
-        Ok(Baseline::new(directory).with_findings(findings))
+        baseline.add_comment(None, &comment);
+        Ok(baseline.with_findings(findings))
+    }
+
+    fn add_comment(&mut self, entry: Option<&KnownFinding>, comment: &str) {
+        if !comment.is_empty() {
+            self.comments.entry(entry.cloned()).or_default().push_str(comment);
+        }
     }
 
     /// Returns the contents of the baseline file.
     pub fn text(&self) -> String {
-        let lines: String = self.findings.iter().map(|finding| format!("{finding}\n")).collect();
-        format!("{HEADER} known findings, written by `--write-baseline`\n{lines}")
+        let mut text = format!("{HEADER} known findings, written by `--write-baseline`\n");
+        for entry in BTreeSet::from_iter(self.findings.iter().chain(self.comments.keys().flatten())) {
+            text.extend(self.comments.get(&Some(entry.clone())).cloned());
+            text.extend(self.findings.get(entry).map(|entry| format!("{entry}\n")));
+        }
+        text + self.comments.get(&None).map_or("", String::as_str)
     }
 
     /// Returns the baseline entry for each finding of one file, in the order of the findings.
@@ -159,7 +187,18 @@ impl Baseline {
         findings
             .iter()
             .for_each(|entry| by_fingerprint.entry(entry.fingerprint.clone()).or_default().push(entry.clone()));
-        Baseline { directory: self.directory.clone(), findings, by_fingerprint }
+        let mut baseline = Baseline { findings, by_fingerprint, ..Baseline::new(&self.directory) };
+        for (entry, comment) in &self.comments {
+            let entry = entry.as_ref().map(|entry| baseline.successor(entry).unwrap_or(entry).clone());
+            baseline.add_comment(entry.as_ref(), comment);
+        }
+        baseline
+    }
+
+    /// Returns the entry that stands for the same finding as an older one. Its file may have been renamed.
+    fn successor(&self, old: &KnownFinding) -> Option<&KnownFinding> {
+        let entries = self.by_fingerprint.get(&old.fingerprint)?;
+        entries.iter().find(|entry| entry.path == old.path).or(entries.first())
     }
 
     /// Returns a path as it is written in the baseline.

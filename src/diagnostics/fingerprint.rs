@@ -92,7 +92,7 @@ mod tests {
     use camfort_source::LineColumn;
 
     fn fingerprints(text: &str, lines: &[u32]) -> Vec<String> {
-        let texts = SourceTexts::new("./src/a.f90", text.into());
+        let texts = SourceTexts::new("./src/a.f90", Vec::from(text));
         let root = Path::new("/nowhere");
         let mut fingerprints = Fingerprints::new(root, Some(&texts));
         let fingerprint_at = |&line: &u32| {

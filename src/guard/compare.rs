@@ -1,9 +1,10 @@
 //! Compares the snapshots of two program versions: finds the arrays that changed and classifies their uses.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::Arc;
 
-use camfort_diagnostics::Location;
+use camfort_diagnostics::{Location, paths};
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -28,12 +29,13 @@ use crate::layout::nests::{StridedNest, strided_nests};
 use crate::layout::new_dimensions::NewDimensions;
 use crate::layout::removed_dimensions::report_overwritten_slices;
 use crate::layout::removed_uses::RemovedUses;
-use crate::layout::replacement::SHARED_TEXT;
+use crate::layout::replacement::{SHARED_TEXT, UseRepair};
 use crate::layout::scalars::{FormerScalars, report_former_arrays};
 use crate::layout::statement::ComparedStatement;
 use crate::layout::storage::report_storage_accesses;
 use crate::layout::{ChangedArrays, KeptArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
+use crate::snapshot::affine::is_inquiry;
 use crate::snapshot::affine::{SymbolicSubscript, names_in_sum};
 use crate::snapshot::{ArrayUse, Provenance, Snapshot};
 
@@ -426,7 +428,7 @@ pub(crate) fn merge_meanings(array: &mut ArrayReport) {
     array.uses.sort_by_key(|array_use| array_use.class);
 }
 
-/// Withholds the repair of each use whose text also denotes another array.
+/// Withholds the repair of each use whose text also denotes another array, unless that array needs the same edit.
 fn withhold_shared_repairs(program: &Snapshot, arrays: &mut [ArrayReport]) {
     let mut repairs = FxHashMap::default();
     for ArrayReport { array, uses, .. } in arrays {
@@ -438,11 +440,23 @@ fn withhold_shared_repairs(program: &Snapshot, arrays: &mut [ArrayReport]) {
 
     let statements = program.units.iter().flat_map(|unit| unit.statements.iter());
     for ArrayUse { array, provenance, .. } in statements.flat_map(|statement| &statement.uses) {
-        for (repaired_array, path, repair) in repairs.get_mut(&(provenance.start, provenance.end)).into_iter().flatten()
-        {
-            if **path == provenance.path && **repaired_array != *array {
-                **repair = Some(Err(SHARED_TEXT));
-            }
+        let Some(repairs) = repairs.get_mut(&(provenance.start, provenance.end)) else { continue };
+        let is_here =
+            |path: &Path| *path == *provenance.path || paths::canonical(path) == paths::canonical(&provenance.path);
+        let mut repairs = Vec::from_iter(repairs.iter_mut().filter(|(_, path, _)| is_here(path)));
+        let has_repair = repairs.iter().any(|(repaired_array, ..)| *repaired_array == array);
+        let is_agreed = match &repairs[..] {
+            [(.., first), others @ ..] => others.iter().all(|(.., other)| other == first && suits_any_array(other)),
+            [] => true,
+        };
+        if !has_repair || !is_agreed {
+            repairs.iter_mut().for_each(|(.., repair)| **repair = Some(Err(SHARED_TEXT)));
         }
     }
+}
+
+/// Returns whether the text of a repair does not depend on the bounds of its array, as `h(j,i)` for `h(i,j)` does not.
+fn suits_any_array(repair: &Option<UseRepair>) -> bool {
+    let Some(Ok(edits)) = repair else { return false };
+    edits.iter().all(|edit| edit.replacement.conversion.is_none() && !edit.replacement.names().any(is_inquiry))
 }

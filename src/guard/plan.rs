@@ -17,6 +17,7 @@ use std::sync::Arc;
 use camfort_diagnostics::{Finding, Location, Suggestion};
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Versions;
+use camfort_project::workspace::words::real_file_name;
 use camfort_semantics::identity::EntityId;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -178,6 +179,10 @@ impl Planner<'_> {
         }
 
         let (faults, mut repairs) = self.faults_and_repairs(&comparison, &bounds);
+        present.wanted_words.extend(self.included_names(&repairs));
+        if !self.recordings.has_users_of(&present.wanted_words) {
+            return Some(RepairPlan::default());
+        }
         let rewriting = self.write(&comparison, &mut repairs);
         let repaired = FxHashSet::from_iter(repairs.iter().map(|report| report.location.location()));
         let failures =
@@ -211,6 +216,17 @@ impl Planner<'_> {
             unfinished_arrays: unfinished_arrays.collect(),
             cut_dummies: repairs.iter().flat_map(ComparedUse::edits).filter_map(cut_dummy).collect(),
             skipped_paths: std::mem::take(&mut self.skipped_paths),
+        })
+    }
+
+    /// Returns the names of the included files that some repairs edit. All their includers must be compared, because
+    /// `h(i,j)` may denote another array in each.
+    fn included_names(&self, repairs: &[ComparedUse]) -> impl Iterator<Item = String> {
+        let RecordedVersions { project, unrecorded_words, .. } = self.recordings;
+        let paths = BTreeSet::from_iter(repairs.iter().flat_map(ComparedUse::edits).map(|edit| &*edit.location.path));
+        paths.into_iter().filter_map(|path| {
+            let name = real_file_name(&project.options().files, path);
+            (!project.includers(path).is_empty() || unrecorded_words.may_include(&name)).then_some(name)
         })
     }
 

@@ -11,6 +11,7 @@ use camfort_diagnostics::Finding;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Versions;
 use camfort_project::workspace::words::WordCache;
+use camfort_source::FileBytes;
 use rustc_hash::FxHashSet;
 
 use crate::compare::ProgramComparison;
@@ -97,9 +98,9 @@ impl Scope {
         lacks_branches
     }
 
-    /// Replaces the current text of each file for which `overlay` returns one.
-    pub fn add_overlay(&mut self, overlay: impl Fn(&Path) -> Option<Vec<u8>> + Send + Sync + 'static) {
-        self.named.new.options.files = self.named.new.options.files.clone().with_overlay(overlay);
+    /// Gives some files of the new version other texts.
+    pub fn replace_texts<'t>(&mut self, texts: impl Iterator<Item = (&'t Path, FileBytes)>) {
+        self.named.new.options.files = self.named.new.options.files.with_texts(texts);
         if let ProjectRest::Known { project, .. } = &mut self.rest {
             project.new.options.files = self.named.new.options.files.clone();
         }

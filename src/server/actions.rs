@@ -8,7 +8,7 @@ use camfort_diagnostics::{Finding, Location};
 use camfort_project::workspace::FileView;
 use camfort_stencil::AssistOutcome;
 use camfort_stencil::assist::AssistedComputation;
-use camfort_stencil::edits::{Edit, EditChecker, EditKind};
+use camfort_stencil::edits::{EditChecker, EditKind};
 use gen_lsp_types::{CodeAction, CodeActionKind, Position, Range, TextEdit, WorkspaceEdit};
 
 use super::documents::OpenDocument;
@@ -50,7 +50,7 @@ impl Proposal {
         let Proposal { title, kind, is_preferred, edits, edit_kind } = self;
         if context.document.is_fortran {
             let text = edited_text(&context.document.text, &edits);
-            context.edit_checker.check(Edit::new(context.view, text.as_bytes(), edit_kind)).ok()?;
+            context.edit_checker.check(context.view, text.as_bytes(), edit_kind).ok()?;
         }
         let changes = HashMap::from([(context.document.uri.clone(), edits)]);
         let edit = Some(WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() });

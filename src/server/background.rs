@@ -16,7 +16,7 @@ use camfort_inputs::{InputFile, InputOptions, Inputs, validate};
 use camfort_lint_rules::axes::ProgramAxes;
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
-use camfort_project::workspace::{InputLog, Project, files, findings_in_all_branches};
+use camfort_project::workspace::{Project, files, findings_in_all_branches};
 use camfort_source::SourceTexts;
 use crossbeam_channel::Sender;
 use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
@@ -127,7 +127,7 @@ impl DiagnosticBoard {
         let mut findings = findings.to_vec();
         if let Some(baseline) = self.baseline.lock().unwrap_or_else(PoisonError::into_inner).as_deref().and_then(read) {
             let texts = SourceTexts::new(path, document.text.as_bytes().to_vec());
-            baseline.remove_known(&texts, &mut findings, &|path| files::read(path).ok());
+            baseline.remove_known(&texts, &mut findings, &|path| files::read(path).ok().map(Arc::new));
         }
         diagnostics(&findings, path, &document.uri, &PositionMap::new(&document.text))
     }
@@ -197,8 +197,6 @@ impl DiagnosticBoard {
 /// The background analysis of documents.
 pub(super) struct BackgroundAnalysis<'l> {
     pub project: &'l Project,
-    /// The log of the files that are read, against which the project's cache checks its results.
-    pub input_log: &'l InputLog,
     pub lint: &'l LintOptions,
     pub inputs: &'l InputOptions,
     /// Data files, and the programs that read them.
@@ -216,12 +214,13 @@ impl BackgroundAnalysis<'_> {
     /// Analyses the waiting documents until the queue is closed.
     pub(super) fn run(&self, backlog: &WaitingDocuments) {
         while let Some(path) = backlog.next() {
-            let Some(document) = self.documents.get(&path) else { continue };
+            let documents = self.documents.snapshot();
+            let Some(document) = documents.get(&path) else { continue };
+            let analysis = BackgroundAnalysis { project: &self.project.with_files(documents.files()), ..*self };
             // The worker thread reports internal errors in the code that both threads use.
-            let analyse = || catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document))).unwrap_or_default();
-            let findings = self.input_log.as_new_run(analyse);
-            if self.documents.get(&path).is_some_and(|current_document| current_document == document) {
-                self.board.publish_background(&path, &document, findings);
+            let findings = catch_unwind(AssertUnwindSafe(|| analysis.findings(&path, document))).unwrap_or_default();
+            if self.documents.get(&path).as_ref() == Some(document) {
+                self.board.publish_background(&path, document, findings);
             }
         }
     }
@@ -234,7 +233,7 @@ impl BackgroundAnalysis<'_> {
         let session: Session<'_, Lint> = Session::with_collector(Collector::new(self.project), self.lint.clone());
         *self.board.axes.lock().unwrap_or_else(PoisonError::into_inner) =
             session.query(|lint, _| Arc::clone(lint.axes()));
-        let view = self.project.view(path, document.text.as_bytes());
+        let Ok(view) = self.project.read(path) else { return Vec::new() };
         let view = view.first_host().unwrap_or(view);
         let mut findings = findings_in_all_branches(&view, &|view| {
             session.query_file(view, |lint, context| lint.program_findings(view, context))

@@ -9,6 +9,7 @@ use camfort_project::workspace::{Driver, SourceOptions};
 use super::settings::GuardSettings;
 
 /// The comparison of a project with an older version of itself.
+#[derive(Clone, Copy)]
 pub(super) struct ProjectComparison<'g> {
     /// The older version: a revision or a directory.
     pub base: &'g str,

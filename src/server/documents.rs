@@ -6,7 +6,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 
 use camfort_diagnostics::paths;
 use camfort_inputs::namelists::NamelistOutline;
-use camfort_project::workspace::discovery;
+use camfort_project::workspace::{Files, discovery};
 use camfort_stencil::AssistOutcome;
 use gen_lsp_types::{TextDocumentContentChangeEvent, Uri};
 
@@ -33,7 +33,26 @@ pub(super) struct DocumentAnalysis {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Documents(Arc<RwLock<BTreeMap<PathBuf, OpenDocument>>>);
 
+/// The open documents at one moment.
+#[derive(PartialEq, Eq, Debug)]
+pub(super) struct DocumentSnapshot(BTreeMap<PathBuf, OpenDocument>);
+
+impl DocumentSnapshot {
+    pub(super) fn get(&self, path: &Path) -> Option<&OpenDocument> {
+        self.0.get(path)
+    }
+
+    /// Returns a new snapshot of the disk in which the documents replace their files.
+    pub(super) fn files(&self) -> Files {
+        Files::default().with_texts(self.0.iter().map(|(path, document)| (path, document.text.as_bytes().to_vec())))
+    }
+}
+
 impl Documents {
+    pub(super) fn snapshot(&self) -> DocumentSnapshot {
+        DocumentSnapshot(self.0.read().unwrap_or_else(PoisonError::into_inner).clone())
+    }
+
     /// Opens a document, or replaces it.
     pub(super) fn open(&self, path: PathBuf, document: OpenDocument) {
         self.0.write().unwrap_or_else(PoisonError::into_inner).insert(path, document);

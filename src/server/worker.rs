@@ -1,8 +1,8 @@
 //! The thread that analyses documents and answers requests.
 //!
-//! A session of the analysis caches the exports of other files: their modules and function summaries. The session ends
-//! when these exports may have changed, that is, when a different document must be analysed or a file changes on disk.
-//! The module index is rebuilt only when the modules that a file defines have changed.
+//! A session of the analysis works on one snapshot of the documents and the disk. It ends when a document is edited or
+//! a file changes on disk, and the next session reuses the results whose inputs are unchanged. The module index is
+//! rebuilt only when the modules that a file defines have changed.
 
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -13,9 +13,7 @@ use camfort_diagnostics::Finding;
 use camfort_inputs::{InputFile, InputOptions, validate};
 use camfort_lint_rules::{FILE_FAMILIES, context::FileContext};
 use camfort_project::analysis::{Analysis, Session};
-use camfort_project::workspace::{
-    Driver, FileView, Fragments, InputLog, ModuleSearch, Project, ResultCache, ResultStore, SourceOptions,
-};
+use camfort_project::workspace::{Driver, FileView, Fragments, ModuleSearch, Project, ResultStore, SourceOptions};
 use camfort_semantics::names::ModuleSummary;
 use camfort_stencil::{Assist, AssistOutcome, CheckOptions};
 use crossbeam_channel::Sender;
@@ -25,7 +23,7 @@ use lsp_server::{ErrorCode, Message, Notification, Response};
 use super::answers;
 use super::background::{BackgroundAnalysis, DiagnosticBoard, WaitingDocuments};
 use super::comparison::ProjectComparison;
-use super::documents::{DocumentAnalysis, Documents, OpenDocument};
+use super::documents::{DocumentAnalysis, DocumentSnapshot, Documents, OpenDocument};
 use super::queue::{Job, JobQueue};
 use super::settings::{DataSettings, GuardSettings, LoadSettings, STACK_BYTES, ServerSettings};
 use camfort_linter::{LintOptions, Reporter};
@@ -88,25 +86,21 @@ impl Worker<'_> {
             let ServerSettings { source, paths, assist, lint, inputs, data: data_settings, guard, baseline } =
                 settings.unwrap_or_default();
             self.board.set_baseline(baseline);
-            let documents = self.documents.clone();
-            let overlay = move |path: &Path| {
-                let document = documents.get(&camfort_diagnostics::paths::normalised(path))?;
-                Some(document.text.as_bytes().to_vec())
+            let options = SourceOptions {
+                files: self.documents.snapshot().files(),
+                store: Some(ResultStore::in_memory()),
+                ..source
             };
-            let mut options = SourceOptions { files: source.files.clone().with_overlay(overlay), ..source };
-            let input_log = InputLog::start(&mut options);
             let fragments = Fragments::find(&self.driver, &paths, &options);
             let modules = self.index_modules(&paths, &options);
             let mut state = WorkerState { paths, modules, analyses: HashMap::new(), has_changed_sources: true };
             self.check_all();
-            let cache = ResultCache::new(ResultStore::in_memory(), Arc::clone(&input_log));
             loop {
                 let project = Project::new(&state.paths, state.modules.concat(), options.clone())
                     .with_fragments(fragments.clone())
-                    .with_index_cache(Some(cache.clone()))
                     .reusing_results();
                 let background = (&lint, &inputs, &data_settings[..], guard.as_ref());
-                match self.work_on_project((&project, &input_log), &assist, background, &mut state) {
+                match self.work_on_project(&project, &assist, background, &mut state) {
                     NextStep::NewSession | NextStep::RebuildProject => {}
                     NextStep::ReloadSettings => break,
                     NextStep::Stop => return,
@@ -131,7 +125,7 @@ impl Worker<'_> {
     /// Works until the project must be rebuilt, with the background thread running alongside.
     fn work_on_project(
         &self,
-        (project, input_log): (&Project, &InputLog),
+        project: &Project,
         assist: &CheckOptions,
         (lint, inputs, data_settings, guard): (&LintOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
         state: &mut WorkerState,
@@ -146,18 +140,8 @@ impl Worker<'_> {
         });
         let log = &|message| self.log(MessageType::Warning, message);
         let (documents, board, queue) = (self.documents, &self.board, self.queue);
-        let background = BackgroundAnalysis {
-            project,
-            input_log,
-            lint,
-            inputs,
-            data: data_settings,
-            comparison,
-            documents,
-            board,
-            queue,
-            log,
-        };
+        let background =
+            BackgroundAnalysis { project, lint, inputs, data: data_settings, comparison, documents, board, queue, log };
         std::thread::scope(|scope| {
             let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
             if let Err(error) = builder.spawn_scoped(scope, || background.run(&backlog)) {
@@ -169,7 +153,9 @@ impl Worker<'_> {
                 if std::mem::take(&mut state.has_changed_sources) {
                     self.board.namelists.invalidate();
                 }
-                next = self.serve(&Session::new(project, assist.clone()), state, &backlog);
+                let documents = self.documents.snapshot();
+                let project = project.with_files(documents.files());
+                next = self.serve(&Session::new(&project, assist.clone()), &documents, state, &backlog);
             }
             backlog.close();
             next
@@ -182,21 +168,29 @@ impl Worker<'_> {
     }
 
     /// Runs jobs until the analysis session must end, for example because its cached results may be out of date.
-    fn serve(&self, session: &Session<'_, Assist>, state: &mut WorkerState, backlog: &WaitingDocuments) -> NextStep {
+    fn serve(
+        &self,
+        session: &Session<'_, Assist>,
+        snapshot: &DocumentSnapshot,
+        state: &mut WorkerState,
+        backlog: &WaitingDocuments,
+    ) -> NextStep {
         let search = ModuleSearch::new(session.project().options());
-        // The document that was edited during this session. The session's record of its exports may be out of date.
-        let mut edited_path: Option<PathBuf> = None;
         for _ in 0..MAX_SESSION_LENGTH {
             let Some(job) = self.queue.next() else { return NextStep::Stop };
             let path = match &job {
                 Job::Configure => return NextStep::ReloadSettings,
                 Job::Refresh(files) => {
-                    let has_new_modules = self.refresh(files, &search, state);
+                    let has_new_modules = self.refresh(files, session.project(), state);
                     return if has_new_modules { NextStep::RebuildProject } else { NextStep::NewSession };
                 }
                 Job::Answer(_, path) | Job::Check(path) => path.clone(),
             };
-            let Some(document) = self.documents.get(&path) else {
+            if self.documents.snapshot() != *snapshot {
+                self.queue.put_back(job);
+                return NextStep::NewSession;
+            }
+            let Some(document) = snapshot.get(&path).cloned() else {
                 state.analyses.remove(&path);
                 self.refuse(job);
                 continue;
@@ -204,10 +198,6 @@ impl Worker<'_> {
             let is_known = state.analyses.get(&path).is_some_and(|analysis| analysis.document == document);
             // A data file is checked again when the catalogue has changed.
             if !is_known || !document.is_fortran && matches!(job, Job::Check(_)) {
-                if edited_path.as_ref().is_some_and(|edited_path| *edited_path != path) {
-                    self.queue.put_back(job);
-                    return NextStep::NewSession;
-                }
                 let is_edit = document.is_fortran && state.analyses.contains_key(&path);
                 if is_edit && state.reindex(&search, &path) {
                     state.analyses.retain(|analysed_path, _| *analysed_path == path);
@@ -215,11 +205,8 @@ impl Worker<'_> {
                     self.queue.put_back(job);
                     return NextStep::RebuildProject;
                 }
-                if is_edit {
-                    edited_path = Some(path.clone());
-                    if self.documents.paths().len() > 1 {
-                        self.queue.refresh_when_idle();
-                    }
+                if is_edit && self.documents.paths().len() > 1 {
+                    self.queue.refresh_when_idle();
                 }
                 let outcome = self.analyse(session, &path, &document);
                 self.board.publish(&path, &document, &outcome.findings);
@@ -237,8 +224,10 @@ impl Worker<'_> {
     }
 
     /// Handles files that changed on disk, and returns whether their modules have changed.
-    fn refresh(&self, files: &BTreeSet<PathBuf>, search: &ModuleSearch<'_>, state: &mut WorkerState) -> bool {
-        let is_new: Vec<bool> = files.iter().map(|path| state.reindex(search, path)).collect();
+    fn refresh(&self, files: &BTreeSet<PathBuf>, project: &Project, state: &mut WorkerState) -> bool {
+        let options = SourceOptions { files: self.documents.snapshot().files(), ..project.options().clone() };
+        let search = ModuleSearch::new(&options);
+        let is_new: Vec<bool> = files.iter().map(|path| state.reindex(&search, path)).collect();
         let is_source = |path: &PathBuf| self.documents.get(path).is_none_or(|document| document.is_fortran);
         state.has_changed_sources |= files.iter().any(is_source);
         state.analyses.clear();
@@ -265,7 +254,7 @@ impl Worker<'_> {
                 session.query(|assist, _| assist.options().levels.apply(&mut findings));
                 return AssistOutcome { findings, ..AssistOutcome::default() };
             }
-            let view = session.project().view(path, document.text.as_bytes());
+            let Ok(view) = session.project().read(path) else { return AssistOutcome::default() };
             let mut outcome = analyse_source(session, &view);
             if let Some(host) = view.first_host() {
                 // A specification that is inferred without the declarations and macros of the host may be false.

@@ -1,7 +1,7 @@
 //! The facts about included files that all their includers share.
 //!
-//! A model with a header of build options reads that header once for each file and configuration, which can be
-//! thousands of times in a run. The header is still read from its source each time, so an entry cannot be out of date.
+//! A model with a header of build options includes that header once for each file and configuration, which can be
+//! thousands of times in a run. Its contents are still requested each time, so an entry cannot be out of date.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
@@ -35,7 +35,7 @@ impl Header {
         let bytes = (options.read_file)(path).map_err(|_| IncludeObstacle::NotFound)?;
         let headers = &options.header_cache.0;
         let known_header = headers.read().unwrap_or_else(PoisonError::into_inner).get(path).cloned();
-        if let Some(header) = known_header.filter(|header| *header.text.bytes == bytes) {
+        if let Some(header) = known_header.filter(|header| header.text.bytes == bytes) {
             return Ok(header);
         }
         if !(options.may_include)(path) {

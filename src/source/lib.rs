@@ -49,7 +49,7 @@ pub use preprocess::{
 };
 pub use prescan::{FormChoice, HeaderChoice, PrescanOptions, prescan};
 pub use prescanned::{
-    Comment, Directive, IncludeObstacle, LogicalStatement, Prescanned, SourceForm, SourceNote, contains_word,
+    Comment, Directive, IncludeObstacle, LogicalStatement, MacroUse, Prescanned, SourceForm, SourceNote, contains_word,
     is_name_byte, words,
 };
-pub use span::{LineColumn, SourceText, SourceTexts, Span, line_end};
+pub use span::{FileBytes, LineColumn, SourceText, SourceTexts, Span, line_end};

@@ -307,7 +307,7 @@ mod tests {
     use crate::{LineColumn, SourceTexts};
 
     fn statements(path: &str, text: &str) -> Vec<String> {
-        let texts = SourceTexts::new(path, text.into());
+        let texts = SourceTexts::new(path, Vec::from(text));
         texts.root().plain().statements().map(|text| String::from_utf8_lossy(text).into_owned()).collect()
     }
 

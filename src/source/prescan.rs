@@ -24,7 +24,7 @@ use super::headers::{Header, HeaderCache};
 use super::notes::Notes;
 use super::preprocess::{IncludeCache, Preprocessor};
 use super::prescanned::{Comment, Directive, Prescanned, SourceForm, SourceNote};
-use super::span::{SourceText, SourceTexts, Span};
+use super::span::{FileBytes, SourceText, SourceTexts, Span};
 
 /// The way in which the source form of a file is chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
@@ -39,7 +39,7 @@ pub enum FormChoice {
 }
 
 /// A function that reads the bytes of an included file.
-pub type ReadFile = Arc<dyn Fn(&Path) -> io::Result<Vec<u8>> + Send + Sync>;
+pub type ReadFile = Arc<dyn Fn(&Path) -> io::Result<FileBytes> + Send + Sync>;
 
 /// A predicate for whether an existing file may be included.
 pub type MayInclude = Arc<dyn Fn(&Path) -> bool + Send + Sync>;
@@ -91,7 +91,7 @@ impl Default for PrescanOptions {
             include_directories: Vec::new(),
             defines: Vec::new(),
             type_macros: Vec::new(),
-            read_file: Arc::new(|path: &Path| std::fs::read(path)),
+            read_file: Arc::new(|path: &Path| std::fs::read(path).map(Arc::new)),
             may_include: Arc::new(|_: &Path| true),
             find_header: Arc::new(|_: &str| None),
             header_cache: HeaderCache::default(),
@@ -104,10 +104,13 @@ impl Default for PrescanOptions {
 /// Turns the bytes of a file and of its included files into logical statements.
 ///
 /// This never fails: [`Prescanned::notes`] lists the problems. A file of more than 4 GiB is truncated.
-pub fn prescan(path: impl Into<PathBuf>, bytes: Vec<u8>, options: &PrescanOptions) -> Prescanned {
+pub fn prescan(path: impl Into<PathBuf>, bytes: impl Into<FileBytes>, options: &PrescanOptions) -> Prescanned {
+    const MAX_BYTES: usize = u32::MAX as usize - 2;
     let path = path.into();
-    let mut bytes = bytes;
-    bytes.truncate(u32::MAX as usize - 2);
+    let mut bytes = bytes.into();
+    if bytes.len() > MAX_BYTES {
+        Arc::make_mut(&mut bytes).truncate(MAX_BYTES);
+    }
     let form = match options.form {
         FormChoice::Auto => guess_form(&path, &bytes),
         FormChoice::Fixed => SourceForm::Fixed,
@@ -131,7 +134,7 @@ pub(super) struct ScanFrame {
     pub text_index: usize,
     /// The shared facts about the file, if it is an included one.
     pub header: Option<Arc<Header>>,
-    pub bytes: Arc<Vec<u8>>,
+    pub bytes: FileBytes,
     pub base: u32,
     pub position: usize,
     /// Number of the line at `position`, from 1.
@@ -407,6 +410,7 @@ impl<'o> Prescanner<'o> {
             missing_includes: preprocessor.missing_includes,
             defaulted_macros: preprocessor.defaulted_macros,
             defined_macros: preprocessor.defined_macros,
+            macro_uses: preprocessor.macro_uses,
             notes: notes.finish(),
         }
     }

@@ -19,7 +19,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use super::span::{SourceTexts, Span};
+use super::span::{SourceText, SourceTexts, Span};
 
 /// The two layouts of Fortran source (clauses 6.3.2 and 6.3.3 of the standard).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash, Serialize, Deserialize)]
@@ -109,6 +109,17 @@ pub struct Directive {
     pub statements_before: u32,
     /// The text after the sentinel with its macros expanded, if this is an OpenMP or OpenACC line that uses a macro.
     pub expansion: Option<Vec<u8>>,
+}
+
+/// A use of a macro in a statement.
+#[derive(Clone, Copy, Debug)]
+pub struct MacroUse {
+    /// The span of the macro's name.
+    pub name: Span,
+    /// Whether an argument list follows the name.
+    pub has_arguments: bool,
+    /// The number of bytes by which the expansion lengthens the line. It is negative if the line becomes shorter.
+    pub growth: i32,
 }
 
 /// The reason why a file cannot be included.
@@ -231,11 +242,19 @@ pub struct Prescanned {
     pub defaulted_macros: Vec<Vec<u8>>,
     /// The names of all macros that an active `#define` defines.
     pub defined_macros: Vec<Vec<u8>>,
+    /// The uses of macros in statements, in the order in which they were read.
+    pub macro_uses: Vec<MacroUse>,
     /// The problems that the prescanner and the preprocessor found, each with its span.
     pub notes: Vec<(Span, SourceNote)>,
 }
 
 impl Prescanned {
+    /// Returns the source form in which one of the [`Prescanned::texts`] was read.
+    pub fn form_of(&self, text: &SourceText) -> SourceForm {
+        let first_statement = self.statements.iter().find(|statement| text.span().encloses(statement.span));
+        first_statement.map_or(self.form, |statement| statement.form)
+    }
+
     /// Tests whether a preprocessor conditional contains the first span but not the second.
     pub fn leaves_conditional(&self, first: Span, second: Span) -> bool {
         self.conditionals.iter().any(|lines| lines.encloses(first) && !lines.encloses(second))

@@ -43,6 +43,9 @@ pub struct LineColumn {
     pub column: u32,
 }
 
+/// The contents of a file. Clones share them.
+pub type FileBytes = Arc<Vec<u8>>;
+
 /// The source text of one file in a translation unit: the main file or an included file. Clones share the bytes and the
 /// index of lines, so a header is in memory once, however many files and configurations include it.
 #[derive(Clone, Debug)]
@@ -50,7 +53,7 @@ pub struct SourceText {
     /// The file's path, as the caller supplied it or as it was found on the include path.
     pub path: PathBuf,
     /// The bytes as they are on disk.
-    pub bytes: Arc<Vec<u8>>,
+    pub bytes: FileBytes,
     /// Offset of the first byte in the unit's offset space.
     pub base: u32,
     /// The offset of the first byte of each line within this file, computed on first use.
@@ -72,16 +75,22 @@ pub fn line_end(text: &[u8]) -> u8 {
 
 impl SourceText {
     /// Creates a text at the start of the offset space.
-    pub fn new(path: impl Into<PathBuf>, bytes: Vec<u8>) -> Self {
+    pub fn new(path: impl Into<PathBuf>, bytes: impl Into<FileBytes>) -> Self {
+        let bytes = bytes.into();
         SourceText {
             path: path.into(),
             line_end: line_end(&bytes),
-            bytes: Arc::new(bytes),
+            bytes,
             base: 0,
             line_starts: Arc::default(),
             is_ascii: Arc::default(),
             plain: OnceLock::new(),
         }
+    }
+
+    /// Returns the span of the whole text.
+    pub fn span(&self) -> Span {
+        Span::new(self.base, self.base + self.bytes.len() as u32)
     }
 
     /// Returns the statements and comments of the file, independent of their layout.
@@ -150,7 +159,7 @@ pub struct SourceTexts {
 
 impl SourceTexts {
     /// Creates a translation unit from its main file.
-    pub fn new(path: impl Into<PathBuf>, bytes: Vec<u8>) -> Self {
+    pub fn new(path: impl Into<PathBuf>, bytes: impl Into<FileBytes>) -> Self {
         SourceTexts { texts: vec![SourceText::new(path, bytes)] }
     }
 

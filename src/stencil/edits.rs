@@ -1,12 +1,13 @@
 //! Checks an edit of a source file before a command writes it or the language server offers it.
 //!
-//! The new text must parse as well as the old one in each preprocessor configuration, and each claim that the edit
-//! writes must hold. Entry point: [`EditChecker::check`].
+//! The new text must parse as well as the old one for each reader of the file and in each preprocessor configuration,
+//! and each claim that the edit writes must hold. Entry point: [`EditChecker::check`].
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::edit::LineRules;
 use camfort_project::analysis::{Analysis, AnalysisState};
 use camfort_project::workspace::FileView;
 use camfort_syntax::{StatementKind, Tree};
@@ -26,38 +27,13 @@ pub enum EditKind {
     CheckedComments,
 }
 
-/// A new text for one file.
-#[derive(Clone, Copy, Debug)]
-pub struct Edit<'e> {
-    /// The file before the edit, or a file that includes it.
-    pub reader: &'e FileView<'e>,
-    pub path: &'e Path,
-    pub text: &'e [u8],
-    pub kind: EditKind,
-}
-
-impl<'e> Edit<'e> {
-    /// Returns an edit of the file in a view, and not of a file that it includes.
-    pub fn new(view: &'e FileView<'e>, text: &'e [u8], kind: EditKind) -> Self {
-        Edit { reader: view, path: view.path(), text, kind }
-    }
-
-    /// Calls `examine` with the reader as it is after the edit.
-    fn with_result<R>(&self, examine: impl FnOnce(&FileView<'_>) -> R) -> R {
-        let Edit { reader, path, text, .. } = *self;
-        if path == reader.path() {
-            return examine(&reader.project().view(path, text));
-        }
-        let project = reader.project().with_texts(BTreeMap::from([(path.to_owned(), text.to_vec())]));
-        examine(&project.view(reader.path(), reader.bytes()))
-    }
-}
-
 /// The way in which an edit would make a file worse.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum EditFault {
     #[error("the new text would not parse")]
     Syntax,
+    #[error("a line would be too long once its macros are expanded")]
+    Overflow,
     #[error("an edit of its comments would change the program")]
     ProgramChanged,
     #[error("`check` would reject a new specification")]
@@ -90,51 +66,64 @@ impl EditChecker {
         EditChecker { check: AnalysisState::new(CheckOptions { stencils, require: false }) }
     }
 
-    /// Checks that an edit does not make its file worse.
+    /// Checks that a new text does not make a file worse. The file may be one that is only included.
     ///
     /// # Errors
     ///
     /// The first fault of the edit.
-    pub fn check(&self, edit: Edit<'_>) -> Result<(), RefusedEdit> {
-        let fault = edit.with_result(|edited| match edit.kind {
-            EditKind::Code => (!parses_as_well(edit.reader, edited)).then_some(EditFault::Syntax),
-            _ if !edit.reader.has_same_statements(edited) => Some(EditFault::ProgramChanged),
-            EditKind::Comments if self.writes_stale_claim(edit, edited) => Some(EditFault::Rejected),
-            EditKind::Comments | EditKind::CheckedComments => None,
+    pub fn check(&self, file: &FileView<'_>, text: &[u8], kind: EditKind) -> Result<(), RefusedEdit> {
+        let (path, edited_file) = (file.path(), file.with_text(text.to_vec()));
+        let fault = file.with_readers(|old_readers| {
+            edited_file.with_readers(|new_readers| {
+                old_readers.iter().zip(new_readers).find_map(|(old, new)| match kind {
+                    EditKind::Code => fault_of_code(path, old, new),
+                    _ if !old.has_same_statements(new) => Some(EditFault::ProgramChanged),
+                    EditKind::Comments if self.writes_stale_claim([file, &edited_file], new) => {
+                        Some(EditFault::Rejected)
+                    }
+                    EditKind::Comments | EditKind::CheckedComments => None,
+                })
+            })
         });
-        fault.map_or(Ok(()), |fault| Err(RefusedEdit { path: edit.path.to_owned(), fault }))
+        fault.map_or(Ok(()), |fault| Err(RefusedEdit { path: path.to_owned(), fault }))
     }
 
-    /// Returns whether `check` has an error about a claim that the old text did not make.
-    fn writes_stale_claim(&self, Edit { reader, path, text, .. }: Edit<'_>, edited: &FileView<'_>) -> bool {
-        let outcome = self.check.query_file(edited, |check, context| check.analyse_file(edited, context));
-        let stale_claims = outcome.verdicts.stale_claims.into_iter().filter(|(file, _)| file == path);
+    /// Returns whether `check` of a reader has an error about a claim that only the new text of a file makes.
+    fn writes_stale_claim(&self, [old, new]: [&FileView<'_>; 2], reader: &FileView<'_>) -> bool {
+        let outcome = self.check.query_file(reader, |check, context| check.analyse_file(reader, context));
+        let files = &reader.project().options().files;
+        let stale_claims =
+            outcome.verdicts.stale_claims.into_iter().filter(|(path, _)| files.is_same_file(path, old.path()));
         let stale_claims = BTreeSet::from_iter(stale_claims.map(|(_, claim)| claim));
         if stale_claims.is_empty() {
             return false;
         }
-        let old_text = reader.all_texts().find_by_path(path).map(|old| old.bytes.to_vec()).unwrap_or_default();
-        let old = CommentedText::new(old_text, reader.tree().source.form);
-        !old.has_claims_of(&old.with_bytes(text.to_vec()), &stale_claims)
+        let old = CommentedText::new(old.bytes().to_vec(), reader.tree().source.form);
+        !old.has_claims_of(&old.with_bytes(new.bytes().to_vec()), &stale_claims)
     }
 }
 
-/// Returns whether each configuration of a file has no new syntax error after an edit, and as many statements. Only
-/// declarations may be added.
-fn parses_as_well(old: &FileView<'_>, new: &FileView<'_>) -> bool {
+/// Compares a reader of the file at `path` before and after an edit of code, in each build.
+fn fault_of_code(path: &Path, old: &FileView<'_>, new: &FileView<'_>) -> Option<EditFault> {
+    let overflow_count = |view: &FileView<'_>| -> usize {
+        view.copies_of(path).map(|text| LineRules::new([(&view.tree().source, text)]).overflow_count(text)).sum()
+    };
+    old.all_builds().iter().find_map(|old| {
+        let new = new.in_configuration(new.branch_model().equivalent_configuration(old.configuration()));
+        if !parses_as_well(old.tree(), new.tree()) {
+            return Some(EditFault::Syntax);
+        }
+        (overflow_count(&new) > overflow_count(old)).then_some(EditFault::Overflow)
+    })
+}
+
+/// Returns whether a tree has no new syntax error after an edit, and as many statements but for new declarations.
+fn parses_as_well(old: &Tree, new: &Tree) -> bool {
     let others = |tree: &Tree| {
         tree.statements.iter().filter(|statement| !matches!(statement.kind, StatementKind::TypeDeclaration(_))).count()
     };
-    old.configurations().iter().all(|old| {
-        let new = if old.configuration().is_primary() {
-            new.clone()
-        } else {
-            new.in_configuration(new.branch_model().equivalent_configuration(old.configuration()))
-        };
-        let (old, new) = (old.tree(), new.tree());
-        new.statements.len() >= old.statements.len()
-            && others(new) == others(old)
-            && new.unparsed_statements().count() <= old.unparsed_statements().count()
-            && new.nesting_errors.len() <= old.nesting_errors.len()
-    })
+    new.statements.len() >= old.statements.len()
+        && others(new) == others(old)
+        && new.unparsed_statements().count() <= old.unparsed_statements().count()
+        && new.nesting_errors.len() <= old.nesting_errors.len()
 }

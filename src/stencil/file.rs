@@ -21,7 +21,7 @@ use super::check::{
 use super::computations::{self, Computation, FileReadSummaries, Request, Selection, detailed_computations};
 use super::formula::is_element_factor;
 use super::infer::{self, Demand, DraftCache, Inference, InferenceRequest};
-use super::library::ProgramLibrary;
+use super::library::{ForeignValues, ProgramLibrary};
 use super::rules;
 use super::spec::CommentLayout;
 
@@ -110,6 +110,7 @@ pub struct Stencils {
     drafts: DraftCache,
     regions: RegionsByFile,
     definitions: Definitions,
+    foreign_values: ForeignValues,
     /// For each included file, the lines of the comments that some includer compiles.
     compiled_comments: PerFile<BTreeSet<u32>>,
 }
@@ -121,9 +122,9 @@ pub fn summarise(view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSumm
 
 impl Stencils {
     pub fn new(options: StencilOptions) -> Self {
-        let (solver_cache, drafts, regions, compiled_comments) = Default::default();
+        let (solver_cache, drafts, regions, foreign_values, compiled_comments) = Default::default();
         let definitions = Definitions::new(Formulas::Any);
-        Stencils { options, solver_cache, drafts, regions, definitions, compiled_comments }
+        Stencils { options, solver_cache, drafts, regions, definitions, foreign_values, compiled_comments }
     }
 
     /// Returns the read summaries of a file's procedures that a specification in another file can rely on.
@@ -202,6 +203,7 @@ impl Stencils {
             project: context.project,
             file: view.path(),
             definitions: &self.definitions,
+            values: &self.foreign_values,
             obstacles: RefCell::default(),
         };
         let request =

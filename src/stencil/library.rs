@@ -2,12 +2,13 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use camfort_project::program::definitions::{Definitions, Relation, Variable};
-use camfort_project::workspace::{FileView, Project, SummaryLookup};
+use camfort_project::program::definitions::{Definitions, Place, Relation, Variable};
+use camfort_project::workspace::{FileView, Memo, Project, SummaryLookup};
 use camfort_semantics::names::ImportOrigin;
+use camfort_source::dependencies::Traced;
 
 use crate::computations::{FileReadSummaries, SummaryLibrary, array_in_file, constant_in_module, value_in_file};
 use crate::formula::{ArrayDefinition, Formula};
@@ -19,6 +20,20 @@ impl SummaryLibrary for SummaryLookup<'_, FileReadSummaries> {
     }
 }
 
+/// The statements of a relation, which identify it.
+type RelationKey = Vec<Vec<(Place, usize)>>;
+
+/// A named constant by its file, its module and its name, with the subscripts of one element.
+type ConstantKey = (PathBuf, String, String, Vec<i64>);
+
+/// The values that files have requested from other files. Each is derived once in a run.
+#[derive(Debug, Default)]
+pub(crate) struct ForeignValues {
+    constants: Memo<ConstantKey, Traced<Option<Formula>>>,
+    elements: Memo<(RelationKey, Variable, Vec<i64>), Traced<Option<Formula>>>,
+    arrays: Memo<RelationKey, Traced<Option<ArrayDefinition>>>,
+}
+
 /// Supplies the values of shared variables too, for which it may have to parse every file that mentions them.
 pub(crate) struct ProgramLibrary<'p> {
     pub summaries: &'p dyn SummaryLibrary,
@@ -26,6 +41,7 @@ pub(crate) struct ProgramLibrary<'p> {
     /// The file that is being analysed.
     pub file: &'p Path,
     pub definitions: &'p Definitions,
+    pub values: &'p ForeignValues,
     /// For each variable that has a definition but no relation, a clause that gives the reason.
     pub obstacles: RefCell<BTreeMap<String, String>>,
 }
@@ -36,8 +52,11 @@ impl SummaryLibrary for ProgramLibrary<'_> {
     }
 
     fn constant_value(&self, origin: &ImportOrigin<'_>, indices: &[i64]) -> Option<Formula> {
-        let view = self.project.read(origin.file).ok()?.in_any_build();
-        constant_in_module(view.tree(), view.names(), origin, indices)
+        let key = (origin.file.to_path_buf(), origin.module.to_owned(), origin.name.to_owned(), indices.to_vec());
+        self.values.constants.get_or_trace(&key, || {
+            let view = self.project.read(origin.file).ok()?.in_any_build();
+            constant_in_module(view.tree(), view.names(), origin, indices)
+        })
     }
 
     fn relation(&self, variable: &Variable, indices: &[i64], reader: &str) -> Option<Arc<Relation>> {
@@ -49,13 +68,17 @@ impl SummaryLibrary for ProgramLibrary<'_> {
     }
 
     fn related_value(&self, relation: &Relation, variable: &Variable, indices: &[i64]) -> Option<Formula> {
-        let view = self.file_of(relation)?;
-        value_in_file(view.tree(), view.names(), relation, variable, indices)
+        self.values.elements.get_or_trace(&(relation.sequences.clone(), variable.clone(), indices.to_vec()), || {
+            let view = self.file_of(relation)?;
+            value_in_file(view.tree(), view.names(), relation, variable, indices)
+        })
     }
 
     fn related_array(&self, relation: &Relation) -> Option<ArrayDefinition> {
-        let view = self.file_of(relation)?;
-        array_in_file(view.tree(), view.names(), relation)
+        self.values.arrays.get_or_trace(&relation.sequences, || {
+            let view = self.file_of(relation)?;
+            array_in_file(view.tree(), view.names(), relation)
+        })
     }
 }
 

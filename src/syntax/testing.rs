@@ -38,6 +38,7 @@ pub(crate) fn cooked(form: SourceForm, text: &str) -> Prescanned {
         conditionals: Vec::new(),
         missing_includes: Vec::new(),
         defaulted_macros: Vec::new(),
+        macro_uses: Vec::new(),
         defined_macros: Vec::new(),
         notes: Vec::new(),
     }

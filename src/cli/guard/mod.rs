@@ -30,12 +30,13 @@ use camfort_project::workspace::{Driver, Side, SourceOptions, SummaryCache};
 use camfort_stencil::CheckOptions;
 use clap::{Args, ValueEnum};
 
-use self::edits::EditedFiles;
+use self::edits::{EditSummary, EditedFiles};
 use self::same_results::{ResultOutcome, Sameness};
 use super::Exit;
 use super::arguments::{ExcludeArguments, OutputArguments, PathArguments, SourceArguments};
 use super::baseline::{BaselineArguments, BaselineUse};
 use super::caching::RunCache;
+use super::plan::Destination;
 use super::progress::Progress;
 use super::run::{self, OutputSettings};
 use super::settings::Settings;
@@ -171,7 +172,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     }
 
     let baseline = arguments.baseline.open(&settings, current.as_ref())?;
-    terminal.set_output(options.output_file.as_deref(), Some(settings.format.into()))?;
+    terminal.set_output(options.output_file.as_deref(), Some(settings.format.into()), &settings.source.files)?;
     settings.report_warnings(terminal);
     let driver = Driver::new(options.jobs)?;
     let exclusions = settings.exclusions(None)?;
@@ -279,9 +280,10 @@ impl GuardRun<'_> {
     fn compare(mut self, has_unreadable_file: bool, terminal: &mut Terminal) -> anyhow::Result<Exit> {
         let GuardArguments { diff, fix, fix_code, same_stencils, same_results, ref output_options, .. } =
             *self.arguments;
-        let output_settings = OutputSettings::new(output_options, &self.settings, Contents::Findings, diff, fix)?;
+        let destination = Destination::for_fixes(diff, fix, self.settings.format);
+        let output_settings = OutputSettings::new(output_options, &self.settings, Contents::Findings, destination)?;
         // The repairs stay in memory until the comments have been updated for the repaired code.
-        let mut edits = EditedFiles::new(&self.settings.stencils);
+        let mut edits = EditedFiles::new(&self.settings);
         let (recordings, mut outcome) = if fix_code {
             self.repair(&mut edits, &output_settings.output, terminal)?
         } else {
@@ -301,8 +303,8 @@ impl GuardRun<'_> {
                 &mut outcome.comments,
                 &self.editable_files(&recordings),
             )?;
-            edits.write(&output_settings, terminal)?;
         }
+        let edits = edits.carry_out(&output_settings.destination, &self.driver, terminal)?;
 
         let mut closing_lines = self.closing_lines(&outcome, &recordings, results.as_ref(), &edits);
         let accepted = self.apply_baseline(&mut outcome, results.as_mut(), is_incomplete)?;
@@ -337,7 +339,7 @@ impl GuardRun<'_> {
         }
 
         // With `--diff`, the stale uses are not listed but are still in the files.
-        Ok(match run::exit_status(is_incomplete || edits.has_failed(), &counts, &self.settings.exit) {
+        Ok(match run::exit_status(is_incomplete, &counts, &self.settings.exit) {
             Exit::Clean if has_pending_repairs && !self.settings.exit.exit_zero => Exit::Findings,
             exit => exit,
         })
@@ -422,7 +424,7 @@ impl GuardRun<'_> {
         outcome: &GuardOutcome,
         recordings: &RecordedVersions,
         result_outcome: Option<&ResultOutcome>,
-        edits: &EditedFiles,
+        edits: &EditSummary,
     ) -> Vec<String> {
         let comparison = &outcome.comparison;
         let results = result_outcome.map(|outcome| &outcome.compared);
@@ -439,7 +441,7 @@ impl GuardRun<'_> {
         }
         clauses.extend(self.scope.closing_line(comparison).map(str::to_owned));
         if self.arguments.fix || self.arguments.diff {
-            clauses.push(printable(&edits.summary(self.arguments)).into_owned());
+            clauses.push(printable(&edits.text(self.arguments)).into_owned());
         }
         lines.push(joined_clauses(clauses));
         lines

@@ -59,7 +59,7 @@ impl GuardRun<'_> {
             return Ok((recordings, outcome));
         }
         drop((recordings, outcome));
-        self.scope.add_overlay(edits.overlay());
+        self.scope.replace_texts(edits.new_texts());
         Ok(self.record_and_compare())
     }
 

@@ -62,7 +62,8 @@ pub(super) fn print_findings(
 
 /// Returns the text of a file, which is empty if the file lies outside the roots or cannot be read.
 pub(super) fn quotable_text(source: &SourceOptions, path: &Path) -> SourceTexts {
-    let bytes = if source.roots.contains(path) { source.files.read(path).unwrap_or_default() } else { Vec::new() };
+    let bytes =
+        if source.roots.contains(path) { source.files.read(path).unwrap_or_default() } else { Default::default() };
     SourceTexts::new(path, bytes)
 }
 

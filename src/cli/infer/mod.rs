@@ -1,11 +1,8 @@
 //! `camfort-rs infer PATH…`: builds an [`InferTask`] from the arguments, and runs it on each file.
 
 mod arguments;
-mod copies;
 
-use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
 
 use anyhow::{anyhow, bail};
 use camfort_diagnostics::counts::counted;
@@ -15,56 +12,30 @@ use camfort_diagnostics::{Contents, Entry, Format, Report, Severity};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::discovery::{DiscoveredFiles, Submodules};
 use camfort_project::workspace::{Driver, FileView, Files, Project};
-use camfort_stencil::edits::{Edit, EditChecker, EditKind};
+use camfort_source::SourceForm;
+use camfort_stencil::edits::{EditChecker, EditKind};
 use camfort_stencil::infer::{IncludedInsertions, ListedComputation, ReportSelection, without_covered};
 use camfort_stencil::upkeep::{ChangedClaim, ClaimChange, CommentedText};
 use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
 
 pub(super) use self::arguments::{INFER_EXAMPLES, InferArguments};
 use self::arguments::{inference_filter, lists_every_specification};
-use self::copies::{copy_path, refuse_clashes, unchanged_fragments, write_copy};
 use super::Exit;
 use super::flags::Flags;
 use super::narrowing::FindingFilter;
+use super::plan::{Destination, EditPlan, FileEdit};
 use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
 use super::summary::{Summary, joined_clauses};
 use super::terminal::{Terminal, confirm, is_interactive};
 use super::upkeep::{Revision, Revisions, Upkeep};
 
-/// The way in which `infer` writes or prints its specifications.
-#[derive(Clone, PartialEq, Eq, Debug)]
-enum InferMode {
-    /// The specifications are inserted into the files.
-    InPlace,
-    /// The insertions are printed as a diff.
-    Diff,
-    /// The specifications are listed.
-    Report,
-    /// Annotated copies of the files are written below this directory.
-    Copy(PathBuf),
-    /// The changed text of standard input is printed.
-    Filter,
-}
-
 /// The maximum number of lines that are inserted without asking the user.
 const MAX_UNCONFIRMED_LINES: usize = 1_000;
-
-/// The old and the new contents of a file.
-#[derive(Debug)]
-struct FileEdit {
-    path: PathBuf,
-    old: Vec<u8>,
-    new: Vec<u8>,
-    /// The number of inserted lines.
-    insertion_count: usize,
-    changed_claims: Vec<ChangedClaim>,
-}
 
 /// The task that is run on each file.
 #[derive(Debug)]
 struct InferTask {
-    mode: InferMode,
     options: InferOptions,
     output_settings: OutputSettings,
     selection: ReportSelection,
@@ -76,8 +47,6 @@ struct InferTask {
     revisions: Revisions,
     edit_checker: EditChecker,
     submodules: Submodules,
-    /// The edits of included files, which are written after all including files have been analysed.
-    deferred_edits: Mutex<Vec<FileEdit>>,
     /// Whether the table of `--statistics` begins with the percentage of fully specified computations.
     shows_percentage: bool,
 }
@@ -86,41 +55,40 @@ impl InferTask {
     /// Builds the task from the arguments. It is an error if they contradict each other.
     fn new(arguments: &InferArguments, settings: &Settings) -> anyhow::Result<Self> {
         let from_stdin = arguments.paths.reads_stdin()?;
-        let mode = match &arguments.output {
+        let destination = match &arguments.output {
             Some(_) if from_stdin => {
                 bail!("--output cannot be combined with '-': the edited text goes to standard output")
             }
-            Some(folder) => InferMode::Copy(folder.clone()),
-            None if arguments.diff => InferMode::Diff,
-            None if arguments.report || arguments.why => InferMode::Report,
-            None if from_stdin => InferMode::Filter,
-            None => InferMode::InPlace,
+            Some(folder) => Destination::Copies(folder.clone()),
+            None if arguments.diff => Destination::Diff,
+            None if arguments.report || arguments.why => Destination::Nowhere,
+            None if from_stdin => Destination::StandardOutput,
+            None => Destination::InPlace { shows_diff: false },
         };
-        let prints_data = matches!(mode, InferMode::Diff | InferMode::Filter);
-        let writes_files = matches!(mode, InferMode::InPlace | InferMode::Copy(_));
-        let is_digest =
-            mode == InferMode::Report && settings.format == Format::Full && !lists_every_specification(arguments);
+        let is_report = destination == Destination::Nowhere;
+        let is_digest = is_report && settings.format == Format::Full && !lists_every_specification(arguments);
         let selection = ReportSelection {
-            specifications: mode == InferMode::Report && !is_digest || settings.format == Format::Html,
+            specifications: is_report && !is_digest || settings.format == Format::Html,
             weights: arguments.list,
             reasons: arguments.why,
         };
-        let needs_confirmation = mode == InferMode::InPlace && !arguments.yes && !arguments.remove && is_interactive();
+        let needs_confirmation = matches!(destination, Destination::InPlace { .. })
+            && !arguments.yes
+            && !arguments.remove
+            && is_interactive();
         let options = &arguments.output_options;
         let contents = Contents::Entries(ListedComputation::NAME);
-        let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)
+        let mut output_settings = OutputSettings::new(options, settings, contents, destination)
             .map_err(|error| anyhow!("{error}; add --report"))?;
-        output_settings.syntax.take_if(|_| mode == InferMode::Filter);
         output_settings.summarise_reading_problems(options);
         if !options.quiet {
             output_settings.output.lowest_severity = Severity::Note;
         }
         let mut infer_options = InferOptions { filter: inference_filter(arguments)?, ..settings.infer_options() };
-        infer_options.omits_pointwise = mode != InferMode::Report
+        infer_options.omits_pointwise = !is_report
             && arguments.array.is_none()
             && !(arguments.why || options.statistics || settings.format.includes_all_findings());
         Ok(InferTask {
-            mode,
             options: infer_options,
             output_settings,
             selection,
@@ -130,56 +98,68 @@ impl InferTask {
             revisions: Revisions::default(),
             edit_checker: EditChecker::new(&settings.stencils),
             submodules: Submodules::new(&arguments.paths.named_paths()),
-            deferred_edits: Mutex::default(),
             shows_percentage: options.statistics,
         })
     }
 
-    /// Returns the edit that inserts lines into a file, together with the deletions that preceded inference.
+    /// Returns the edit that inserts lines into a file, together with the deletions that preceded inference. `form` is
+    /// the source form in which the file is read.
     ///
     /// # Errors
     ///
     /// If the edit would make the file worse.
     fn edit(
         &self,
-        reader: &FileView<'_>,
-        path: &Path,
-        bytes: &[u8],
+        file: &FileView<'_>,
+        form: SourceForm,
         insertions: &[LineInsertion],
         mut kind: EditKind,
-    ) -> anyhow::Result<FileEdit> {
-        let mut new = edit::apply_insertions(bytes, insertions);
-        debug_assert_eq!(edit::without_insertions(&new, insertions).as_deref(), Some(bytes));
-        let original = self.revisions.take(path).map(|revision| revision.original);
+    ) -> anyhow::Result<FileEdit<InferenceCounts>> {
+        let mut new = edit::apply_insertions(file.bytes(), insertions);
+        debug_assert_eq!(edit::without_insertions(&new, insertions).as_deref(), Some(file.bytes()));
         if !insertions.is_empty() {
             if self.upkeep == Some(Upkeep::Update) {
-                let text = CommentedText::new(bytes.to_vec(), reader.tree().source.form);
-                let merged = text.with_merged(original.as_ref().unwrap_or(&text), insertions, &self.options.stencils);
+                let text = CommentedText::new(file.bytes().to_vec(), form);
+                let original = self.revisions.get(file).map_or(&text, |revision| &revision.original);
+                let merged = text.with_merged(original, insertions, &self.options.stencils);
                 if merged != new {
                     (new, kind) = (merged, EditKind::Comments);
                 }
             }
-            self.edit_checker.check(Edit { reader, path, text: &new, kind })?;
+            self.edit_checker.check(file, &new, kind)?;
         }
-        let old = original.as_ref().map_or(bytes, CommentedText::bytes).to_vec();
-        let changed_claims = original.map_or_else(Vec::new, |original| self.changed_claims(&original, &new));
-        Ok(FileEdit { path: path.to_path_buf(), old, new, insertion_count: insertions.len(), changed_claims })
+
+        let mut edit = self.revised_edit(file, new);
+        edit.counts.insertions = insertions.len();
+        if self.output_settings.verbose && !insertions.is_empty() {
+            edit.notes.push(format!("{}: {}", edit.path.display(), counted(insertions.len(), "line")));
+        }
+        Ok(edit)
     }
 
-    fn changed_claims(&self, original: &CommentedText, new: &[u8]) -> Vec<ChangedClaim> {
-        let is_update = self.upkeep == Some(Upkeep::Update);
-        if is_update { original.changed_claims(&original.with_bytes(new.to_vec())) } else { Vec::new() }
+    /// Returns the edit from the text that a file had before any deletion to a new text.
+    fn revised_edit(&self, file: &FileView<'_>, new: Vec<u8>) -> FileEdit<InferenceCounts> {
+        let mut edit: FileEdit<InferenceCounts> = FileEdit::new(file, new);
+        let Some(Revision { original, .. }) = self.revisions.get(file) else { return edit };
+        edit.old = original.bytes().to_vec().into();
+        if self.upkeep == Some(Upkeep::Update) {
+            for claim in original.changed_claims(&original.with_bytes(edit.new.to_vec())) {
+                edit.counts.changed_claims += usize::from(!matches!(claim.change, ClaimChange::Renamed(_)));
+                edit.notes.push(format!("{}:{}: {}", file.path().display(), claim.line, account(&claim)));
+            }
+        }
+        edit
     }
 
-    /// Inserts the lines into a file and into the files that it includes.
-    fn apply(
+    /// Plans the insertions into a file and into the files that it includes.
+    fn plan_edits(
         &self,
         view: &FileView<'_>,
         result: &InferOutcome,
         outcome: &mut FileOutcome<InferenceCounts>,
     ) -> anyhow::Result<()> {
-        let path = view.path();
-        let mut root_edit = self.edit(view, path, view.bytes(), &result.insertions, result.inference.edit_kind())?;
+        let (path, form) = (view.path(), view.outline().summary().form);
+        let mut root_edit = self.edit(view, form, &result.insertions, result.inference.edit_kind())?;
         if !result.blocking_rules.is_empty() {
             let codes = result.blocking_rules.join(", ");
             let advice = if self.upkeep.is_none() { "; --update rewrites them" } else { "" };
@@ -187,67 +167,32 @@ impl InferTask {
                 "'{}' was not modified: its specifications have errors ({codes}){advice}",
                 path.display()
             ));
-            root_edit = FileEdit { new: root_edit.old.clone(), changed_claims: Vec::new(), ..root_edit };
+            root_edit = FileEdit { old: root_edit.old.clone(), ..FileEdit::new(view, root_edit.old) };
         }
-        if view.reports_on(path) {
-            self.write_or_defer(root_edit, !view.project().includers(path).is_empty(), outcome)?;
-        }
-        if self.mode == InferMode::Filter {
-            return Ok(());
-        }
-        for IncludedInsertions { path, bytes, insertions } in &result.included {
-            self.write_or_defer(self.edit(view, path, bytes, insertions, EditKind::CheckedComments)?, true, outcome)?;
+        outcome.edits.extend(view.reports_on(path).then_some(root_edit));
+        for IncludedInsertions { path, insertions } in &result.included {
+            if self.may_edit_included(path) {
+                outcome.edits.push(self.edit(
+                    &view.project().read(path)?,
+                    form,
+                    insertions,
+                    EditKind::CheckedComments,
+                )?);
+            }
         }
         Ok(())
     }
 
-    /// Writes an edit. That of an included file waits for the end of the run, so that other files still read the
-    /// original.
-    fn write_or_defer(
-        &self,
-        edit: FileEdit,
-        is_included: bool,
-        outcome: &mut FileOutcome<InferenceCounts>,
-    ) -> anyhow::Result<()> {
-        if !is_included || !self.output_settings.writes_files {
-            return self.write(edit, outcome);
-        }
-        self.deferred_edits.lock().unwrap_or_else(PoisonError::into_inner).push(edit);
-        Ok(())
-    }
-
-    /// Writes or prints an edit in the way that the mode selects, and adds it to the counts and notes of `outcome`.
-    fn write(&self, edit: FileEdit, outcome: &mut FileOutcome<InferenceCounts>) -> anyhow::Result<()> {
-        let FileEdit { path, old, new, insertion_count, changed_claims } = edit;
-        // An input file may include a file of a submodule.
-        if self.submodules.containing(&path).is_some() {
-            return Ok(());
-        }
-        match &self.mode {
-            InferMode::InPlace if old != new => edit::write_atomically(&path, &old, &new)?,
-            InferMode::InPlace | InferMode::Report => {}
-            InferMode::Diff => outcome.diff_or_text.extend(edit::unified_diff(&path, &old, &new)),
-            InferMode::Filter => outcome.diff_or_text.clone_from(&new),
-            InferMode::Copy(folder) => write_copy(&copy_path(folder, &path), &new)?,
-        }
-        outcome.summary.counts.insertions += insertion_count;
-        let is_rename = |claim: &&ChangedClaim| matches!(claim.change, ClaimChange::Renamed(_));
-        outcome.summary.counts.changed_claims += changed_claims.len() - changed_claims.iter().filter(is_rename).count();
-        outcome.summary.changed_files += usize::from(old != new);
-        outcome.notes.extend(
-            changed_claims.iter().map(|claim| format!("{}:{}: {}", path.display(), claim.line, account(claim))),
-        );
-        if self.output_settings.verbose && insertion_count > 0 {
-            outcome.notes.push(format!("{}: {}", path.display(), counted(insertion_count, "line")));
-        }
-        Ok(())
+    /// Returns whether an included file may be edited. An input file may include a file of a submodule.
+    fn may_edit_included(&self, path: &Path) -> bool {
+        self.output_settings.destination != Destination::StandardOutput && self.submodules.containing(path).is_none()
     }
 
     /// Returns the counts of a file, with the number of lines that it had before any deletion.
     fn summary(&self, view: &FileView<'_>, counts: InferenceCounts) -> Summary<InferenceCounts> {
         let mut summary = Summary::new(view, counts);
         if self.upkeep.is_some() {
-            summary.coverage.add_comment_lines(self.revisions.deleted_line_count(view.path()));
+            summary.coverage.add_comment_lines(self.revisions.get(view).map_or(0, Revision::deleted_line_count));
         }
         summary
     }
@@ -255,11 +200,11 @@ impl InferTask {
     /// Formats the summary of the edits that were, or would be, made.
     fn edit_summary(&self, summary: &Summary<InferenceCounts>, has_failed: bool) -> String {
         let files = counted(summary.changed_files, "file");
-        let (would_be, files) = match &self.mode {
-            InferMode::Report | InferMode::Filter => return String::new(),
-            InferMode::InPlace => ("", files),
-            InferMode::Diff => ("would be ", files),
-            InferMode::Copy(folder) => ("", format!("the copies of {files} in '{}'", folder.display())),
+        let (would_be, files) = match &self.output_settings.destination {
+            Destination::Nowhere | Destination::StandardOutput => return String::new(),
+            Destination::InPlace { .. } => ("", files),
+            Destination::Diff => ("would be ", files),
+            Destination::Copies(folder) => ("", format!("the copies of {files} in '{}'", folder.display())),
         };
         let InferenceCounts { insertions, changed_claims, .. } = summary.counts;
         let text = match (self.upkeep, summary.changed_files) {
@@ -294,13 +239,9 @@ impl Task for InferTask {
         _: &FindingFilter<'_, Infer>,
     ) -> FileOutcome<InferenceCounts> {
         if self.upkeep == Some(Upkeep::Remove) {
-            let mut outcome =
-                FileOutcome { summary: self.summary(view, InferenceCounts::default()), ..FileOutcome::default() };
-            let result = self
-                .edit(view, view.path(), view.bytes(), &[], EditKind::CheckedComments)
-                .and_then(|edit| if view.reports_on(view.path()) { self.write(edit, &mut outcome) } else { Ok(()) });
-            outcome.failures.extend(result.err().map(|error| format!("{error:#}")));
-            return outcome;
+            let edit = view.reports_on(view.path()).then(|| self.revised_edit(view, view.bytes().to_vec()));
+            let summary = self.summary(view, InferenceCounts::default());
+            return FileOutcome { summary, edits: Vec::from_iter(edit), ..FileOutcome::default() };
         }
         let mut result = session.outcome(view);
         let mut findings = std::mem::take(&mut result.findings);
@@ -325,9 +266,9 @@ impl Task for InferTask {
         let mut outcome =
             FileOutcome { report, summary, notes: rejection_notes(view, &result), ..FileOutcome::default() };
         if self.is_digest {
-            outcome.diff_or_text = digest_line(view.path(), &result, &outcome.summary.counts).into_bytes();
-        } else if self.mode != InferMode::Report
-            && let Err(error) = self.apply(view, &result, &mut outcome)
+            outcome.text = digest_line(view.path(), &result, &outcome.summary.counts);
+        } else if self.output_settings.destination != Destination::Nowhere
+            && let Err(error) = self.plan_edits(view, &result, &mut outcome)
         {
             outcome.failures.push(format!("{error:#}"));
         }
@@ -338,19 +279,8 @@ impl Task for InferTask {
         &self.output_settings
     }
 
-    fn output_directory(&self) -> Option<&Path> {
-        match &self.mode {
-            InferMode::Copy(folder) => Some(folder),
-            _ => None,
-        }
-    }
-
     fn select_files(&self, discovery: &mut DiscoveredFiles) {
         self.submodules.skip(discovery);
-    }
-
-    fn inspect_files(&self, files: &[PathBuf]) -> anyhow::Result<()> {
-        self.output_directory().map_or(Ok(()), |folder| refuse_clashes(folder, files))
     }
 
     fn revise(&self, driver: &Driver, project: &Project, files: &[PathBuf]) -> anyhow::Result<Option<Files>> {
@@ -358,49 +288,29 @@ impl Task for InferTask {
             .map_or(Ok(None), |upkeep| self.revisions.compute(upkeep, &self.options.stencils, driver, project, files))
     }
 
-    fn approve(
+    fn complete_plan(
         &self,
-        driver: &Driver,
         project: &Project,
-        session: &Session<'_, Infer>,
-        files: &[PathBuf],
+        plan: &mut EditPlan<InferenceCounts>,
+        has_failed: bool,
     ) -> anyhow::Result<()> {
-        if !self.needs_confirmation {
-            return Ok(());
+        // An included file may have only deletions, and a fragment without any change is copied all the same.
+        let has_copies = self.output_settings.destination.folder_of_copies().is_some();
+        let fragments = project.fragments().paths().filter(|_| has_copies);
+        // After a failure, the deletions may belong to comments that were not written again.
+        for path in self.revisions.paths().filter(|_| !has_failed).chain(fragments) {
+            if !plan.contains(path) && self.may_edit_included(path) {
+                let file = project.read(path)?;
+                plan.add(self.revised_edit(&file, file.bytes().to_vec()));
+            }
         }
-        let mut lines = 0;
-        let count = |_: &PathBuf, view: &FileView<'_>| session.outcome(view).insertions.len();
-        let excess = driver.for_each_file(project, files, PathBuf::as_path, count, |_, insertion_count| {
-            lines += insertion_count.unwrap_or(0);
-            if lines > MAX_UNCONFIRMED_LINES { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-        });
-        let question =
-            "More than 1000 lines would be inserted (--report counts them, --yes skips this question). Continue?";
-        match excess {
-            Some(()) if !confirm(question)? => bail!("nothing was inserted"),
-            _ => Ok(()),
-        }
-    }
 
-    fn finish(&self, session: &Session<'_, Self::Analysis>) -> FileOutcome<InferenceCounts> {
-        let mut edits = std::mem::take(&mut *self.deferred_edits.lock().unwrap_or_else(PoisonError::into_inner));
-        if self.mode != InferMode::Filter {
-            for Revision { path, original, revised: new } in self.revisions.take_all() {
-                let (old, changed_claims) = (original.bytes().to_vec(), self.changed_claims(&original, &new));
-                edits.push(FileEdit { path, old, new, insertion_count: 0, changed_claims });
-            }
+        let line_count: usize = plan.edits().map(|edit| edit.counts.insertions).sum();
+        let question = format!("{line_count} lines would be inserted (--yes skips this question). Continue?");
+        if self.needs_confirmation && line_count > MAX_UNCONFIRMED_LINES && !confirm(&question)? {
+            bail!("nothing was inserted");
         }
-        if let InferMode::Copy(_) = self.mode {
-            edits.extend(unchanged_fragments(session.project(), &edits));
-        }
-        edits.sort_by(|left, right| left.path.cmp(&right.path));
-        let mut outcome = FileOutcome::default();
-        for edit in edits {
-            if let Err(error) = self.write(edit, &mut outcome) {
-                outcome.failures.push(format!("{error:#}"));
-            }
-        }
-        outcome
+        Ok(())
     }
 
     fn statistics_table(&self, summary: &Summary<InferenceCounts>) -> String {

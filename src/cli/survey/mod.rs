@@ -24,12 +24,14 @@ use super::flags::Flags;
 use super::log_commands::{EscapingWriter, StreamSyntax};
 use super::progress::Progress;
 use super::settings::Settings;
-use super::terminal::{Terminal, begin_report, report_path};
+use super::terminal::{Terminal, begin_report, refuse_source, report_path};
 
 use arguments::{MergeArguments, Share, SurveyArguments, SurveyCommand, SurveyOutput};
 use camfort_diagnostics::counts::{Additive, counted};
 use camfort_diagnostics::edit::NewFile;
-use camfort_project::workspace::{Coverage, Driver, FileFailure, FileView, Fragments, OtherFiles, SourceOptions};
+use camfort_project::workspace::{
+    Coverage, Driver, FileFailure, FileView, Files, Fragments, OtherFiles, SourceOptions,
+};
 use camfort_survey::render::rows::CsvRows;
 use camfort_survey::render::{Heading, LevelOfDetail, render};
 use camfort_survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
@@ -79,7 +81,10 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
         file_count,
     };
     for package in &discovery.all {
-        run.survey_package(package)?;
+        // One snapshot for all packages would keep the text of the whole corpus in memory.
+        let sources = Files::default();
+        run.survey_package(package, &sources)?;
+        report_path(arguments.output.output.as_deref()).map_or(Ok(()), |path| refuse_source(path, &sources))?;
     }
     run.progress.finish();
     if let Some(writer) = &mut run.rows {
@@ -165,7 +170,7 @@ fn print(
         SurveyFormat::Html => StreamSyntax::Markup,
         _ => StreamSyntax::Text,
     };
-    terminal.set_output(output.output.as_deref(), Some(syntax))?;
+    terminal.set_output(output.output.as_deref(), Some(syntax), &Files::default())?;
     Ok(terminal.print(text.as_bytes())?)
 }
 
@@ -228,7 +233,7 @@ struct Results {
 
 impl SurveyRun {
     /// Classifies the computations of a package's files.
-    fn survey_package(&mut self, package: &Package) -> anyhow::Result<()> {
+    fn survey_package(&mut self, package: &Package, sources: &Files) -> anyhow::Result<()> {
         let SurveyRun {
             driver, results, progress, share, rows, first_occurrences, keeps_computations, file_count, ..
         } = self;
@@ -237,7 +242,7 @@ impl SurveyRun {
             let results = results.lock().unwrap_or_else(PoisonError::into_inner);
             progress.show_count("analysing files", (results.files + results.skipped) as usize, *file_count);
         };
-        let options = package_options(&self.source, package);
+        let options = package_options(&self.source, package).with_new_search(sources.clone());
         let project = driver.build_project(
             &package.files,
             &package.files,

@@ -2,8 +2,8 @@
 //!
 //! An insertion is a list of [`LineInsertion`]s, applied by [`apply_insertions`]. A replacement is a list of
 //! [`LineChange`]s, applied by [`apply_changes()`]. [`without_insertions`] and [`is_change_of`] let assertions confirm
-//! that no other byte has changed. [`write_atomically`] replaces a file in one step or not at all. [`unified_diff`]
-//! shows an edit to the user.
+//! that no other byte has changed. [`replace_files`] replaces all [`StagedFile`]s or none. [`unified_diff`] shows
+//! an edit to the user.
 //!
 //! A *line* ends with LF or CRLF. In a text without any LF, lines end with CR. Otherwise a lone CR is an ordinary byte.
 
@@ -21,9 +21,9 @@ mod write;
 pub use change::{LineChange, apply_changes, is_change_of, sorted_without_conflicts};
 pub use diff::{differences, unified_diff};
 pub use links::refuse_escaping_links;
-pub use repair::repaired_lines;
+pub use repair::LineRules;
 pub use temporary::remove_all as remove_temporary_files;
-pub use write::{NewFile, WriteError, write_atomically, write_new};
+pub use write::{NewFile, StagedFile, WriteError, replace_files, write_new};
 
 /// The byte order mark that some editors put at the start of UTF-8 text. It belongs to no line.
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";

@@ -1,8 +1,9 @@
 //! Applies suggested replacements to lines of code, and continues the lines that become too long.
 
-use std::ops::RangeInclusive;
+use std::collections::BTreeMap;
+use std::ops::{Range, RangeInclusive};
 
-use camfort_source::{LineColumn, Prescanned, SourceForm, SourceText};
+use camfort_source::{LineColumn, Prescanned, SourceForm, SourceText, is_name_byte};
 
 use super::LineChange;
 use crate::Suggestion;
@@ -19,17 +20,115 @@ const CONTINUATION_INDENT: usize = 4;
 /// The maximum indentation of a continuation line, which leaves room for some text in both source forms.
 const MAX_INDENT: usize = 24;
 
-/// Returns the lines of the main file that the suggestions span, with these applied. They must be in order and must
-/// not overlap. A line is continued if its code would move across the last column. A compiler rejects such a line in
-/// free form, and silently ignores its end in fixed form.
-///
-/// Returns `None` if a suggestion is in another file, or if a line cannot be continued.
-pub fn repaired_lines(source: &Prescanned, suggestions: &[&Suggestion]) -> Option<LineChange> {
-    let text = source.texts.root();
-    let first_line = suggestions.first()?.location.start.line;
-    let last_line = suggestions.last()?.location.end.line;
-    let old_lines = Vec::from_iter((first_line..=last_line).map(|line| text.line(line)));
-    let form = LineForm::new(source, &old_lines);
+/// The limits on the lines of one file. They hold for all the ways in which a compiler reads the file: through each
+/// includer, and in each preprocessor configuration.
+#[derive(Debug, Default)]
+pub struct LineRules {
+    /// The last column of code in each source form in which the file is read.
+    limits: Vec<(SourceForm, usize)>,
+    /// For each reading, the macros that each line uses.
+    macros: Vec<BTreeMap<u32, Vec<LineMacro>>>,
+}
+
+/// A macro as one line uses it.
+#[derive(Clone, PartialEq, Debug)]
+struct LineMacro {
+    name: Vec<u8>,
+    has_arguments: bool,
+    /// The number of columns that the expansion adds, or removes if it is negative.
+    growth: isize,
+}
+
+impl LineRules {
+    /// Combines the rules of some readings. Each is a translation unit, with a copy of the file among its texts.
+    pub fn new<'s>(readings: impl IntoIterator<Item = (&'s Prescanned, &'s SourceText)>) -> Self {
+        let mut rules = LineRules::default();
+        for (source, text) in readings {
+            let limit = match source.form_of(text) {
+                SourceForm::Fixed => (SourceForm::Fixed, source.columns.map_or(usize::MAX, |columns| columns as usize)),
+                SourceForm::Free => (SourceForm::Free, MAX_FREE_FORM_COLUMNS),
+            };
+            match rules.limits.iter_mut().find(|(form, _)| *form == limit.0) {
+                Some((_, columns)) => *columns = limit.1.min(*columns),
+                None => rules.limits.push(limit),
+            }
+            let macros = macros_by_line(source, text);
+            if !macros.is_empty() && !rules.macros.contains(&macros) {
+                rules.macros.push(macros);
+            }
+        }
+        rules
+    }
+
+    /// Returns the lines of `text` that the suggestions span, with these applied. They must be in order and must not
+    /// overlap. A line is continued if its code would move across the last column once its macros are expanded. A
+    /// compiler rejects such a line in free form, and silently ignores its end in fixed form.
+    ///
+    /// Returns `None` if a line cannot be continued, or if the source forms of the readings need different lines.
+    pub fn repaired_lines(&self, text: &SourceText, suggestions: &[&Suggestion]) -> Option<LineChange> {
+        let lines = suggestions.first()?.location.start.line..=suggestions.last()?.location.end.line;
+        let mut changes = self.limits.iter().map(|&limit| {
+            repaired_lines(&self.line_form(limit, text, lines.clone()), text, lines.clone(), suggestions)
+        });
+        let change = changes.next()??;
+        changes.all(|other| other.as_ref() == Some(&change)).then_some(change)
+    }
+
+    /// Returns the number of lines of `text` that the expansion of macros takes past the last column.
+    pub fn overflow_count(&self, text: &SourceText) -> usize {
+        let lines = self.macros.iter().flatten().map(|(&number, macros)| (macros, text.line(number)));
+        lines.filter(|(macros, line)| self.limits.iter().any(|&limit| is_overflow(limit, macros, line))).count()
+    }
+
+    /// Returns the rules for the replacement of some lines in one source form.
+    fn line_form(&self, limit: (SourceForm, usize), text: &SourceText, lines: RangeInclusive<u32>) -> LineForm<'_> {
+        let mut form = LineForm::new(limit);
+        // A program that has a longer line in free form is compiled without a limit.
+        if !form.is_fixed && lines.clone().any(|number| form.is_too_long(text.line(number))) {
+            form.limit = usize::MAX;
+        }
+        for by_line in &self.macros {
+            let mut used_lines = by_line.range(lines.clone());
+            let macros = used_lines.clone().flat_map(|(_, macros)| macros);
+            // If an old line overflows, that build must allow longer lines, or break them after preprocessing.
+            if !used_lines.any(|(&number, macros)| is_overflow(limit, macros, text.line(number))) {
+                form.macros.extend(macros);
+            }
+        }
+        form
+    }
+}
+
+/// Returns whether a line, without its sequence number, passes a limit once its macros are expanded.
+fn is_overflow(limit: (SourceForm, usize), macros: &[LineMacro], line: &[u8]) -> bool {
+    let form = LineForm::new(limit);
+    let growth = macros.iter().map(|line_macro| line_macro.growth).sum();
+    let code = form.code(form.split_card(line).0);
+    code.last().is_some_and(|&(offset, _)| offset.saturating_add_signed(growth) >= form.room(line))
+}
+
+/// Returns the macros that each line of one text uses.
+fn macros_by_line(source: &Prescanned, text: &SourceText) -> BTreeMap<u32, Vec<LineMacro>> {
+    let mut by_line: BTreeMap<u32, Vec<LineMacro>> = BTreeMap::new();
+    for macro_use in source.macro_uses.iter().filter(|macro_use| text.span().encloses(macro_use.name)) {
+        by_line.entry(text.line_at(macro_use.name.start - text.base)).or_default().push(LineMacro {
+            name: source.texts.bytes(macro_use.name).to_vec(),
+            has_arguments: macro_use.has_arguments,
+            growth: macro_use.growth as isize,
+        });
+    }
+    by_line
+}
+
+/// Like [`LineRules::repaired_lines`], for one source form. `numbers` are the lines that the suggestions span.
+fn repaired_lines(
+    form: &LineForm<'_>,
+    text: &SourceText,
+    numbers: RangeInclusive<u32>,
+    suggestions: &[&Suggestion],
+) -> Option<LineChange> {
+    let first_line = *numbers.start();
+    let old_lines = Vec::from_iter(numbers.clone().map(|line| text.line(line)));
 
     // The sequence number of a card must stay in its columns.
     let (first, sequence_number) = form.split_card(old_lines[0]);
@@ -45,9 +144,6 @@ pub fn repaired_lines(source: &Prescanned, suggestions: &[&Suggestion]) -> Optio
         ((line - first_line) as usize, offset.unwrap_or(length))
     };
     for Suggestion { location, replacement } in suggestions.iter().rev() {
-        if location.path != text.path {
-            return None;
-        }
         let [(first, start), (last, end)] = [location.start, location.end].map(position);
         let joined = [lines[first].get(..start)?, replacement.as_bytes(), lines[last].get(end..)?].concat();
         let pieces = joined.split(|&byte| byte == b'\n').map(|line| line.strip_suffix(b"\r").unwrap_or(line).to_vec());
@@ -61,9 +157,10 @@ pub fn repaired_lines(source: &Prescanned, suggestions: &[&Suggestion]) -> Optio
     }
 
     // Lines that backslashes join share the columns of one line, and cannot be continued in the usual way.
-    if let Some(length) = form.spliced_length(text, first_line..=last_line) {
+    if let Some(length) = form.spliced_length(text, numbers) {
         let growth = lines.concat().len().saturating_sub(old_lines.concat().len());
-        let fits = sequence_number.is_empty() && (growth == 0 || length + growth <= form.room(first));
+        let expansion = form.growth(&lines.concat());
+        let fits = sequence_number.is_empty() && (growth == 0 || length + growth + expansion <= form.room(first));
         return fits.then_some(LineChange { first_line, line_count: old_lines.len() as u32, lines });
     }
 
@@ -76,20 +173,16 @@ pub fn repaired_lines(source: &Prescanned, suggestions: &[&Suggestion]) -> Optio
 }
 
 /// The rules for the length of some lines.
-struct LineForm {
+struct LineForm<'r> {
     is_fixed: bool,
     /// The last column that code may occupy.
     limit: usize,
+    macros: Vec<&'r LineMacro>,
 }
 
-impl LineForm {
-    fn new(source: &Prescanned, lines: &[&[u8]]) -> Self {
-        if source.form == SourceForm::Fixed {
-            return LineForm { is_fixed: true, limit: source.columns.map_or(usize::MAX, |columns| columns as usize) };
-        }
-        // A program that has a longer line is compiled without a limit.
-        let form = LineForm { is_fixed: false, limit: MAX_FREE_FORM_COLUMNS };
-        if lines.iter().any(|line| form.is_too_long(line)) { LineForm { limit: usize::MAX, ..form } } else { form }
+impl LineForm<'_> {
+    fn new((form, limit): (SourceForm, usize)) -> Self {
+        LineForm { is_fixed: form == SourceForm::Fixed, limit, macros: Vec::new() }
     }
 
     /// Returns the sentinel with which a line starts, such as `!$omp` or `!$`. It is empty for other lines.
@@ -140,6 +233,40 @@ impl LineForm {
         self.code(line).last().is_some_and(|&(offset, _)| offset >= self.room(line))
     }
 
+    /// Returns whether a line is too long once its macros are expanded.
+    fn overflows(&self, line: &[u8]) -> bool {
+        self.code(line).last().is_some_and(|&(offset, _)| offset + self.growth(line) >= self.room(line))
+    }
+
+    /// Returns the number of columns that the macros of a line may add.
+    fn growth(&self, line: &[u8]) -> usize {
+        self.macro_uses(line).iter().map(|(_, growth)| growth).sum()
+    }
+
+    /// Returns the offsets of each macro use in a line, with its arguments, and the number of columns that it may add.
+    fn macro_uses(&self, line: &[u8]) -> Vec<(Range<usize>, usize)> {
+        if self.macros.is_empty() {
+            return Vec::new();
+        }
+        let code = self.code(line);
+        let is_in_name = |&(offset, depth): &(usize, Option<i32>)| depth.is_some() && is_name_byte(line[offset]);
+        let mut uses = Vec::new();
+        for word in code.chunk_by(|left, right| is_in_name(left) && is_in_name(right)) {
+            let (start, depth) = word[0];
+            let mut end = start + word.len();
+            let meanings = self.macros.iter().filter(|other| depth.is_some() && other.name == line[start..end]);
+            let Some(longest) = meanings.max_by_key(|meaning| meaning.growth) else { continue };
+            if longest.has_arguments {
+                let closing =
+                    code.iter().find(|&&(offset, other)| offset >= end && other == depth && line[offset] == b')');
+                end = closing.map_or(line.len(), |(offset, _)| offset + 1);
+            }
+            // A macro that shortens the line gains no room, because another build may not define it.
+            uses.push((start..end, longest.growth.max(0).unsigned_abs()));
+        }
+        uses
+    }
+
     /// Returns whether a line may have a part of a character constant that another length would change or cut off.
     fn may_split_constant(&self, line: &[u8]) -> bool {
         let ends_inside = matches!(self.code(line).last(), Some((_, None)));
@@ -170,7 +297,7 @@ impl LineForm {
     fn continued(&self, mut line: Vec<u8>) -> Option<Vec<Vec<u8>>> {
         let mut lines = Vec::new();
         let prefix = self.continuation_prefix(&line);
-        while self.is_too_long(&line) {
+        while self.overflows(&line) {
             let rest = line.split_off(self.break_point(&line, prefix.len())?);
             lines.push([line.trim_ascii_end(), if self.is_fixed { b"" } else { b" &" }].concat());
             line = [&prefix, rest.trim_ascii_start()].concat();
@@ -197,8 +324,16 @@ impl LineForm {
         let code = self.code(line);
         let &(end, _) = code.last()?;
         let room = self.room(line).checked_sub(if self.is_fixed { 0 } else { " &".len() })?;
+        let uses = self.macro_uses(line);
+        let column = |offset: usize| {
+            offset + uses.iter().filter(|(span, _)| span.start <= offset).map(|(_, growth)| growth).sum::<usize>()
+        };
+        // The preprocessor would take a continuation mark for a part of a macro's argument.
+        let is_in_macro = |offset: usize| uses.iter().any(|(span, _)| (span.start..span.end - 1).contains(&offset));
         let is_break = |offset: usize| {
-            (prefix_length + 1..room.min(end)).contains(&offset)
+            (prefix_length + 1..end).contains(&offset)
+                && column(offset) < room
+                && !is_in_macro(offset)
                 && b", )".contains(&line[offset])
                 && !line[..offset].trim_ascii().is_empty()
                 && line[offset + 1..=end].trim_ascii() != b"&"
@@ -206,7 +341,7 @@ impl LineForm {
         let places = code.into_iter().filter_map(|(offset, depth)| Some((depth?, offset)));
         places
             .filter(|&(_, offset)| is_break(offset))
-            .min_by_key(|&(depth, offset)| (offset < room / 2, depth, std::cmp::Reverse(offset)))
+            .min_by_key(|&(depth, offset)| (column(offset) < room / 2, depth, std::cmp::Reverse(offset)))
             .map(|(_, offset)| offset + 1)
     }
 }

@@ -7,7 +7,7 @@ use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use tempfile::NamedTempFile;
+use tempfile::{NamedTempFile, TempPath};
 
 /// The temporary files that currently exist. It is global because signals are delivered to the whole process.
 static EXISTING_FILES: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
@@ -31,7 +31,7 @@ pub fn remove_all() {
 #[derive(Debug)]
 pub(super) struct Temporary {
     file: NamedTempFile,
-    _entry: Registration,
+    entry: Registration,
 }
 
 impl Temporary {
@@ -46,18 +46,38 @@ impl Temporary {
         let file = builder.tempfile_in(directory)?;
         let path = file.path().to_path_buf();
         existing_files.insert(path.clone());
-        Ok(Temporary { file, _entry: Registration(path) })
+        Ok(Temporary { file, entry: Registration(path) })
     }
 
     pub(super) fn as_file(&self) -> &File {
         self.file.as_file()
     }
 
-    /// Flushes the file to disk and renames it to `path`, replacing any existing file.
-    pub(super) fn persist(self, path: &Path) -> io::Result<()> {
+    /// Flushes the file to disk and closes it, because a process may have only a few files open.
+    pub(super) fn close(self) -> io::Result<FlushedTemporary> {
         self.as_file().sync_all()?;
-        self.file.persist(path).map(drop).map_err(|error| error.error)
+        Ok(FlushedTemporary { path: self.file.into_temp_path(), _entry: self.entry })
     }
+}
+
+/// A temporary file that is complete.
+#[derive(Debug)]
+pub(super) struct FlushedTemporary {
+    path: TempPath,
+    _entry: Registration,
+}
+
+/// Renames each temporary file to its destination, while [`remove_all`] has to wait. An error comes with the position
+/// of its file.
+pub(super) fn rename_all<'f>(
+    files: impl IntoIterator<Item = (&'f mut FlushedTemporary, &'f Path)>,
+) -> Result<(), (usize, io::Error)> {
+    let _lock = lock_existing_files();
+    for (position, (file, destination)) in files.into_iter().enumerate() {
+        std::fs::rename(&file.path, destination).map_err(|error| (position, error))?;
+        file.path.disable_cleanup(true);
+    }
+    Ok(())
 }
 
 impl Write for Temporary {

@@ -1,5 +1,6 @@
 //! Replaces files atomically.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::fs::{self, File, Metadata, OpenOptions};
 use std::io::{self, BufWriter, Write};
@@ -7,9 +8,9 @@ use std::path::{Path, PathBuf};
 
 use super::attributes::{LostMetadata, copy_metadata};
 use super::links::refuse_escaping_links;
-use super::temporary::Temporary;
+use super::temporary::{FlushedTemporary, Temporary, rename_all};
 
-/// The reason why a file was not written. The file is unchanged.
+/// The reason why a file was not written.
 #[derive(Debug, thiserror::Error)]
 pub enum WriteError {
     /// The file's permissions or the operating system forbid writing to the file.
@@ -27,47 +28,78 @@ pub enum WriteError {
     /// An extended attribute could not be copied to the new file.
     #[error("'{}' would lose its attribute '{}'", .path.display(), .attribute.display())]
     AttributeLost { path: PathBuf, attribute: OsString },
+    /// The file was replaced, and kept its new contents although another file of the same edit could not be.
+    #[error("only some files were written, and '{}' could not be restored: {source}", .path.display())]
+    NotRestored { path: PathBuf, source: io::Error },
     /// Any other system error.
     #[error("'{}' could not be written: {source}", .path.display())]
     System { path: PathBuf, source: io::Error },
 }
 
-/// Replaces the contents of the file at `path` with `new`, if they still equal `old`.
-///
-/// The new contents are written to a temporary file in the same directory, flushed, and renamed over the old file. An
-/// interruption therefore leaves either the old file or the new one. The owner, permissions, access control lists and
-/// extended attributes are preserved. For a symbolic link, the target is replaced, unless [`refuse_escaping_links`]
-/// objects. Other hard links keep the old contents.
+/// The new contents of a file, in a temporary file beside it. Only the renaming is left to do.
+#[derive(Debug)]
+pub struct StagedFile<'t> {
+    path: &'t Path,
+    real_path: PathBuf,
+    old: &'t [u8],
+    temporary: FlushedTemporary,
+}
+
+impl<'t> StagedFile<'t> {
+    /// Prepares to replace the contents of the file at `path` with `new`, if they still equal `old`.
+    ///
+    /// The owner, permissions, access control lists and extended attributes are preserved. For a symbolic link, the
+    /// target is replaced, unless [`refuse_escaping_links`] objects. Other hard links keep the old contents.
+    ///
+    /// # Errors
+    ///
+    /// If the file cannot or must not be replaced.
+    pub fn new(path: &'t Path, old: &'t [u8], new: &[u8]) -> Result<Self, WriteError> {
+        let system_error = |source| WriteError::System { path: path.to_path_buf(), source };
+        refuse_escaping_links(path).map_err(system_error)?;
+        let real_path = fs::canonicalize(path).map_err(system_error)?;
+        let metadata = fs::metadata(&real_path).map_err(system_error)?;
+        if !metadata.is_file() {
+            return Err(WriteError::NotARegularFile(path.to_path_buf()));
+        }
+        refuse_read_only(path, &real_path, &metadata)?;
+        let mut temporary =
+            Temporary::new_in(real_path.parent().unwrap_or(Path::new(".")), None).map_err(system_error)?;
+        temporary.write_all(new).map_err(system_error)?;
+        match copy_metadata(&real_path, &metadata, temporary.as_file()).map_err(system_error)? {
+            None => {}
+            Some(LostMetadata::Owner) => return Err(WriteError::OwnerLost(path.to_path_buf())),
+            Some(LostMetadata::Attribute(attribute)) => {
+                return Err(WriteError::AttributeLost { path: path.to_path_buf(), attribute });
+            }
+        }
+        let temporary = temporary.close().map_err(system_error)?;
+        // This comparison comes last, so that another program has little time to write before the renaming.
+        if fs::read(&real_path).map_err(system_error)? != old {
+            return Err(WriteError::ChangedMeanwhile(path.to_path_buf()));
+        }
+        Ok(StagedFile { path, real_path, old, temporary })
+    }
+}
+
+/// Renames the staged files over the old ones. A signal that ends the process takes effect before or after all of them.
 ///
 /// # Errors
 ///
-/// If any step fails. The file is then unchanged.
-pub fn write_atomically(path: &Path, old: &[u8], new: &[u8]) -> Result<(), WriteError> {
-    let system_error = |source| WriteError::System { path: path.to_path_buf(), source };
-    refuse_escaping_links(path).map_err(system_error)?;
-    let real_path = fs::canonicalize(path).map_err(system_error)?;
-    let metadata = fs::metadata(&real_path).map_err(system_error)?;
-    if !metadata.is_file() {
-        return Err(WriteError::NotARegularFile(path.to_path_buf()));
-    }
-    refuse_read_only(path, &real_path, &metadata)?;
-    let folder = real_path.parent().unwrap_or(Path::new("."));
-    let mut temporary = Temporary::new_in(folder, None).map_err(system_error)?;
-    temporary.write_all(new).map_err(system_error)?;
-    match copy_metadata(&real_path, &metadata, temporary.as_file()).map_err(system_error)? {
-        None => {}
-        Some(LostMetadata::Owner) => return Err(WriteError::OwnerLost(path.to_path_buf())),
-        Some(LostMetadata::Attribute(attribute)) => {
-            return Err(WriteError::AttributeLost { path: path.to_path_buf(), attribute });
+/// If the system refuses a renaming. The files before that one then get their old contents again.
+pub fn replace_files(mut files: Vec<StagedFile<'_>>) -> Result<(), WriteError> {
+    let renamings = files.iter_mut().map(|file| (&mut file.temporary, file.real_path.as_path()));
+    if let Err((position, source)) = rename_all(renamings) {
+        for file in &files[..position] {
+            fs::write(&file.real_path, file.old)
+                .map_err(|source| WriteError::NotRestored { path: file.path.into(), source })?;
         }
+        return Err(WriteError::System { path: files[position].path.into(), source });
     }
-    // Compare as late as possible, to minimise the window in which another program can write.
-    if fs::read(&real_path).map_err(system_error)? != old {
-        return Err(WriteError::ChangedMeanwhile(path.to_path_buf()));
+    // Flush the directories to make the renamings durable. Some systems cannot, which costs only durability.
+    for folder in BTreeSet::from_iter(files.iter().filter_map(|file| file.real_path.parent())) {
+        let _ = File::open(folder).and_then(|folder| folder.sync_all());
     }
-    temporary.persist(&real_path).map_err(system_error)?;
-    // Flush the directory to make the rename durable. Some systems cannot, which costs only durability.
-    let _ = File::open(folder).and_then(|folder| folder.sync_all());
     Ok(())
 }
 
@@ -131,7 +163,9 @@ impl NewFile {
     /// If the system refuses. Any previous file is then unchanged.
     pub fn finish(self) -> io::Result<()> {
         match self.output.into_inner().map_err(|error| error.into_error())? {
-            Sink::Temporary(temporary) => temporary.persist(&self.path),
+            Sink::Temporary(temporary) => {
+                rename_all([(&mut temporary.close()?, self.path.as_path())]).map_err(|(_, error)| error)
+            }
             Sink::Direct(_) => Ok(()),
         }
     }

@@ -172,7 +172,8 @@ fn read<'v>(versions: &Versions, files: &[Option<&'v SourceFile>; 2]) -> [(Sourc
 fn pair_files(versions: &Versions) -> Vec<[Option<&SourceFile>; 2]> {
     let programs = [&versions.old, &versions.new];
     let name = |_: Side, file: &SourceFile| file.name.clone().into_bytes();
-    let contents = |side: Side, file: &SourceFile| programs[side].options.files.read(&file.path).unwrap_or_default();
+    let contents =
+        |side: Side, file: &SourceFile| programs[side].options.files.read(&file.path).unwrap_or_default().to_vec();
     let stem = |_: Side, file: &SourceFile| file.path.file_stem().unwrap_or_default().as_encoded_bytes().to_vec();
 
     let mut unpaired = programs.map(|program| Vec::from_iter(&program.files));

@@ -33,7 +33,6 @@ use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use crate::layout::mentions::{changes_directives, directive_doubt};
 use crate::message::{Message, message, quoted};
 use crate::record::RecordedVersions;
-use crate::record::branches::configuration_views;
 use crate::record::referents::Referent;
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{MentionKind, Provenance, Snapshot, UnitSnapshot};
@@ -172,7 +171,7 @@ fn file_occurrences(
     }
     // The recorder has reported an unreadable file.
     let Ok(view) = recordings.project.read(&file.path) else { return Vec::new() };
-    let views = configuration_views(&recordings.new.counterpart(file, &view));
+    let views = recordings.new.counterpart(file, &view).all_builds();
 
     let mut occurrences = Vec::from_iter(views.iter().flat_map(|view| compiled_occurrences(view, names)));
     let texts = views[0].all_texts().all();

@@ -186,8 +186,7 @@ impl CommentChecker<'_> {
                 Some((path.to_path_buf(), edit::apply_changes(&bytes, &edit::sorted_without_conflicts(changes.iter()))))
             })
             .collect();
-        let overlay = options.files.clone().with_overlay(move |path| new_texts.get(path).cloned());
-        let options = SourceOptions { files: overlay, ..options.clone() };
+        let options = SourceOptions { files: options.files.with_texts(new_texts), ..options.clone() };
         let paths = self.versions.new.paths();
         let project = self.driver.build_project(&paths, &paths, options, OtherFiles::Never, &mut || ());
         let session = Session::new(&project, self.options.clone());

@@ -27,7 +27,6 @@ use crate::compare::ProgramComparison;
 use crate::layout::array_report::{ComparedUse, Doubt, UseClass};
 use crate::message::{message, quoted};
 use crate::record::RecordedVersions;
-use crate::record::branches::configuration_views;
 use crate::snapshot::{ArrayUse, Provenance, UseKind};
 
 /// The text that a fix would change.
@@ -76,7 +75,7 @@ impl Influence {
             let file_graph = |file: &&SourceFile| {
                 let mut graph = DependenceGraph::default();
                 let view = recordings.new.counterpart(file, &project.read(&file.path).ok()?);
-                for (number, view) in configuration_views(&view).iter().enumerate() {
+                for (number, view) in view.all_builds().iter().enumerate() {
                     steps::add_steps(view, side, digest(&(side, &file.name, number)), subject, &layouts, &mut graph);
                 }
                 Some(graph)

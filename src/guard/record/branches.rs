@@ -4,17 +4,9 @@ use std::collections::BTreeMap;
 use std::hash::Hash;
 use std::sync::Arc;
 
-use camfort_project::workspace::FileView;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::snapshot::{StatementSnapshot, UnitSnapshot};
-
-/// Returns the views of a file in all its configurations, with and without OpenMP. The primary one comes first.
-pub(crate) fn configuration_views<'p>(view: &FileView<'p>) -> Vec<FileView<'p>> {
-    let views = view.configurations();
-    let openmp_views = views.iter().filter(|view| view.depends_on_openmp()).map(FileView::in_openmp_build);
-    views.iter().cloned().chain(openmp_views).collect()
-}
 
 /// Adds the units, declarations and statements that another preprocessor configuration has or reads differently.
 pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units: Vec<UnitSnapshot>) {

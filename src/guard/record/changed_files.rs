@@ -28,6 +28,7 @@ pub(super) fn file_relevance(
     let scanners = projects.each_ref().map(|project| WordScanner::new(project.options(), cache));
     let includes = versions.old.changed_includes(&versions.new);
     let mut unchanged = Vec::from_iter(unchanged_files(driver, versions, &includes, &projects, &scanners[1]));
+    unchanged.retain(|(_, words)| !wanted_words.iter().any(|name| words.may_include(name)));
     let texts_without = |unchanged: &[(String, FileWords)]| {
         let names = FxHashSet::from_iter(unchanged.iter().map(|(name, _)| name));
         programs.map(|program| {

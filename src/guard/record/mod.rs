@@ -41,7 +41,7 @@ use rustc_hash::FxHashMap;
 use rustc_hash::FxHashSet;
 
 use self::affected::{Reach, Relevance, retain_affected_uses};
-use self::branches::{add_configuration, configuration_views};
+use self::branches::add_configuration;
 use self::changed_files::file_relevance;
 use self::outline::{add_outlines, record_outlines};
 use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
@@ -107,7 +107,7 @@ impl Analysis for Guard {
     fn analyse_file(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> RecordedFile {
         let analyse = &|view: &FileView<'_>| self.analyse_configuration(view, context);
         let mut result = analyse(view);
-        let views = configuration_views(view);
+        let views = view.all_builds();
         for configuration in views[1..].iter().map(analyse) {
             add_configuration(&mut result.units, configuration.units);
             result.spellings.extend(configuration.spellings);
@@ -286,7 +286,8 @@ pub struct ProgramRecorder<'r> {
     pub driver: &'r Driver,
     pub options: GuardOptions,
     pub reach: Reach,
-    /// The lower-case names whose users are recorded, as if a changed file defined them.
+    /// The lower-case names whose users are recorded, as if a changed file defined them. The includers of a file with
+    /// such a name are recorded as if they had changed.
     pub wanted_words: &'r BTreeSet<String>,
     /// The words of the texts that the run has already scanned.
     pub word_cache: &'r WordCache,
@@ -442,7 +443,7 @@ fn adapt_units(
 /// Returns the outlines of the units in all configurations of a file. `name` is that by which the comparison knows it.
 pub(crate) fn outlines(view: &FileView<'_>, name: &str, is_changed: bool) -> Vec<UnitOutline> {
     let record = |view: &FileView<'_>| record_outlines(view.tree(), view.names(), name, is_changed);
-    let views = configuration_views(view);
+    let views = view.all_builds();
     let mut outlines = record(&views[0]);
     views[1..].iter().for_each(|other| add_outlines(&mut outlines, record(other)));
     outlines

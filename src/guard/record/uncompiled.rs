@@ -11,7 +11,6 @@ use camfort_source::disabled_lines;
 use camfort_source::plain::PlainItem;
 use rustc_hash::FxHashSet;
 
-use super::branches::configuration_views;
 use crate::rules::USE_NOT_COMPARED;
 
 /// The assignments and DO statements of some files as they are written, in all preprocessor branches.
@@ -26,7 +25,7 @@ pub(crate) struct WrittenAssignments {
 impl WrittenAssignments {
     /// Collects those of a file and of the files that it includes.
     pub(super) fn new(view: &FileView<'_>) -> Self {
-        let views = configuration_views(view);
+        let views = view.all_builds();
         let mut assignments = WrittenAssignments::default();
         for text in view.all_texts().all() {
             let plain = text.plain();

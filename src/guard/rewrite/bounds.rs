@@ -3,6 +3,7 @@
 //! The names in a bound must denote the same entities as in the declaration or allocation, and still have the values
 //! that they had there.
 
+use camfort_diagnostics::Location;
 use camfort_project::program::definitions::Variable;
 use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::{SymbolId, SymbolKind};
@@ -85,7 +86,8 @@ impl FileWriter<'_> {
         }
 
         let location = origin.location.location();
-        let has_origin = |&id: &StatementId| self.location(tree.statements[id].span).encloses(&location);
+        let has_origin =
+            |&id: &StatementId| Location::from_span(&tree.source.texts, tree.statements[id].span).encloses(&location);
         let start = file.procedures.statements(unit).iter().copied().find(has_origin)?;
         let may_follow = |change: &DataAccess| {
             change.statement >= start

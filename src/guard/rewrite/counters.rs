@@ -113,7 +113,7 @@ impl FileWriter<'_> {
             let is_conditional =
                 source.conditionals.iter().any(|lines| lines.encloses(statement.span) && !lines.encloses(use_span));
             if (must_precede || matches!(statement.kind, StatementKind::TypeDeclaration(_)))
-                && source.texts.is_in_root(statement.span)
+                && text.contains(statement.span)
                 && !is_conditional
                 && let Some((indentation, rest)) =
                     text.indentation(statement.span).zip(text.rest_of_line(statement.span))

@@ -16,13 +16,14 @@ impl FileWriter<'_> {
     pub(super) fn write_declarations(&self, id: StatementId, draft: &mut Draft<'_>) {
         let (mut sharing, mut attribute) = (Vec::new(), None);
         for (entity, shape) in self.recorder.tree.statements[id].kind.shapes() {
-            let bounds = self.edit_at(entity.span).map(|edit| self.new_bounds(id, shape, edit, &draft.text));
+            let bounds =
+                self.edit_at(entity.span, &draft.text).map(|edit| self.new_bounds(id, shape, edit, &draft.text));
             if entity.shape.is_none() {
                 attribute = Some(shape.span);
                 sharing.push((entity, bounds.clone().and_then(Result::ok).map(|(_, text)| text)));
             }
             if let Some(bounds) = bounds.filter(|bounds| entity.shape.is_some() || bounds.is_err()) {
-                draft.apply(self.location(entity.span), bounds.map(Change::from));
+                draft.apply(draft.text.location(entity.span), bounds.map(Change::from));
             }
         }
 
@@ -33,7 +34,7 @@ impl FileWriter<'_> {
         for (entity, bounds) in edited {
             let own_bounds = || Ok((entity.name.span, format!("{}({bounds})", draft.text.original(entity.name.span)?)));
             let replacement = statements.clone().map_or_else(own_bounds, Ok);
-            draft.apply(self.location(entity.span), replacement.map(Change::from));
+            draft.apply(draft.text.location(entity.span), replacement.map(Change::from));
         }
     }
 

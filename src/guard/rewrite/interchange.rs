@@ -34,7 +34,7 @@ impl NestLoop<'_> {
 impl<'w> FileWriter<'w> {
     /// Reorders as many of the inner loops of a nest as allow it.
     pub(super) fn interchange(&self, nest: &StridedNest, draft: &mut Draft<'_>) {
-        let Some(loops) = self.perfect_part(nest) else { return };
+        let Some(loops) = self.perfect_part(nest, &draft.text) else { return };
         let is_possible = |inner: &&[NestLoop<'_>]| {
             inner.iter().any(|around| around.dimension == Some(0))
                 && draft.text.has_replacement_in(self.span_of(inner))
@@ -52,12 +52,12 @@ impl<'w> FileWriter<'w> {
     }
 
     /// Returns the innermost loops of a nest that have no statements between them, if this configuration has the nest.
-    fn perfect_part(&self, nest: &StridedNest) -> Option<Vec<NestLoop<'w>>> {
+    fn perfect_part(&self, nest: &StridedNest, text: &EditedText<'_>) -> Option<Vec<NestLoop<'w>>> {
         let tree = self.recorder.tree;
         let (texts, innermost) = (&tree.source.texts, nest.innermost().start);
         let is_innermost = |construct: &&Construct| {
             let span = tree.statements[construct.headers[0]].span;
-            texts.is_in_root(span) && texts.locate(span).1 == innermost
+            text.contains(span) && texts.locate(span).1 == innermost
         };
         let parent = |inner: &&'w Construct| {
             let outer = &tree.constructs[inner.parent?];

@@ -5,7 +5,7 @@
 //! The edits of a statement are written from the inside out into one [`text`], so a subscript that moves takes its own
 //! repair with it. [`uses`] and [`declarations`] rewrite the [`lists`], in which [`sums`] keeps the untouched terms.
 //! [`bounds`] chooses between `n` and `ubound(t,1)`, [`counters`] finds the variables of implied loops, and
-//! [`interchange`] reorders the loops of a nest. All configurations of a file must agree on a text.
+//! [`interchange`] reorders the loops of a nest. All includers and configurations of a file must agree on a text.
 
 mod bounds;
 mod counters;
@@ -22,6 +22,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::edit::LineRules;
 use camfort_diagnostics::{Location, Suggestion};
 use camfort_project::program::definitions::{Definitions, Formulas};
 use camfort_project::workspace::{Driver, FileView, Project};
@@ -37,7 +38,6 @@ use self::text::EditedText;
 use crate::layout::array_report::ComparedUse;
 use crate::layout::nests::StridedNest;
 use crate::layout::replacement::{Obstacle, SHARED_TEXT, UseEdit};
-use crate::record::branches::configuration_views;
 use crate::record::spelling::Speller;
 use crate::record::units::FileRecorder;
 
@@ -48,6 +48,8 @@ const CONTAINS_MACRO: Obstacle = "a macro supplies a part of the text";
 struct EditText {
     suggestions: Vec<Suggestion>,
     counters: Option<NewCounters>,
+    /// Whether the edit concerns a use of an array. In another includer, `h(i,j)` may call a function.
+    is_array_use: bool,
 }
 
 /// The text of each edit or its obstacle, by the location of the use, the declaration or the innermost loop.
@@ -83,7 +85,7 @@ impl Rewriting {
     /// Returns the text of a repair, if it is in one place.
     pub(crate) fn suggestion(&self, report: &ComparedUse) -> Option<&Suggestion> {
         let [edit] = report.edits() else { return None };
-        let EditText { suggestions, counters: None } = self.text(edit).ok()? else { return None };
+        let EditText { suggestions, counters: None, .. } = self.text(edit).ok()? else { return None };
         if let [suggestion] = &suggestions[..] { Some(suggestion) } else { None }
     }
 
@@ -143,43 +145,72 @@ impl<'r> Rewriter<'r> {
             by_file.entry(&nest.innermost().path).or_default().nests.push(nest);
         }
 
-        // An included file is read on its own, which is enough to find its lists.
         let in_file =
             |(path, work): &(&Path, FileEdits<'_>)| self.project.read(path).map(|file| self.write_file(&file, work));
         Rewriting(self.driver.map(&Vec::from_iter(by_file), in_file).into_iter().flatten().flatten().collect())
     }
 
-    /// Where the configurations disagree, the edit is written again without the names that the code offers.
+    /// Where the readings disagree, the edit is written again without the names that the code offers.
     fn write_file(&self, file: &FileView<'_>, work: &FileEdits<'_>) -> EditTexts {
-        let views = configuration_views(file);
-        let texts = self.write_in_all(&views, work, &FxHashSet::default());
-        let is_disputed = |location: &&Location| texts[*location] == Err(SHARED_TEXT);
-        let disputed = FxHashSet::from_iter(texts.keys().filter(is_disputed));
-        if disputed.is_empty() { texts } else { self.write_in_all(&views, work, &disputed) }
+        let rules = &file.line_rules();
+        file.with_readers(|readers| {
+            let write = |disputed: &_| {
+                let in_reader = |reader| self.write_in_reader(reader, file.path(), rules, work, disputed);
+                agreed_texts(readers.iter().flat_map(in_reader))
+            };
+            let texts = write(&FxHashSet::default());
+            let is_disputed = |location: &&Location| texts[*location] == Err(SHARED_TEXT);
+            let disputed = FxHashSet::from_iter(texts.keys().filter(is_disputed));
+            if disputed.is_empty() { texts } else { write(&disputed) }
+        })
     }
 
-    fn write_in_all(&self, views: &[FileView<'_>], work: &FileEdits<'_>, disputed: &FxHashSet<&Location>) -> EditTexts {
-        let mut texts = EditTexts::default();
-        for view in views {
+    fn write_in_reader(
+        &self,
+        reader: &FileView<'_>,
+        path: &Path,
+        rules: &LineRules,
+        work: &FileEdits<'_>,
+        disputed: &FxHashSet<&Location>,
+    ) -> EditTexts {
+        let (mut results, mut array_uses) = (Vec::new(), FxHashSet::default());
+        for view in reader.all_builds().iter().filter(|view| view.copies_of(path).next().is_some()) {
             let tree = &with_needed_names(view.tree(), work);
             let writer = FileWriter {
                 rewriter: self,
                 recorder: FileRecorder::new(tree, view.names()),
+                directives: Directives::parse(tree),
                 edits: &work.edits,
                 disputed,
                 accesses: OnceCell::new(),
                 liveness: tree.units.iter().map(|_| OnceCell::new()).collect(),
             };
-            for (location, text) in writer.write(&work.nests) {
-                let known = texts.entry(location).or_insert_with(|| text.clone());
-                // An obstacle in any configuration prevails.
-                if known.is_ok() && *known != text {
-                    *known = text.and(Err(SHARED_TEXT));
-                }
+            for text in view.copies_of(path) {
+                let draft = writer.write(EditedText::new(&tree.source, text, path, rules), &work.nests);
+                results.extend(draft.results);
+                array_uses.extend(draft.array_uses);
             }
+        }
+
+        // One configuration is enough, because another may combine macros in such a way that a declaration is missing.
+        let mut texts = agreed_texts(results);
+        for (location, text) in &mut texts {
+            text.iter_mut().for_each(|text| text.is_array_use = array_uses.contains(location));
         }
         texts
     }
+}
+
+/// Combines the results of several readings. An obstacle in any of them prevails.
+fn agreed_texts(results: impl IntoIterator<Item = (Location, Result<EditText, Obstacle>)>) -> EditTexts {
+    let mut texts = EditTexts::default();
+    for (location, text) in results {
+        let known = texts.entry(location).or_insert_with(|| text.clone());
+        if known.is_ok() && *known != text {
+            *known = text.and(Err(SHARED_TEXT));
+        }
+    }
+    texts
 }
 
 /// Returns a tree that knows all names which the edits may add, so that their meanings can be looked up.
@@ -199,10 +230,11 @@ fn with_needed_names<'t>(tree: &'t Tree, work: &FileEdits<'_>) -> Cow<'t, Tree> 
     extended
 }
 
-/// Writes the edits in one configuration of a file.
+/// Writes the edits in one configuration of a reader.
 struct FileWriter<'w> {
     rewriter: &'w Rewriter<'w>,
     recorder: FileRecorder<'w>,
+    directives: Directives,
     edits: &'w FxHashMap<Location, &'w UseEdit>,
     /// The edits whose text must not depend on the configuration.
     disputed: &'w FxHashSet<&'w Location>,
@@ -214,13 +246,15 @@ struct FileWriter<'w> {
 struct Draft<'t> {
     text: EditedText<'t>,
     results: Vec<(Location, Result<EditText, Obstacle>)>,
+    /// The edited uses that denote an array.
+    array_uses: Vec<Location>,
 }
 
 impl Draft<'_> {
     /// Makes all replacements of an edit, or none.
     fn apply(&mut self, location: Location, change: Result<Change, Obstacle>) {
         let result = change.and_then(|Change { replacements, counters }| {
-            Ok(EditText { suggestions: self.text.replace(replacements)?, counters })
+            Ok(EditText { suggestions: self.text.replace(replacements)?, counters, is_array_use: false })
         });
         self.results.push((location, result));
     }
@@ -240,28 +274,26 @@ impl From<(Span, String)> for Change {
 }
 
 impl<'w> FileWriter<'w> {
-    fn write(&self, nests: &[&StridedNest]) -> Vec<(Location, Result<EditText, Obstacle>)> {
+    fn write<'t>(&self, text: EditedText<'t>, nests: &[&StridedNest]) -> Draft<'t> {
         let tree = self.recorder.tree;
-        let texts = &tree.source.texts;
-        let mut draft = Draft { text: EditedText::new(&tree.source), results: Vec::new() };
-        for (id, _) in tree.statements.iter_enumerated().filter(|(_, statement)| texts.is_in_root(statement.span)) {
+        let statements =
+            Vec::from_iter(tree.statements.indices().filter(|&id| text.contains(tree.statements[id].span)));
+        let directives = Vec::from_iter(self.directives.all.iter().filter(|directive| text.contains(directive.span)));
+        let mut draft = Draft { text, results: Vec::new(), array_uses: Vec::new() };
+        for id in statements {
             self.write_uses(id, &mut draft);
             self.write_declarations(id, &mut draft);
         }
-        for directive in Directives::parse(tree).all.iter().filter(|directive| texts.is_in_root(directive.span)) {
+        for directive in directives {
             self.write_clauses(directive, &mut draft);
         }
         nests.iter().for_each(|nest| self.interchange(nest, &mut draft));
-        draft.results
-    }
-
-    fn location(&self, span: Span) -> Location {
-        Location::from_span(&self.recorder.tree.source.texts, span)
+        draft
     }
 
     /// Returns the edit of the use or the declaration in a span.
-    fn edit_at(&self, span: Span) -> Option<&'w UseEdit> {
-        self.edits.get(&self.location(span)).copied()
+    fn edit_at(&self, span: Span, text: &EditedText<'_>) -> Option<&'w UseEdit> {
+        if text.contains(span) { self.edits.get(&text.location(span)).copied() } else { None }
     }
 
     fn accesses(&self) -> &FileAccesses<'w> {

@@ -1,24 +1,48 @@
 //! The text of a file with the replacements that have been made so far.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
-use camfort_diagnostics::{Location, Suggestion, edit};
-use camfort_source::{Prescanned, SourceForm, Span, is_name_byte};
+use camfort_diagnostics::edit::LineRules;
+use camfort_diagnostics::{Location, Suggestion};
+use camfort_source::{Prescanned, SourceForm, SourceText, Span, is_name_byte};
 use camfort_syntax::StatementId;
 
 use super::CONTAINS_MACRO;
 use crate::layout::replacement::Obstacle;
 
-/// The main text of a file, in which some spans have a new text. All offsets are those of the original.
+/// One text of a translation unit, in which some spans have a new text. All offsets are those of the original.
 pub(super) struct EditedText<'t> {
     source: &'t Prescanned,
+    text: &'t SourceText,
+    /// The path by which the edits know the text. The translation unit may have found it by another.
+    path: &'t Path,
+    rules: &'t LineRules,
     /// The end and the new text of each replaced span, by its start. The spans are disjoint and not empty.
     replacements: BTreeMap<u32, (u32, String)>,
 }
 
 impl<'t> EditedText<'t> {
-    pub(super) fn new(source: &'t Prescanned) -> Self {
-        EditedText { source, replacements: BTreeMap::new() }
+    pub(super) fn new(source: &'t Prescanned, text: &'t SourceText, path: &'t Path, rules: &'t LineRules) -> Self {
+        EditedText { source, text, path, rules, replacements: BTreeMap::new() }
+    }
+
+    /// Returns whether a span begins in this text, and not in an includer or an included file.
+    pub(super) fn contains(&self, span: Span) -> bool {
+        self.text.span().encloses(Span::new(span.start, span.start))
+    }
+
+    /// Returns the location of a span of this text.
+    pub(super) fn location(&self, span: Span) -> Location {
+        let (_, start, end) = self.source.texts.locate(span);
+        Location { path: self.path.to_path_buf(), start, end }
+    }
+
+    /// Returns the span of the line that contains an offset, without the line end.
+    fn line_at(&self, offset: u32) -> Span {
+        let line = self.text.line_at(offset.saturating_sub(self.text.base));
+        let start = self.text.base + self.text.line_start(line);
+        Span::new(start, start + self.text.line(line).len() as u32)
     }
 
     /// Returns the text that a span had before any replacement.
@@ -42,9 +66,8 @@ impl<'t> EditedText<'t> {
     /// Extends a span to the start of its first word. The span of a macro that expands to one character lacks that.
     pub(super) fn with_first_word(&self, span: Span) -> Span {
         // In fixed form, the continuation character in column 6 may be a letter or a digit.
-        let text = self.source.texts.root();
-        let margin = if self.source.form == SourceForm::Fixed { 6 } else { 0 };
-        let code_start = text.line_start(text.line_at(span.start)) + margin;
+        let margin = if self.source.form_of(self.text) == SourceForm::Fixed { 6 } else { 0 };
+        let code_start = self.line_at(span.start).start + margin;
         let before = self.source.texts.bytes(Span::new(code_start.min(span.start), span.start));
         Span::new(span.start - before.iter().rev().take_while(|&&byte| is_name_byte(byte)).count() as u32, span.end)
     }
@@ -66,10 +89,9 @@ impl<'t> EditedText<'t> {
 
     /// Returns a replacement as a suggestion, unless the rules of the source form forbid it.
     pub(super) fn suggestion(&self, span: Span, text: &str) -> Result<Suggestion, Obstacle> {
-        let suggestion =
-            Suggestion { location: Location::from_span(&self.source.texts, span), replacement: text.to_owned() };
+        let suggestion = Suggestion { location: self.location(span), replacement: text.to_owned() };
         let has_directive = text.lines().skip(1).any(|line| line.trim_start().starts_with('#'));
-        if has_directive || edit::repaired_lines(self.source, &[&suggestion]).is_none() {
+        if has_directive || !self.contains(span) || self.rules.repaired_lines(self.text, &[&suggestion]).is_none() {
             return Err("the lines of the subscripts cannot be rewritten");
         }
         Ok(suggestion)
@@ -92,16 +114,13 @@ impl<'t> EditedText<'t> {
 
     /// Returns the blanks before a statement, unless its line has other text there.
     pub(super) fn indentation(&self, statement: Span) -> Option<&'t str> {
-        let text = self.source.texts.root();
-        let before = self.original(Span::new(text.line_start(text.line_at(statement.start)), statement.start)).ok()?;
+        let before = self.original(Span::new(self.line_at(statement.start).start, statement.start)).ok()?;
         before.trim().is_empty().then_some(before)
     }
 
     /// Returns the rest of the line after a statement, if that is blank or a comment.
     pub(super) fn rest_of_line(&self, statement: Span) -> Option<Span> {
-        let text = self.source.texts.root();
-        let line = text.line_at(statement.end.saturating_sub(1));
-        let rest = Span::new(statement.end, text.line_start(line) + text.line(line).len() as u32);
+        let rest = Span::new(statement.end, self.line_at(statement.end.saturating_sub(1)).end);
         matches!(self.original(rest).ok()?.trim_start().chars().next(), None | Some('!')).then_some(rest)
     }
 }

@@ -63,7 +63,7 @@ impl<'w> FileWriter<'w> {
         let mut uses = Vec::new();
         for reference in self.references(id) {
             for (position, part) in reference.parts.iter().enumerate() {
-                let edit = self.edit_at(Span::new(reference.span().start, part.end()));
+                let edit = self.edit_at(Span::new(reference.span().start, part.end()), &draft.text);
                 uses.extend(edit.map(|edit| EditedUse { id, reference, position, edit }));
             }
         }
@@ -72,13 +72,17 @@ impl<'w> FileWriter<'w> {
             (encloses_value, edited.span().end, Reverse(edited.span().start))
         });
         for edited in uses {
+            let classes = self.recorder.context(id).classify(edited.reference);
+            if matches!(classes.get(edited.position), Some(PartClass::Array { .. })) {
+                draft.array_uses.push(edited.edit.location.location());
+            }
             draft.apply(edited.edit.location.location(), self.change_of_use(edited, &draft.text));
         }
     }
 
     pub(super) fn write_clauses(&self, directive: &ParsedDirective, draft: &mut Draft<'_>) {
         for Part { name, lists, .. } in clause_references(directive).into_iter().rev().flat_map(|item| &item.parts) {
-            let Some(edit) = self.edit_at(name.span) else { continue };
+            let Some(edit) = self.edit_at(name.span, &draft.text) else { continue };
             let list = List { text: &draft.text, items: Item::all_of(lists.first(), &draft.text) };
             let span = if directive.is_from_macro { Err(CONTAINS_MACRO) } else { list.span().ok_or(CONTAINS_MACRO) };
             let print = |sum: &SymbolicSum| Ok(self.sum_text(sum, edit, ""));

@@ -1,7 +1,7 @@
 //! Runs of small procedures, without a second version.
 
 use std::ops::RangeInclusive;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use camfort_project::workspace::{Driver, Files, OtherFiles, SourceOptions};
 use camfort_semantics::identity::{EntityId, EntityPath};
@@ -113,7 +113,7 @@ impl Subject<'_> {
 fn with_step(text: &str, test: impl FnOnce(&mut Subject<'_>) + Send) {
     let (source, paths) = (format!("subroutine step{text}\nend subroutine\n"), [PathBuf::from("a.f90")]);
     let options = SourceOptions {
-        files: Files::new(move |_: &Path| Ok(source.clone().into_bytes())),
+        files: Files::default().with_texts([(&paths[0], source.into_bytes())]),
         ..SourceOptions::default()
     };
     let driver = Driver::new(Some(1)).expect("one thread can be started");

@@ -34,14 +34,16 @@ struct StatementEdit {
 /// Turns each replacement into mere advice, unless the edited file is known to compile as well as the original.
 pub fn withhold_unsafe(view: &FileView<'_>, findings: &mut [Finding]) {
     let tree = view.tree();
+    let text = view.texts().root();
+    let rules = LazyCell::new(|| edit::LineRules::new([(&tree.source, text)]));
     let uses = LazyCell::new(|| NameUses::new(view));
     // The edits of one batch are on different statements and lines, so one parse checks them all.
     let mut batches: Vec<BTreeMap<StatementId, StatementEdit>> = Vec::new();
     for (index, finding) in findings.iter_mut().enumerate() {
         let Some(suggestion) = finding.replacement() else { continue };
-        let Some(line) = edit::repaired_lines(&tree.source, &[suggestion])
-            .filter(|change| change.line_count == 1 && change.lines.len() == 1)
-        else {
+        let Some(line) = rules.repaired_lines(text, &[suggestion]).filter(|change| {
+            suggestion.location.path == text.path && change.line_count == 1 && change.lines.len() == 1
+        }) else {
             finding.withhold_replacement("it does not fit on one line of this file");
             continue;
         };

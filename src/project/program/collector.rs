@@ -88,22 +88,14 @@ impl<'p, 'c> Collector<'p, 'c> {
         paths: &[&Path],
         collect: &(dyn Fn(&FileView<'_>) -> T + Sync),
     ) -> CollectedFiles<T> {
-        // Only a command has a driver. The editor's project lasts longer than one run.
-        let (project, is_single_run) = (self.project, self.driver.is_some());
+        let project = self.project;
         let _phase = tracing::info_span!("collect", files = paths.len()).entered();
         let collect_file = |view: &FileView<'_>| -> Vec<(PathBuf, T)> {
             view.configurations().iter().map(|view| (view.path().to_path_buf(), collect(view))).collect()
         };
         let visit = |&path: &&Path| {
             let Ok(view) = project.read(path) else { return Vec::new() };
-            let compute = || {
-                let results = collect_file(&view);
-                if is_single_run {
-                    view.cache_for_run();
-                }
-                results
-            };
-            catch_unwind(AssertUnwindSafe(|| view.cached(&compute))).unwrap_or_default()
+            catch_unwind(AssertUnwindSafe(|| view.cached(&|| collect_file(&view)))).unwrap_or_default()
         };
         let visit = |path: &&Path| Traced::new(|| visit(path));
         let mut files = Vec::with_capacity(paths.len() + 1);

@@ -12,51 +12,50 @@ use camfort_semantics::names::{self, NameNote};
 use camfort_source::{Configuration, MacroForm, VaryingMacros};
 use camfort_syntax::Tree;
 
+use super::front_end;
 use super::view::FileView;
-use super::{front_end, reading};
+use super::view_data::Reading;
 
 impl<'p> FileView<'p> {
     /// Returns the macros whose expansion depends on the build. They are the same in all configurations of the file.
     pub fn varying_macros(&self) -> Arc<VaryingMacros> {
-        if *self.configuration() != Configuration::default() {
-            return self.primary().varying_macros();
-        }
         let find = || {
-            let has_conditionals = !self.tree().source.conditionals.is_empty();
-            if has_conditionals {
-                self.branch_model().varying_macros(self.parsed_texts())
-            } else {
-                VaryingMacros::new()
+            let primary = self.primary();
+            if primary.tree().source.conditionals.is_empty() {
+                return VaryingMacros::new();
             }
+            primary.branch_model().varying_macros(primary.parsed_texts())
         };
-        Arc::clone(self.data.varying_macros.get_or_init(|| Arc::new(find())))
+        Arc::clone(self.builds.varying_macros.get_or_init(|| Arc::new(find())))
     }
 
     /// Returns the build-independent reading of this view. Both views have the same statement ids and spans, but their
     /// names and symbols differ.
     pub fn in_any_build(&self) -> FileView<'p> {
+        let cell = self.builds.in_any_build.get_or_compute(self.configuration(), Arc::default);
+        let read = || self.in_configuration(self.configuration().clone()).reading_in_any_build();
+        self.with_reading(Arc::clone(cell.get_or_init(read)))
+    }
+
+    fn reading_in_any_build(&self) -> Arc<Reading> {
         let macros = self.varying_macros();
         let arrays = macros.iter().filter_map(|(name, varying_macro)| match varying_macro.form {
             MacroForm::Element { rank } => Some((name.as_str(), rank)),
             MacroForm::Alias | MacroForm::Other => None,
         });
         let arrays: Vec<(&str, usize)> = arrays.collect();
-        let merged_index = self.project().merged_index.as_ref();
+        let merged_index = self.project().merged_index.as_deref();
         let has_same_modules = merged_index.is_none() || !self.configuration().is_primary();
         if arrays.is_empty() && has_same_modules && !self.tree().source.is_fypp {
-            return self.clone();
+            return Arc::clone(&self.data);
         }
-        let view = self.in_configuration(self.configuration().clone());
-        view.data.varying_macros.get_or_init(|| Arc::clone(&macros));
-        view.data
-            .tree
-            .get_or_init(|| self.tree_as_written(&arrays).map_or_else(|| Arc::clone(self.shared_tree()), Arc::new));
-        view.data.names.get_or_init(|| {
-            let mut resolved = names::resolve(view.tree(), merged_index.unwrap_or(self.project().index()));
-            resolved.declare_arrays(view.tree(), &arrays);
-            resolved
-        });
-        view
+        let reading = Reading::new(self.configuration().clone());
+        let tree = self.tree_as_written(&arrays).map_or_else(|| Arc::clone(self.shared_tree()), Arc::new);
+        let mut resolved = self.resolve(&tree, merged_index.unwrap_or(self.project().index()));
+        resolved.declare_arrays(&tree, &arrays);
+        reading.tree.get_or_init(|| tree);
+        reading.names.get_or_init(|| resolved);
+        reading
     }
 
     /// Returns [`FileView::front_end_findings`]. `reading` is this view or its build-independent reading, whose names
@@ -79,7 +78,7 @@ impl<'p> FileView<'p> {
         }
         let unexpanded = arrays.iter().map(|&(name, _)| name.to_owned()).collect();
         let configuration = Configuration { unexpanded, ..self.configuration().clone() };
-        let mut tree = reading::parse_in(self.path(), self.bytes(), self.project().options(), &configuration);
+        let mut tree = self.parse(&configuration);
         for (statement, logical_statement) in tree.statements.iter().zip(&mut tree.source.statements) {
             let text = tree.source.texts.bytes(statement.span);
             let has_directive = text.windows(2).any(|pair| matches!(pair, [b'#' | b'@', _] | b"$:"));

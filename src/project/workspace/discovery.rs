@@ -413,6 +413,11 @@ pub fn error_text(error: &io::Error) -> String {
     text.split(" (os error").next().unwrap_or_default().to_owned()
 }
 
+/// Returns whether a path has the extension of a file that exists to be included.
+pub fn is_header(path: &Path) -> bool {
+    has_extension(path, &["h", "inc", "fh", "h90"])
+}
+
 /// Returns whether a path has a Fortran extension.
 pub fn is_fortran(path: &Path) -> bool {
     has_extension(path, &EXTENSIONS)

@@ -119,13 +119,13 @@ impl Driver {
         &self,
         paths: &[PathBuf],
         indexed_paths: &[PathBuf],
-        mut options: SourceOptions,
+        options: SourceOptions,
         other_files: OtherFiles<'_>,
         on_indexed: &mut dyn FnMut(),
     ) -> Project {
         let _phase = tracing::info_span!("index", files = indexed_paths.len()).entered();
         let (mut modules, mut used_modules, mut inclusions) = (Vec::new(), HashSet::new(), Vec::new());
-        let cache = ResultCache::open(&mut options);
+        let cache = ResultCache::open(&options);
         let search = ModuleSearch::new(&options);
         let index_file = |path: &PathBuf| match &cache {
             Some(cache) => cache.get_or_compute_for(path, &|| search.scan_file(path)),
@@ -145,8 +145,12 @@ impl Driver {
             OtherFiles::ForMissingModules(_) | OtherFiles::Never => Vec::new(),
         };
         let other_file_modules = self.map(&other_paths, index_file);
-        used_modules.extend(other_file_modules.iter().flat_map(|file| &file.used_modules).cloned());
-        let other_modules: Vec<Vec<ModuleSummary>> = other_file_modules.into_iter().map(|file| file.modules).collect();
+        let mut other_modules = Vec::new();
+        for (path, file) in other_paths.iter().zip(other_file_modules) {
+            inclusions.push((path.clone(), file.included_files));
+            used_modules.extend(file.used_modules);
+            other_modules.push(file.modules);
+        }
         // A module or external function in the named files hides its namesakes, so that the user can choose among them.
         let given_modules: HashSet<String> = modules.iter().map(|module| module.name.clone()).collect();
         let is_hidden = |module: &ModuleSummary| !module.name.is_empty() && given_modules.contains(&module.name);
@@ -162,10 +166,7 @@ impl Driver {
             other_paths.push(path);
             modules.extend(generated_modules);
         }
-        Project::new(paths, modules, options)
-            .with_inclusions(inclusions)
-            .with_other_paths(other_paths)
-            .with_index_cache(cache)
+        Project::new(paths, modules, options).with_inclusions(inclusions).with_other_paths(other_paths)
     }
 
     /// Returns the generated files that supply the `used_modules` which are not among `modules`, each with its modules.
@@ -219,9 +220,10 @@ impl Driver {
         let process_file = |file: &T| {
             let path = path(file);
             let _file = tracing::debug_span!("file", ?path).entered();
-            let read = project.read(path);
-            let view = read.map_err(|error| FileFailure::Unreadable(discovery::error_text(&error)))?;
-            catch_unwind(AssertUnwindSafe(|| work(file, &view))).map_err(|_| FileFailure::Internal)
+            let view = project.read(path).map_err(|error| FileFailure::Unreadable(discovery::error_text(&error)))?;
+            let result = catch_unwind(AssertUnwindSafe(|| work(file, &view)));
+            project.parsed().mark_as_finished(path);
+            result.map_err(|_| FileFailure::Internal)
         };
         let mut remaining_files = files.iter();
         self.for_each(files, process_file, |result| match remaining_files.next() {

@@ -11,7 +11,7 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use camfort_source::{Prescanned, SourceNote, SourceTexts, Span, line_end};
+use camfort_source::{FileBytes, Prescanned, SourceNote, SourceTexts, Span, line_end};
 
 /// The maximum size of a preprocessor command's output, in bytes.
 const MAX_BYTES: usize = 1 << 30;
@@ -70,7 +70,7 @@ impl ExpansionCommand {
 /// An expanded text with the origin of each line.
 #[derive(Debug)]
 pub(super) struct ExpandedText {
-    pub text: Vec<u8>,
+    pub text: FileBytes,
     original: Vec<u8>,
     lines: Vec<ExpandedLine>,
 }
@@ -130,7 +130,7 @@ impl ExpandedText {
         }
         let with_uses = |(line, number)| ExpandedLine { is_only: uses.get(&number) == Some(&1), ..line };
         let lines = expanded_lines.into_iter().map(with_uses).collect();
-        Some(ExpandedText { text, original: original.to_vec(), lines })
+        Some(ExpandedText { text: text.into(), original: original.to_vec(), lines })
     }
 
     /// Maps the spans in the prescanned output of the preprocessor command back to the original file.
@@ -140,6 +140,7 @@ impl ExpandedText {
             texts.add(text.clone());
         }
         source.texts = texts;
+        source.macro_uses.clear();
         for statement in &mut source.statements {
             statement.from_macro |= !self.preserves(statement.span);
             statement.span = self.original_span(statement.span);

@@ -1,15 +1,23 @@
-//! The source of file contents: the disk, an overlay, or another version of the program.
+//! The snapshot of the files that a run reads, and the functions that read other files safely.
+//!
+//! As in rust-analyzer, the inputs of a run do not change under it. [`Files`] reads each file once, when it is first
+//! needed, and identifies it by its real path. An edit or another version of the program is a further snapshot.
 
+use std::collections::BTreeMap;
+use std::ffi::OsString;
 use std::fmt::{Debug, Formatter};
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use camfort_diagnostics::edit::refuse_escaping_links;
+use camfort_diagnostics::paths;
+use camfort_source::FileBytes;
 use camfort_source::dependencies::record_file;
 use camfort_source::prescan::ReadFile;
-use rustc_hash::FxHashSet;
+
+use super::sharing::{Memo, OnceMap};
 
 /// The maximum size of a file that is read.
 const MAX_BYTES: u64 = 256 << 20;
@@ -83,60 +91,102 @@ fn read_within_limit(file: File, length: u64) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// The provider of the contents of source files and included files.
-#[derive(Clone)]
-pub struct Files(ReadFile);
+/// An immutable snapshot of the source files and included files. The default is a new snapshot of the disk. Clones
+/// share their contents.
+#[derive(Clone, Default)]
+pub struct Files {
+    disk: Arc<Disk>,
+    /// The reader of a version that is not the one on the disk, such as a git revision.
+    version: Option<ReadFile>,
+    /// The texts that replace some files, by their real paths.
+    replaced: Arc<BTreeMap<PathBuf, FileBytes>>,
+}
+
+/// The state of the disk, as far as the run has seen it.
+#[derive(Default)]
+struct Disk {
+    real_paths: Memo<OsString, Arc<Path>>,
+    /// The contents of the files, by their real paths.
+    contents: Contents,
+}
+
+/// The first result of reading each file.
+#[derive(Default)]
+struct Contents(OnceMap<OsString, Result<FileBytes, Arc<io::Error>>>);
+
+impl Contents {
+    fn get_or_read(&self, path: &Path, read: impl FnOnce() -> io::Result<FileBytes>) -> io::Result<FileBytes> {
+        let result = self.0.get_or_init(path.into(), || read().map_err(Arc::new));
+        result.map_err(|error| io::Error::new(error.kind(), error))
+    }
+}
 
 impl Files {
-    /// Creates a provider that gets the contents of files from the function `read`.
-    pub fn new(read: impl Fn(&Path) -> io::Result<Vec<u8>> + Send + Sync + 'static) -> Self {
-        Files(Arc::new(read))
-    }
-
-    /// Adds an overlay: a function that can supply a file's contents instead, such as an unsaved editor buffer or
-    /// standard input.
+    /// Returns the snapshot in which some files have other texts, such as edited ones or unsaved editor buffers. The
+    /// files need not exist.
     #[must_use]
-    pub fn with_overlay(self, overlay: impl Fn(&Path) -> Option<Vec<u8>> + Send + Sync + 'static) -> Self {
-        Files::new(move |path| overlay(path).map_or_else(|| self.read(path), Ok))
+    pub fn with_texts(&self, texts: impl IntoIterator<Item = (impl AsRef<Path>, impl Into<FileBytes>)>) -> Self {
+        let mut replaced = BTreeMap::clone(&self.replaced);
+        replaced
+            .extend(texts.into_iter().map(|(path, text)| (self.real_path(path.as_ref()).to_path_buf(), text.into())));
+        Files { replaced: Arc::new(replaced), ..self.clone() }
     }
 
-    /// Adds a cache of missing files. Use it for one run only: a file that is created later is not found.
-    #[must_use]
-    pub fn with_missing_file_cache(self) -> Self {
-        let missing_paths: Mutex<FxHashSet<PathBuf>> = Mutex::default();
-        Files::new(move |path| {
-            let lock_missing = || missing_paths.lock().unwrap_or_else(PoisonError::into_inner);
-            if lock_missing().contains(path) {
-                return Err(io::ErrorKind::NotFound.into());
-            }
-            let result = self.read(path);
-            if result.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::NotFound) {
-                lock_missing().insert(path.to_path_buf());
-            }
-            result
-        })
+    /// Returns the snapshot of the version that `read` supplies. It shares the contents of the disk with this one.
+    pub(super) fn in_version(&self, read: impl Fn(&Path) -> io::Result<FileBytes> + Send + Sync + 'static) -> Self {
+        let contents = Contents::default();
+        let version: ReadFile = Arc::new(move |path| contents.get_or_read(path, || read(path)));
+        Files { disk: Arc::clone(&self.disk), version: Some(version), replaced: Arc::default() }
     }
 
-    /// Reads a file, and records it as a dependency of the current computation.
+    /// Returns the contents of a file, and records it as a dependency of the current computation.
     ///
     /// # Errors
     ///
     /// When the file is missing or cannot be read.
-    pub fn read(&self, path: &Path) -> io::Result<Vec<u8>> {
+    pub fn read(&self, path: &Path) -> io::Result<FileBytes> {
         record_file(path);
-        (self.0)(path)
+        if !self.replaced.is_empty()
+            && let Some(text) = self.replaced.get(&*self.real_path(path))
+        {
+            return Ok(Arc::clone(text));
+        }
+        self.version.as_ref().map_or_else(|| self.read_from_disk(path), |read| read(path))
+    }
+
+    /// Returns the contents that a file has on the disk, whatever version this snapshot shows.
+    pub(super) fn read_from_disk(&self, path: &Path) -> io::Result<FileBytes> {
+        let real_path = self.real_path(path);
+        self.disk.contents.get_or_read(&real_path, || {
+            tracing::debug!(path = ?real_path, "reading");
+            read(&real_path).map(Arc::new)
+        })
+    }
+
+    /// Returns the identity of a file: its absolute path without symbolic links. The file need not exist.
+    pub fn real_path(&self, path: &Path) -> Arc<Path> {
+        self.disk.real_paths.get_or_compute(path.as_os_str(), || paths::canonical(path).into())
+    }
+
+    /// Returns whether two paths lead to the same file.
+    pub fn is_same_file(&self, first: &Path, second: &Path) -> bool {
+        first == second || self.real_path(first) == self.real_path(second)
+    }
+
+    /// Returns whether the run has read a file from the disk.
+    pub fn has_read(&self, path: &Path) -> bool {
+        self.disk.contents.0.get(&self.real_path(path).as_os_str().into()).is_some_and(|result| result.is_ok())
+    }
+
+    /// Returns the real paths of the files that [`Files::with_texts`] has replaced.
+    pub(super) fn replaced_paths(&self) -> impl Iterator<Item = &PathBuf> {
+        self.replaced.keys()
     }
 
     /// Returns the function that reads files, for code that does not know this type.
     pub(super) fn read_function(&self) -> ReadFile {
         let files = self.clone();
         Arc::new(move |path| files.read(path))
-    }
-}
-
-impl Default for Files {
-    fn default() -> Self {
-        Files::new(read)
     }
 }
 
@@ -150,12 +200,24 @@ impl Debug for Files {
 mod tests {
     use super::*;
 
+    #[cfg(unix)]
     #[test]
-    fn a_text_can_replace_the_bytes_of_a_file() {
-        let base_files = Files::new(|path| Ok(path.to_string_lossy().into_owned().into_bytes()));
-        let files = base_files.with_overlay(|path| (path == Path::new("b.f90")).then(|| b"unsaved".to_vec()));
-        assert_eq!(files.read(Path::new("a.f90")).ok().as_deref(), Some(&b"a.f90"[..]));
-        assert_eq!(files.read(Path::new("b.f90")).ok().as_deref(), Some(&b"unsaved"[..]));
+    fn a_snapshot_does_not_change_and_knows_a_file_by_any_path() -> io::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let [file, link, missing] = ["a.f90", "link.f90", "b.f90"].map(|name| folder.path().join(name));
+        std::fs::write(&file, "old")?;
+        std::os::unix::fs::symlink(&file, &link)?;
+        let files = Files::default();
+        assert_eq!(*files.read(&file)?, b"old");
+        assert!(files.read(&missing).is_err());
+
+        std::fs::write(&file, "new")?;
+        std::fs::write(&missing, "new")?;
+        assert_eq!(*files.read(&link)?, b"old");
+        assert!(files.read(&missing).is_err());
+        assert_eq!(*files.with_texts([(&link, b"edited".to_vec())]).read(&file)?, b"edited");
+        assert_eq!(*Files::default().read(&link)?, b"new");
+        Ok(())
     }
 
     #[cfg(unix)]

@@ -142,12 +142,11 @@ impl<'s> FragmentSearch<'s> {
         }
         hosts.values_mut().for_each(|hosts| hosts.sort());
 
-        let mut options = options.clone();
         let candidates = BTreeSet::from_iter(hosts.keys());
-        let cache = ResultCache::open(&mut options).map(|cache| cache.with_variant(&(candidates, options.omission)));
+        let cache = ResultCache::open(options).map(|cache| cache.with_variant(&(candidates, options.omission)));
         FragmentSearch {
             driver,
-            project: Project::new(&[], Vec::new(), options),
+            project: Project::new(&[], Vec::new(), options.clone()),
             cache,
             hosts,
             sources: sources.to_vec(),

@@ -18,8 +18,6 @@ use super::files::Files;
 use super::layout::ProgramLayout;
 use super::sharing::Memo;
 
-/// The extensions of files that exist to be included.
-const HEADER_EXTENSIONS: [&str; 4] = ["h", "inc", "fh", "h90"];
 /// The maximum number of include file names that may occur in several directories by chance. Above this, the project is
 /// assumed to keep variants of its include files deliberately.
 const MAX_CHANCE_NAMESAKES: usize = 10;
@@ -55,8 +53,8 @@ struct HeaderIndex {
 
 impl HeaderSearch {
     /// Creates a search below these directories. It skips hidden, excluded and build directories.
-    pub fn new(directories: &[PathBuf], exclusions: Arc<Exclusions>) -> Self {
-        HeaderSearch::with_contents(directories, exclusions, Files::default(), Vec::new())
+    pub fn new(directories: &[PathBuf], exclusions: Arc<Exclusions>, contents: Files) -> Self {
+        HeaderSearch::with_contents(directories, exclusions, contents, Vec::new())
     }
 
     /// Returns the same search in another version of the files, which also has `removed_files`.
@@ -138,7 +136,7 @@ impl HeaderSearch {
 
     /// Returns whether the project keeps several versions of many include files, such as one for each experiment.
     pub(super) fn has_variants(&self) -> bool {
-        let is_header = |name: &OsString| discovery::has_extension(Path::new(name), &HEADER_EXTENSIONS);
+        let is_header = |name: &OsString| discovery::is_header(Path::new(name));
         self.0.as_ref().is_some_and(|index| {
             let namesake_count =
                 || index.files().iter().filter(|(name, paths)| paths.len() > 1 && is_header(name)).count();
@@ -188,7 +186,7 @@ impl HeaderSearch {
 impl HeaderIndex {
     fn layout(&self) -> &(Arc<ProgramLayout>, u128) {
         self.layout.get_or_init(|| {
-            let layout = ProgramLayout::new(self.files().values().flatten());
+            let layout = ProgramLayout::new(self.files().values().flatten(), &self.contents);
             let hash = digest(&layout);
             (Arc::new(layout), hash)
         })

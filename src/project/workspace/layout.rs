@@ -20,7 +20,7 @@ use camfort_source::form::form_of_extension;
 use super::discovery::has_extension;
 use super::line_length::Tails;
 use super::sharing::Memo;
-use super::{discovery, files};
+use super::{Files, discovery};
 
 /// The extensions of templates that the user copies and edits. They are valid source text.
 const SAMPLE_EXTENSIONS: &[&str] = &["template", "tmpl", "default", "example", "sample", "dist"];
@@ -31,7 +31,7 @@ const OTHER_EXTENSIONS: &[&str] = &["c", "cc", "cpp", "cxx", "cu", "pyf", "pyx"]
 /// The names of directories whose files also serve the programs beside them, such as tests.
 const SHARED_DIRECTORIES: &[&str] = &["src", "source", "lib"];
 /// The number of bytes at the start of a file in which a PROGRAM statement and long lines are looked for.
-const HEAD_BYTES: u64 = 16 << 10;
+const HEAD_BYTES: usize = 16 << 10;
 
 /// The programs of a directory tree. In the default value, every file belongs to a library.
 #[derive(Debug, Default)]
@@ -55,7 +55,7 @@ impl Hash for ProgramLayout {
 
 impl ProgramLayout {
     /// Finds the programs among files of any kind, whose directories are absolute and without symbolic links.
-    pub(super) fn new<'p>(paths: impl Iterator<Item = &'p PathBuf>) -> Self {
+    pub(super) fn new<'p>(paths: impl Iterator<Item = &'p PathBuf>, files: &Files) -> Self {
         let mut layout = ProgramLayout::default();
         for path in paths {
             let (Some(directory), Some(stem)) = (path.parent(), path.file_stem()) else { continue };
@@ -64,9 +64,10 @@ impl ProgramLayout {
                 if !is_fixed && layout.program_directories.contains(directory) {
                     continue;
                 }
-                let head = files::read_start(path, HEAD_BYTES).unwrap_or_default();
-                layout.program_directories.extend(begins_with_program(&head).then(|| directory.to_path_buf()));
-                layout.tail_balance += if is_fixed { Tails::new(&head).majority() as i64 } else { 0 };
+                let bytes = files.read_from_disk(path).unwrap_or_default();
+                let head = &bytes[..bytes.len().min(HEAD_BYTES)];
+                layout.program_directories.extend(begins_with_program(head).then(|| directory.to_path_buf()));
+                layout.tail_balance += if is_fixed { Tails::new(head).majority() as i64 } else { 0 };
             } else if has_extension(path, SAMPLE_EXTENSIONS) || has_extension(path, PATTERN_EXTENSIONS) {
                 layout.templates.entry(stem.to_owned()).or_default().insert(path.clone());
                 layout.other_sources.extend(discovery::is_fortran(Path::new(stem)).then(|| path.clone()));

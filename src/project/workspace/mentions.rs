@@ -105,19 +105,19 @@ impl WordIndex {
             for header in search.included_files(path, &bytes) {
                 headers.entry(header).or_default().push(path.clone());
             }
-            index.add(Text::new(path.clone(), Vec::new()), bytes);
+            index.add(Text::new(path.clone(), Vec::new()), &bytes);
         }
         for (path, includers) in headers {
             let bytes = read(&path);
-            index.add(Text::new(path, includers), bytes);
+            index.add(Text::new(path, includers), &bytes);
         }
         index
     }
 
-    fn add(&mut self, text: Text, mut bytes: Vec<u8>) {
+    fn add(&mut self, text: Text, bytes: &[u8]) {
         let id = self.texts.len() as u32;
         self.texts.push(text);
-        bytes.make_ascii_lowercase();
+        let bytes = bytes.to_ascii_lowercase();
         let (mut is_allocation, mut is_continued) = (false, false);
         for line in bytes.split(|&byte| byte == b'\n').filter_map(code_of) {
             is_allocation &= is_continued || line.starts_with(b"     ") && line.get(5) != Some(&b' ');

@@ -1,14 +1,14 @@
 //! The files of a run: discovery, reading, parsing and name resolution.
 //!
-//! A [`Project`] is a set of files with an index of their modules. It stores no trees, so memory depends on the files
-//! in progress and not on their total number. A [`FileView`] is one file, whose tree and names are computed once, on
-//! demand. [`Driver`] processes files in parallel and delivers the results in order. This layer knows no analysis:
-//! [`FileSummaries`] caches whatever an analysis exports from one file to another.
+//! A [`Project`] is a set of files with an index of their modules. It reads them from one immutable snapshot
+//! ([`Files`]). A [`FileView`] is one file, whose tree and names are computed on demand. All views of a file share
+//! them, up to a limit on their memory. [`Driver`] processes files in parallel and delivers the results in order. This
+//! layer knows no analysis: [`FileSummaries`] caches whatever an analysis exports from one file to another.
 //!
 //! - *configuration*: one setting of the preprocessor's macros. A view shows one; [`FileView::configurations`] returns
 //!   the others, and [`analyse_branches`] merges their findings;
 //! - *fragment*: a source file that is analysed only through the files that include it, its *hosts* ([`Fragments`]);
-//! - *overlay*: a text that replaces the contents of a file, such as an unsaved editor buffer or standard input;
+//! - *reader* of a file: a source file that includes it, or the file itself if it is compiled alone;
 //! - *program*: a set of files with the names under which they are compared with another version, in a directory or a
 //!   git revision ([`program`]).
 
@@ -41,6 +41,7 @@ mod outline;
 mod procedure_texts;
 pub mod program;
 mod project;
+mod readers;
 mod reading;
 mod reasons;
 pub mod revision;
@@ -55,7 +56,7 @@ pub mod words;
 
 pub use branches::{analyse_branches, findings_in_all_branches, with_condition};
 pub use build_description::BuildDescription;
-pub use cache::{Cache, InputLog, Probed, ResultCache, ResultStore};
+pub use cache::{Cache, Probed, ResultCache, ResultStore};
 pub use coverage::Coverage;
 pub use digest::{digest, serialised_digest};
 pub use driver::{Driver, FileFailure, OtherFiles};

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use camfort_semantics::names::{self, ModuleSummary};
 use camfort_source::dependencies::{Traced, record_file};
-use camfort_source::{BranchScope, Configuration, Prescanned, contains_word, include_candidates};
+use camfort_source::{BranchScope, Configuration, FileBytes, Prescanned, contains_word, include_candidates};
 use memchr::memmem;
 use serde::{Deserialize, Serialize};
 
@@ -121,7 +121,7 @@ impl<'o> ModuleSearch<'o> {
 
     /// Returns a file's module summaries in the primary configuration, followed by the summaries merged over all
     /// configurations if these differ.
-    fn summaries(&self, path: &Path, bytes: &[u8], scan: &QuickScan) -> Vec<ModuleSummary> {
+    fn summaries(&self, path: &Path, bytes: &FileBytes, scan: &QuickScan) -> Vec<ModuleSummary> {
         let tree = parse_declarations(path, bytes, self.options);
         let mut summaries = names::summarise(&tree);
         // Other files know only the names of external functions, and headers do not change these.
@@ -154,7 +154,7 @@ impl<'o> ModuleSearch<'o> {
     fn further_configurations(
         &self,
         path: &Path,
-        bytes: &[u8],
+        bytes: &FileBytes,
         primary: &Prescanned,
         scope: BranchScope,
     ) -> Vec<Configuration> {
@@ -209,7 +209,7 @@ impl<'o> ModuleSearch<'o> {
     }
 
     /// Returns whether a file may define a module, a submodule or an external function.
-    fn may_export(&self, path: &Path, bytes: &[u8], scan: &QuickScan) -> bool {
+    fn may_export(&self, path: &Path, bytes: &FileBytes, scan: &QuickScan) -> bool {
         // The output of an expansion command is known only after running it.
         self.options.per_file.overrides_for(path).expansion.is_some()
             || scan.may_have_module
@@ -218,7 +218,7 @@ impl<'o> ModuleSearch<'o> {
     }
 
     /// Returns whether a preprocessed file may get a module from an included file or a macro.
-    fn may_get_module(&self, path: &Path, bytes: &[u8], scan: &QuickScan) -> bool {
+    fn may_get_module(&self, path: &Path, bytes: &FileBytes, scan: &QuickScan) -> bool {
         let may_define = || self.options.defines.iter().any(|define| contains_word(define.as_bytes(), b"mod"));
         let may_include =
             || self.may_include_module(&self.source(path), path, &scan.included_names, &mut HashSet::new());
@@ -253,24 +253,22 @@ impl<'o> ModuleSearch<'o> {
 
 #[cfg(test)]
 mod tests {
-    use std::io;
-
     use super::*;
     use crate::workspace::Files;
 
     /// Returns whether the first of the given files, each a path with its text, may export something.
     fn may_export(files: &'static [(&str, &str)], defines: &[&str]) -> bool {
-        let read = |path: &Path| match files.iter().find(|(file_name, _)| path == Path::new(file_name)) {
-            Some((_, text)) => Ok(text.as_bytes().to_vec()),
-            None => Err(io::Error::from(io::ErrorKind::NotFound)),
-        };
         let options = SourceOptions {
             defines: defines.iter().map(|&define| define.to_owned()).collect(),
-            files: Files::new(read),
+            files: Files::default().with_texts(files.iter().map(|(path, text)| (path, text.as_bytes().to_vec()))),
             ..SourceOptions::default()
         };
         let (path, text) = files[0];
-        ModuleSearch::new(&options).may_export(Path::new(path), text.as_bytes(), &QuickScan::from_text(text.as_bytes()))
+        ModuleSearch::new(&options).may_export(
+            Path::new(path),
+            &Arc::new(text.into()),
+            &QuickScan::from_text(text.as_bytes()),
+        )
     }
 
     #[test]

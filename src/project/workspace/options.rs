@@ -49,6 +49,7 @@ pub struct SourceOptions {
     pub omission: Omission,
     /// The directories from which files may be included.
     pub roots: SourceRoots,
+    /// The snapshot from which all source files and included files are read.
     pub files: Files,
     /// The facts about included files. A [`Project`](super::Project) starts with an empty cache.
     pub header_cache: HeaderCache,
@@ -85,6 +86,12 @@ impl Default for SourceOptions {
 }
 
 impl SourceOptions {
+    /// Returns the options that read from another snapshot, in which the search for included files starts again.
+    #[must_use]
+    pub fn with_new_search(&self, files: Files) -> Self {
+        SourceOptions { headers: self.headers.in_version(files.clone(), Vec::new()), files, ..self.clone() }
+    }
+
     /// Gives `__LINE__` a fixed value and makes `__FILE__` empty, so that moving a statement does not change it.
     pub fn fix_position_macros(&mut self, line: u32) {
         self.defines.extend([format!("__LINE__={line}"), "__FILE__=''".to_owned()]);

@@ -1,6 +1,7 @@
 //! The facts about a file that a report needs. They are cached, so that an unchanged file need not be parsed.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use camfort_diagnostics::FileSummary;
 use camfort_source::{SourceForm, SourceText, SourceTexts, Span};
@@ -43,7 +44,7 @@ impl FileOutline {
 
     /// Reads the texts of the file that this outline describes.
     pub(super) fn texts(&self, view: &FileView<'_>) -> SourceTexts {
-        let mut texts = SourceTexts::new(view.path(), view.bytes().to_vec());
+        let mut texts = SourceTexts::new(view.path(), Arc::clone(view.shared_bytes()));
         for path in &self.included {
             let read = || SourceText::new(path, view.project().options().files.read(path).unwrap_or_default());
             texts.add(texts.find_by_path(path).cloned().unwrap_or_else(read));

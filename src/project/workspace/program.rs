@@ -91,9 +91,11 @@ impl Program {
     pub fn changed_includes(&self, other: &Program) -> Vec<String> {
         let fragments = self.fragments.iter().chain(&other.fragments);
         let names: HashSet<_> = fragments.map(|file| file.path.file_name()).collect();
-        let files =
-            self.changed_files(other, &|path| !discovery::is_fortran(path) || names.contains(&path.file_name()));
-        let words: BTreeSet<String> = files.iter().filter_map(|[_, path]| include_word(path)).collect();
+        let is_included = |path: &Path| !discovery::is_fortran(path) || names.contains(&path.file_name());
+        let files = self.changed_files(other, &is_included);
+        let edited_paths = other.options.files.replaced_paths().filter(|path| is_included(path));
+        let paths = files.iter().map(|[_, path]| path).chain(edited_paths);
+        let words: BTreeSet<String> = paths.filter_map(|path| include_word(path)).collect();
         words.into_iter().collect()
     }
 

@@ -1,22 +1,20 @@
 //! The files that are analysed together, with their modules.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::hash::Hasher;
-use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 
 use camfort_semantics::names::{BuildTarget, BuildTargets, ModuleIndex, ModuleSummary};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind, TracedCell};
 use camfort_source::form::guess_form;
-use camfort_source::{Configuration, HeaderCache, Prescanned, SourceForm};
-use camfort_syntax::Tree;
+use camfort_source::{Configuration, FileBytes, HeaderCache, Prescanned, SourceForm};
 use rustc_hash::{FxHashSet, FxHasher};
 use serde::{Deserialize, Serialize};
 
 use super::build_description::BuildDescription;
 use super::cache::ResultCache;
-use super::discovery::RealPaths;
+use super::files::Files;
 use super::fragments::Fragments;
 use super::layout::ProgramLayout;
 use super::mentions::{Mention, WordSearch};
@@ -26,37 +24,46 @@ use super::reading::{self, prescan_like};
 use super::summaries::PerFile;
 use super::view_data::ParsedFiles;
 
-/// The modules of all files, and how files are read.
-#[derive(Debug)]
+/// The modules of all files, and how files are read. Clones share all that is derived from the files.
+#[derive(Clone, Debug)]
 pub struct Project {
     options: SourceOptions,
     targets: Arc<ModuleTargets>,
-    index: ModuleIndex,
+    index: Arc<ModuleIndex>,
     /// The module index merged over all preprocessor branches. It is `None` unless some module declares something in a
     /// non-primary configuration.
-    pub(super) merged_index: Option<ModuleIndex>,
+    pub(super) merged_index: Option<Arc<ModuleIndex>>,
     /// The files of the modules whose declarations depend on the configuration.
     varying_files: FxHashSet<PathBuf>,
-    /// The macros on which `varying_files` depend, computed on first use.
-    module_macros: TracedCell<FxHashSet<String>>,
-    /// The macros on which each file depends, computed on first use.
-    tested_macros: PerFile<TestedMacros>,
     paths: Vec<PathBuf>,
     /// Further files of the same program. They contribute facts, but a run does not report on them.
     other_paths: Vec<PathBuf>,
+    /// The real paths of `paths`.
+    real_paths: Arc<FxHashSet<Arc<Path>>>,
+    /// The source files that include each file, in path order, by the real path of that file.
+    includers: Arc<BTreeMap<Arc<Path>, Includers>>,
     fragments: Fragments,
-    /// The cache for results that depend only on the contents of files.
-    index_cache: Option<ResultCache>,
     cache: Option<ResultCache>,
+    derived: Arc<DerivedFacts>,
+}
+
+/// The source files that include one file.
+#[derive(Clone, Hash, Debug, Default)]
+struct Includers {
+    /// The paths by which they find the file.
+    spellings: BTreeSet<PathBuf>,
+    sources: Vec<PathBuf>,
+}
+
+/// The results that a project derives from its snapshot, each on first use.
+#[derive(Debug, Default)]
+struct DerivedFacts {
+    /// The macros on which the files with varying declarations depend.
+    module_macros: TracedCell<FxHashSet<String>>,
+    /// The macros on which each file depends.
+    tested_macros: PerFile<TestedMacros>,
     words: OnceLock<Arc<WordSearch>>,
-    /// The project's file paths with symbolic links resolved, computed on first use.
-    real_paths: OnceLock<HashSet<PathBuf>>,
-    /// Resolves symbolic links for [`Project::includers`], which is called for every file.
-    resolver: Mutex<RealPaths>,
-    inclusions: Arc<Vec<(PathBuf, HashSet<PathBuf>)>>,
-    /// The files that include each included file (with links resolved), computed on first use.
-    includers: OnceLock<HashMap<PathBuf, Vec<PathBuf>>>,
-    pub(super) parsed: ParsedFiles,
+    parsed: ParsedFiles,
 }
 
 impl Project {
@@ -76,7 +83,6 @@ impl Project {
 
     /// Creates the project of these files from the modules that a [`ModuleSearch`] found, in file order.
     pub fn new(paths: &[PathBuf], modules: Vec<ModuleSummary>, mut options: SourceOptions) -> Project {
-        options.files = options.files.with_missing_file_cache();
         // The options may have been copied from a project with other roots.
         options.header_cache = HeaderCache::default();
         let (merged_modules, primary_modules): (Vec<_>, Vec<_>) =
@@ -87,7 +93,8 @@ impl Project {
             && directories.next().is_some_and(|first| directories.any(|next| next != first));
         let layout = if is_spread { options.headers.layout() } else { Arc::default() };
         let targets = Arc::new(ModuleTargets { build: Arc::clone(&options.build), layout });
-        let index = |modules| ModuleIndex::with_targets(modules, Some(Arc::clone(&targets) as Arc<dyn BuildTargets>));
+        let index =
+            |modules| Arc::new(ModuleIndex::with_targets(modules, Some(Arc::clone(&targets) as Arc<dyn BuildTargets>)));
         let varying_files: FxHashSet<PathBuf> = merged_modules.iter().map(|module| module.file.clone()).collect();
         let unmerged_modules = primary_modules.iter().filter(|module| !varying_files.contains(&module.file)).cloned();
         Project {
@@ -95,28 +102,32 @@ impl Project {
             index: index(primary_modules),
             targets,
             varying_files,
-            module_macros: TracedCell::default(),
-            tested_macros: PerFile::default(),
-            options,
             paths: paths.to_vec(),
             other_paths: Vec::new(),
+            real_paths: Arc::new(paths.iter().map(|path| options.files.real_path(path)).collect()),
+            includers: Arc::default(),
             fragments: Fragments::default(),
-            index_cache: None,
             cache: None,
-            words: OnceLock::new(),
-            real_paths: OnceLock::new(),
-            resolver: Mutex::default(),
-            inclusions: Arc::default(),
-            includers: OnceLock::new(),
-            parsed: ParsedFiles::default(),
+            derived: Arc::default(),
+            options,
         }
     }
 
-    /// Records which files each source file includes. `inclusions` is in path order.
+    /// Records which files each source file includes.
     #[must_use]
-    pub fn with_inclusions(mut self, inclusions: Vec<(PathBuf, HashSet<PathBuf>)>) -> Project {
-        self.inclusions = Arc::new(inclusions);
-        self
+    pub(super) fn with_inclusions(self, mut inclusions: Vec<(PathBuf, HashSet<PathBuf>)>) -> Project {
+        inclusions.sort_by(|left, right| left.0.cmp(&right.0));
+        let mut includers: BTreeMap<_, Includers> = BTreeMap::new();
+        for (source, included_paths) in inclusions {
+            for path in included_paths {
+                let entry = includers.entry(self.options.files.real_path(&path)).or_default();
+                entry.spellings.insert(path);
+                if entry.sources.last() != Some(&source) {
+                    entry.sources.push(source.clone());
+                }
+            }
+        }
+        Project { includers: Arc::new(includers), ..self }
     }
 
     /// Adds the files that belong to the same program but on which a run does not report.
@@ -136,29 +147,22 @@ impl Project {
         &self.fragments
     }
 
-    /// Sets the cache that sees all files which the project reads.
-    #[must_use]
-    pub fn with_index_cache(self, index_cache: Option<ResultCache>) -> Project {
-        Project { index_cache, ..self }
-    }
-
-    /// Lets the analyses of this project reuse results, if it has a cache. This must be the last step in building it.
+    /// Lets the analyses of this project reuse results, if its options have a store. This must be the last step in
+    /// building it.
     #[must_use]
     pub fn reusing_results(self) -> Project {
-        let Some(cache) = &self.index_cache else { return self };
+        let Some(cache) = ResultCache::open(&self.options) else { return self };
         let indices = [Some(&self.index), self.merged_index.as_ref()];
         let mut facts = FactDigests::default();
         indices.iter().flatten().for_each(|index| index.add_digests(&mut facts));
-        facts.add(files_key(), &(&self.paths, &self.other_paths));
-        for (file, included_paths) in self.inclusions.iter() {
-            included_paths.iter().for_each(|included_path| facts.add(files_key(), &(file, included_path)));
-        }
+        let real_paths = Vec::from_iter(self.all_paths().map(|path| self.options.files.real_path(path)));
+        facts.add(files_key(), &(&self.paths, &self.other_paths, real_paths, &self.includers));
         self.varying_files.iter().for_each(|file| facts.add(varying_files_key(), file));
         facts.add(fragments_key(), &self.fragments);
         // Results contain the ids of derived types.
-        let types = indices.map(|index| index.map(ModuleIndex::type_names));
+        let types = indices.map(|index| index.map(|index| index.type_names()));
         let cache = cache.with_facts(Arc::new(facts)).with_common_fact(&(types, &self.targets.layout));
-        let cache = cache.with_variant(&self.options.omission).with_words(Arc::clone(self.words()));
+        let cache = cache.with_variant(&self.options.omission).for_project(&self);
         Project { cache: Some(cache), ..self }
     }
 
@@ -170,10 +174,8 @@ impl Project {
     /// Keeps only the included files that `is_in_project` accepts as part of the project.
     #[must_use]
     pub fn retain_included(mut self, is_in_project: impl Fn(&Path) -> bool) -> Project {
-        let mut cache: HashMap<PathBuf, bool> = HashMap::new();
-        for (_, included_paths) in Arc::make_mut(&mut self.inclusions) {
-            included_paths.retain(|path| *cache.entry(path.clone()).or_insert_with(|| is_in_project(path)));
-        }
+        let is_kept = |includers: &Includers| includers.spellings.iter().any(|path| is_in_project(path));
+        Arc::make_mut(&mut self.includers).retain(|_, includers| is_kept(includers));
         self
     }
 
@@ -181,24 +183,7 @@ impl Project {
     /// tracked.
     pub fn includers(&self, file: &Path) -> &[PathBuf] {
         files_key().record();
-        let index = || {
-            let mut real_paths: HashMap<&Path, Option<PathBuf>> = HashMap::new();
-            let mut includers: HashMap<PathBuf, Vec<PathBuf>> = HashMap::new();
-            for (includer, paths) in self.inclusions.iter() {
-                for path in paths {
-                    if let Some(real_path) = real_paths.entry(path).or_insert_with(|| path.canonicalize().ok()) {
-                        includers.entry(real_path.clone()).or_default().push(includer.clone());
-                    }
-                }
-            }
-            includers
-        };
-        let includers = self.includers.get_or_init(index);
-        if includers.is_empty() {
-            return &[];
-        }
-        let real_path = self.resolver.lock().unwrap_or_else(PoisonError::into_inner).real_path(file);
-        includers.get(&real_path).map_or(&[], Vec::as_slice)
+        self.includers.get(&self.options.files.real_path(file)).map_or(&[], |includers| &includers.sources)
     }
 
     pub fn options(&self) -> &SourceOptions {
@@ -218,12 +203,16 @@ impl Project {
     /// Returns the search for a word in all files of the program.
     pub(crate) fn words(&self) -> &Arc<WordSearch> {
         let paths = || [&self.paths[..], &self.other_paths].concat();
-        self.words.get_or_init(|| Arc::new(WordSearch::new(paths(), self.options.clone())))
+        self.derived.words.get_or_init(|| Arc::new(WordSearch::new(paths(), self.options.clone())))
     }
 
     /// Returns the source files in which a lower-case name follows the word SUBROUTINE or FUNCTION.
     pub fn files_with_procedure<'p>(&'p self, name: &str) -> impl Iterator<Item = &'p Path> + use<'p> {
         self.words().sources(name, Mention::Defined)
+    }
+
+    pub(super) fn parsed(&self) -> &ParsedFiles {
+        &self.derived.parsed
     }
 
     pub fn index(&self) -> &ModuleIndex {
@@ -254,34 +243,24 @@ impl Project {
         let overrides_any =
             |macros: &FxHashSet<String>| configuration.overrides.iter().any(|setting| macros.contains(&setting.name));
         overrides_any(&self.tested_macros(file).0)
-            || overrides_any(self.module_macros.get_or_init(collect_module_macros))
+            || overrides_any(self.derived.module_macros.get_or_init(collect_module_macros))
     }
 
     /// Returns the macros that are tested by the preprocessor conditionals in a file and in its included files.
     fn tested_macros(&self, file: &Path) -> Arc<TestedMacros> {
         let find = |file: &Path| {
-            let view = self.view(file, self.options.files.read(file).ok()?);
-            let model = || reading::branch_model(file, view.bytes(), guess_form(file, view.bytes()), &self.options);
+            let view = self.read(file).ok()?;
+            let model =
+                || reading::branch_model(file, view.shared_bytes(), guess_form(file, view.bytes()), &self.options);
             Some(view.cached(&|| TestedMacros(model().controlling_macros())))
         };
-        self.tested_macros.get_or_compute(file, find).unwrap_or_default()
+        self.derived.tested_macros.get_or_compute(file, find).unwrap_or_default()
     }
 
     /// Returns whether a file belongs to the project.
     pub fn contains_file(&self, path: &Path) -> bool {
         files_key().record();
-        let real_path = |path: &Path| path.canonicalize().ok();
-        let real_paths = || self.paths.iter().filter_map(|path| real_path(path)).collect();
-        real_path(path).is_some_and(|path| self.real_paths.get_or_init(real_paths).contains(&path))
-    }
-
-    /// Parses the declarations of a file. Executable statements may be omitted.
-    ///
-    /// # Errors
-    ///
-    /// When the file cannot be read.
-    pub fn declarations(&self, path: &Path) -> io::Result<Tree> {
-        Ok(reading::parse_declarations(path, &self.options.files.read(path)?, &self.options))
+        self.real_paths.contains(&self.options.files.real_path(path))
     }
 
     /// Hashes the statements of one version of a file, ignoring comments. `bytes` is read with the source form and line
@@ -291,7 +270,7 @@ impl Project {
         first: &Prescanned,
         configuration: &Configuration,
         path: &Path,
-        bytes: &[u8],
+        bytes: &FileBytes,
         line: Option<u32>,
     ) -> u64 {
         let Some(line) = line else {
@@ -302,19 +281,19 @@ impl Project {
         fingerprint(&prescan_like(first, configuration, path, bytes, &options))
     }
 
-    /// Returns a copy of the project in which some files have other texts. The modules are not indexed again, so names
-    /// resolve correctly only if no declaration has changed.
-    pub fn with_texts(&self, texts: BTreeMap<PathBuf, Vec<u8>>) -> Project {
-        let files = self.options.files.clone().with_overlay(move |path| texts.get(path).cloned());
-        Project {
-            targets: Arc::clone(&self.targets),
-            index: self.index.clone(),
-            merged_index: self.merged_index.clone(),
-            varying_files: self.varying_files.clone(),
-            other_paths: self.other_paths.clone(),
-            inclusions: Arc::clone(&self.inclusions),
-            ..Project::new(&self.paths, Vec::new(), SourceOptions { files, ..self.options.clone() })
-        }
+    /// Returns the project for a later snapshot. The modules are not indexed again and the search for included files
+    /// does not start again, so names resolve correctly only if no declaration has changed.
+    #[must_use]
+    pub fn with_files(&self, files: Files) -> Project {
+        let options = SourceOptions { files, ..self.options.clone() };
+        let project = Project { options, derived: Arc::default(), ..self.clone() };
+        Project { cache: self.cache.as_ref().map(|cache| cache.for_project(&project)), ..project }
+    }
+
+    /// Like [`Project::with_files`], for trial edits of some files. Their results are not cached.
+    #[must_use]
+    pub fn with_texts(&self, texts: impl IntoIterator<Item = (impl AsRef<Path>, impl Into<FileBytes>)>) -> Project {
+        Project { cache: None, ..self.with_files(self.options.files.with_texts(texts)) }
     }
 }
 

@@ -13,7 +13,7 @@ use camfort_source::form::{
     needs_free_continuation,
 };
 use camfort_source::prescan::{FormChoice, PrescanOptions, prescan};
-use camfort_source::{BranchModel, Configuration, Prescanned, SourceForm, SourceNote, Span};
+use camfort_source::{BranchModel, Configuration, FileBytes, Prescanned, SourceForm, SourceNote, Span};
 use camfort_syntax::{ConstructKind, StatementKind, Tree, nesting};
 
 use super::build_description::macro_name;
@@ -32,25 +32,25 @@ struct LineLayout {
 
 /// Parses a file in its primary configuration.
 pub fn parse(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
-    parse_in(path, bytes, options, &Configuration::default())
+    parse_in(path, &Arc::new(bytes.to_vec()), options, &Configuration::default())
 }
 
 /// Parses a file in a configuration.
-pub(super) fn parse_in(path: &Path, bytes: &[u8], options: &SourceOptions, configuration: &Configuration) -> Tree {
+pub(super) fn parse_in(path: &Path, bytes: &FileBytes, options: &SourceOptions, configuration: &Configuration) -> Tree {
     let file = PendingFile::new(path, bytes, options, configuration);
     file.parse_from(file.first_prescan())
 }
 
 /// Parses the declarations of a file. Executable statements are omitted if the source form and line length can be
 /// determined without them.
-pub(super) fn parse_declarations(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
+pub(super) fn parse_declarations(path: &Path, bytes: &FileBytes, options: &SourceOptions) -> Tree {
     parse_declarations_in(path, bytes, options, &Configuration::default())
 }
 
 /// Like [`parse_declarations`], but in the given preprocessor configuration.
 pub(super) fn parse_declarations_in(
     path: &Path,
-    bytes: &[u8],
+    bytes: &FileBytes,
     options: &SourceOptions,
     configuration: &Configuration,
 ) -> Tree {
@@ -67,7 +67,7 @@ pub(super) fn parse_declarations_in(
 /// Prescans a file with the first guess at its source form and line length.
 pub(super) fn first_prescan(
     path: &Path,
-    bytes: &[u8],
+    bytes: &FileBytes,
     options: &SourceOptions,
     configuration: &Configuration,
 ) -> Prescanned {
@@ -79,7 +79,7 @@ pub(super) fn prescan_like(
     first: &Prescanned,
     configuration: &Configuration,
     path: &Path,
-    bytes: &[u8],
+    bytes: &FileBytes,
     options: &SourceOptions,
 ) -> Prescanned {
     let form = match first.form {
@@ -90,7 +90,7 @@ pub(super) fn prescan_like(
 }
 
 /// Returns the conditions of a file's preprocessor branches. The file is read in the source form `form`.
-pub(super) fn branch_model(path: &Path, bytes: &[u8], form: SourceForm, options: &SourceOptions) -> BranchModel {
+pub(super) fn branch_model(path: &Path, bytes: &FileBytes, form: SourceForm, options: &SourceOptions) -> BranchModel {
     let primary = Configuration::default();
     let file = PendingFile::new(path, bytes, options, &primary);
     BranchModel::new(path, file.text(), form, &file.prescan_options(file.first_layout()))
@@ -99,7 +99,7 @@ pub(super) fn branch_model(path: &Path, bytes: &[u8], form: SourceForm, options:
 /// A file that is about to be read.
 struct PendingFile<'f> {
     path: &'f Path,
-    bytes: &'f [u8],
+    bytes: &'f FileBytes,
     options: &'f SourceOptions,
     configuration: &'f Configuration,
     overrides: FileOverrides<'f>,
@@ -114,7 +114,7 @@ struct PendingFile<'f> {
 }
 
 impl<'f> PendingFile<'f> {
-    fn new(path: &'f Path, bytes: &'f [u8], options: &'f SourceOptions, configuration: &'f Configuration) -> Self {
+    fn new(path: &'f Path, bytes: &'f FileBytes, options: &'f SourceOptions, configuration: &'f Configuration) -> Self {
         let overrides = options.per_file.overrides_for(path);
         let expansion = overrides.expansion.map(|command| command.expand(path, bytes));
         let build = options.build.options(path);
@@ -141,7 +141,7 @@ impl<'f> PendingFile<'f> {
 
     /// Returns the text to parse: the output of the user's preprocessor command if there is any, or else the file's
     /// contents.
-    fn text(&self) -> &[u8] {
+    fn text(&self) -> &FileBytes {
         match &self.expansion {
             Some(Ok(expansion)) => &expansion.text,
             Some(Err(_)) | None => self.bytes,
@@ -190,7 +190,7 @@ impl<'f> PendingFile<'f> {
     }
 
     fn prescan(&self, layout: LineLayout) -> Prescanned {
-        let mut source = prescan(self.path, self.text().to_vec(), &self.prescan_options(layout));
+        let mut source = prescan(self.path, Arc::clone(self.text()), &self.prescan_options(layout));
         match &self.expansion {
             Some(Ok(expansion)) => expansion.map_to_original(source),
             Some(Err(reason)) => {
@@ -359,7 +359,7 @@ mod tests {
         for directory in ["corpus/examples", "tests/fixtures"] {
             let files = walkdir::WalkDir::new(root.join(directory)).into_iter().filter_map(Result::ok);
             for file in files.filter(|file| file.path().is_file()) {
-                let bytes = std::fs::read(file.path()).expect("a file of the repository can be read");
+                let bytes = options.files.read(file.path()).expect("a file of the repository can be read");
                 let summaries = summarise(&parse_declarations(file.path(), &bytes, &options));
                 assert!(summaries == summarise(&parse(file.path(), &bytes, &options)), "{}", file.path().display());
                 summary_count += summaries.len();
@@ -392,7 +392,7 @@ mod tests {
     #[test]
     fn executable_statements_are_left_out_of_declarations() {
         let text = b"module m\ncontains\nfunction f(x)\nreal x\nif (x > 0) then\nf = x\nend if\nblock\nreal y\ny = 1\nend block\nend\nend\n";
-        let tree = parse_declarations(Path::new("m.f90"), text, &SourceOptions::default());
+        let tree = parse_declarations(Path::new("m.f90"), &Arc::new(text.to_vec()), &SourceOptions::default());
         let omitted_count =
             tree.statements.iter().filter(|statement| statement.kind == StatementKind::Continue).count();
         assert_eq!((tree.statements.len(), omitted_count, tree.units.len(), tree.constructs.len()), (13, 4, 2, 1));

@@ -94,7 +94,7 @@ impl<K: Eq + Hash, V: Clone> Memo<K, V> {
 
 impl<K: Clone + Eq + Hash, V: Clone> Memo<K, Traced<V>> {
     /// Like [`Memo::get_or_compute`], but the current computation comes to depend on the inputs of the result.
-    pub(crate) fn get_or_trace(&self, key: &K, compute: impl FnOnce() -> V) -> V {
+    pub fn get_or_trace(&self, key: &K, compute: impl FnOnce() -> V) -> V {
         self.get_or_compute(key, || Traced::new(compute)).into_inner()
     }
 }

@@ -5,9 +5,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_diagnostics::Finding;
-use camfort_semantics::names::{self, Resolved};
+use camfort_semantics::names::{self, ModuleIndex, Resolved};
 use camfort_source::{
-    BranchModel, BranchScope, Configuration, MacroOverride, MacroSetting, SourceText, SourceTexts, is_conditional_line,
+    BranchModel, BranchScope, Configuration, FileBytes, MacroOverride, MacroSetting, SourceText, SourceTexts,
+    is_conditional_line,
 };
 use camfort_syntax::{StatementId, Tree, UnitId};
 use rustc_hash::FxHashSet;
@@ -18,15 +19,16 @@ use super::digest::digest;
 use super::outline::FileOutline;
 use super::procedure_texts::ProcedureTexts;
 use super::project::{Project, fingerprint};
-use super::view_data::ViewData;
+use super::view_data::{FileBuilds, Reading};
 use super::{front_end, reading};
 
 /// A file of a project, or a buffer that replaces it, in one preprocessor configuration. The syntax tree and the
-/// resolved names are computed on first use, and clones share them.
+/// resolved names are computed on first use, and all views of the file share them.
 #[derive(Clone, Debug)]
 pub struct FileView<'p> {
     project: &'p Project,
-    pub(super) data: Arc<ViewData>,
+    pub(super) builds: Arc<FileBuilds>,
+    pub(super) data: Arc<Reading>,
 }
 
 impl Project {
@@ -37,42 +39,39 @@ impl Project {
     /// When the file can't be read.
     pub fn read(&self, path: &Path) -> io::Result<FileView<'_>> {
         let bytes = self.options().files.read(path)?;
-        Ok(match self.parsed.get(path, &bytes) {
-            Some(data) => FileView { project: self, data },
-            None => self.view(path, bytes),
-        })
+        Ok(FileView::new(self, self.parsed().get_or_insert(path, bytes), Configuration::default()))
     }
 
-    /// Returns a view, in the primary configuration, that treats `bytes` as the contents of the file `path`.
+    /// Returns a view, in the primary configuration, that treats `bytes` as the contents of the file `path`. Other
+    /// files still see the contents in the snapshot.
     pub fn view(&self, path: &Path, bytes: impl Into<Vec<u8>>) -> FileView<'_> {
-        let (path, bytes) = (path.to_path_buf(), Arc::new(bytes.into()));
-        let data = ViewData { path, bytes, ..ViewData::default() };
-        FileView { project: self, data: Arc::new(data) }
+        FileView::new(self, self.parsed().create(path, Arc::new(bytes.into())), Configuration::default())
     }
 }
 
 impl<'p> FileView<'p> {
+    fn new(project: &'p Project, builds: Arc<FileBuilds>, configuration: Configuration) -> Self {
+        let data = builds.file.readings.get_or_compute(&configuration, || Reading::new(configuration.clone()));
+        FileView { project, builds, data }
+    }
+
     /// Returns the project whose modules the file sees.
     pub fn project(&self) -> &'p Project {
         self.project
     }
 
-    /// Caches the syntax trees and names of this primary view for [`Project::read`], up to a size limit. Use it only in
-    /// a single run, because changes to included files are not detected.
-    pub fn cache_for_run(&self) {
-        let views = self.configurations();
-        let bytes = views.iter().map(|view| view.tree().source.cooked.len()).sum();
-        let symbol_count = views.iter().map(|view| view.names().symbols().count()).sum();
-        self.project.parsed.insert(&self.data, bytes, symbol_count);
-    }
-
     /// Returns the file's path, as the user gave it or as file discovery found it.
     pub fn path(&self) -> &Path {
-        &self.data.path
+        &self.builds.file.path
     }
 
     pub fn bytes(&self) -> &[u8] {
-        &self.data.bytes
+        self.shared_bytes()
+    }
+
+    /// Returns [`FileView::bytes`] in a form that can outlive the view.
+    pub fn shared_bytes(&self) -> &FileBytes {
+        &self.builds.file.bytes
     }
 
     pub fn configuration(&self) -> &Configuration {
@@ -86,8 +85,21 @@ impl<'p> FileView<'p> {
 
     /// Returns [`FileView::tree`] in a form that can outlive the view.
     pub fn shared_tree(&self) -> &Arc<Tree> {
-        let parse = || reading::parse_in(self.path(), self.bytes(), self.project.options(), self.configuration());
-        self.data.tree.get_or_init(|| Arc::new(tracing::debug_span!("parse").in_scope(parse)))
+        self.data.tree.get_or_init(|| Arc::new(self.parse(self.configuration())))
+    }
+
+    pub(super) fn parse(&self, configuration: &Configuration) -> Tree {
+        let _span = tracing::debug_span!("parse", path = ?self.path(), macros = configuration.description()).entered();
+        let tree = reading::parse_in(self.path(), self.shared_bytes(), self.project.options(), configuration);
+        self.builds.file.add_size_of_tree(&tree);
+        tree
+    }
+
+    pub(super) fn resolve(&self, tree: &Tree, index: &ModuleIndex) -> Resolved {
+        let _span = tracing::debug_span!("resolve", path = ?self.path()).entered();
+        let names = names::resolve(tree, index);
+        self.builds.file.add_size_of_names(&names);
+        names
     }
 
     /// Returns the view of the file as compiled with OpenMP. Returns `None` unless the file has directives and also
@@ -127,16 +139,13 @@ impl<'p> FileView<'p> {
         self.texts().all().iter().any(|text| memchr::memmem::find(&text.bytes, word.as_bytes()).is_some())
     }
 
-    /// Returns a new view of the file as compiled with OpenMP, even if that makes no difference.
+    /// Returns the view of the file as compiled with OpenMP, even if that makes no difference.
     pub fn in_openmp_build(&self) -> FileView<'p> {
         self.in_configuration(Configuration { has_openmp: true, ..self.configuration().clone() })
     }
 
     pub fn names(&self) -> &Resolved {
-        self.data.names.get_or_init(|| {
-            let (tree, index) = (self.tree(), self.project.index_in(self.configuration()));
-            tracing::debug_span!("resolve").in_scope(|| names::resolve(tree, index))
-        })
+        self.data.names.get_or_init(|| self.resolve(self.tree(), self.project.index_in(self.configuration())))
     }
 
     /// Returns the file's names as the modules declare them in all their preprocessor branches. Returns `None` if no
@@ -159,29 +168,48 @@ impl<'p> FileView<'p> {
     /// Returns this view, followed by a view for each non-primary preprocessor configuration of the file. Returns only
     /// this view if it is itself non-primary, or if only primary configurations are analysed.
     pub fn configurations(&self) -> Vec<FileView<'p>> {
-        let find = || self.further_views(BranchScope::Code).into_iter().map(|view| view.data).collect();
-        let further_data = self.data.further_configurations.get_or_init(find);
-        let views = [&self.data].into_iter().chain(further_data);
-        views.map(|data| FileView { project: self.project, data: Arc::clone(data) }).collect()
+        if !self.is_default() {
+            return vec![self.clone()];
+        }
+        let find = || self.primary().further_views(BranchScope::Code).into_iter().map(|view| view.data).collect();
+        let further_readings = self.builds.further_configurations.get_or_init(find);
+        [&self.data].into_iter().chain(further_readings).map(|data| self.with_reading(Arc::clone(data))).collect()
     }
 
-    /// Declares that the inactive branches of this primary view have nothing that concerns the analysis. They are then
-    /// not parsed, and count as analysed. This has no effect if the configurations have already been chosen.
-    pub fn omit_further_configurations(&self) {
-        self.data.further_configurations.get_or_init(|| {
-            self.data.omits_further_configurations.get_or_init(|| ());
-            Vec::new()
-        });
+    /// Returns [`FileView::configurations`], followed by their builds with OpenMP where those differ.
+    pub fn all_builds(&self) -> Vec<FileView<'p>> {
+        let views = self.configurations();
+        let openmp_views = views.iter().filter(|view| view.depends_on_openmp()).map(FileView::in_openmp_build);
+        views.iter().cloned().chain(openmp_views).collect()
+    }
+
+    fn is_default(&self) -> bool {
+        *self.configuration() == Configuration::default()
+    }
+
+    pub(super) fn with_reading(&self, data: Arc<Reading>) -> Self {
+        FileView { data, ..self.clone() }
+    }
+
+    /// Returns a primary view of the file whose inactive branches are not parsed, and count as analysed. Use it if they
+    /// have nothing that concerns the analysis.
+    #[must_use]
+    pub fn without_further_configurations(&self) -> Self {
+        let builds =
+            FileBuilds { omits_further_configurations: true, ..FileBuilds::new(Arc::clone(&self.builds.file)) };
+        builds.further_configurations.get_or_init(Vec::new);
+        FileView::new(self.project, Arc::new(builds), Configuration::default())
     }
 
     pub(super) fn omits_further_configurations(&self) -> bool {
-        self.data.omits_further_configurations.get().is_some()
+        self.builds.omits_further_configurations
     }
 
     /// Returns a primary view of the file whose further configurations set the same macros as `others`, which belong to
     /// another version of it. Unless `suffices` accepts the resulting views, the file's own configurations follow them.
     pub fn with_configurations(&self, others: &[Configuration], suffices: &dyn Fn(&[FileView<'p>]) -> bool) -> Self {
-        let primary = self.project.view(self.path(), self.bytes());
+        let builds = Arc::new(FileBuilds::new(Arc::clone(&self.builds.file)));
+        let primary = FileView::new(self.project, builds, Configuration::default());
         let equivalent = |other| primary.in_configuration(primary.branch_model().equivalent_configuration(other));
         let mut views = Vec::from_iter([primary.clone()].into_iter().chain(others.iter().map(equivalent)));
         if !suffices(&views) {
@@ -189,7 +217,7 @@ impl<'p> FileView<'p> {
             further_views.retain(|further| views.iter().all(|view| view.configuration() != further.configuration()));
             views.extend(further_views);
         }
-        primary.data.further_configurations.get_or_init(|| views.drain(1..).map(|view| view.data).collect());
+        primary.builds.further_configurations.get_or_init(|| views.drain(1..).map(|view| view.data).collect());
         primary
     }
 
@@ -202,7 +230,7 @@ impl<'p> FileView<'p> {
         views
     }
 
-    fn further_views(&self, scope: BranchScope) -> Vec<FileView<'p>> {
+    pub(super) fn further_views(&self, scope: BranchScope) -> Vec<FileView<'p>> {
         let limit = self.project.options().max_configurations;
         if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive_spans.is_empty() {
             return Vec::new();
@@ -213,7 +241,8 @@ impl<'p> FileView<'p> {
 
     /// Returns a view of the same text whose names have other meanings. `names` must belong to this view's tree.
     pub fn with_names(&self, names: Resolved) -> FileView<'p> {
-        let view = self.in_configuration(self.configuration().clone());
+        let view = self.with_reading(Reading::new(self.configuration().clone()));
+        view.data.tree.get_or_init(|| Arc::clone(self.shared_tree()));
         view.data.names.get_or_init(|| names);
         view
     }
@@ -223,20 +252,15 @@ impl<'p> FileView<'p> {
         self.project.view(self.path(), bytes).in_configuration(self.configuration().clone())
     }
 
-    /// Returns a new view of the same text in another configuration.
+    /// Returns the view of the same text in another configuration.
     pub fn in_configuration(&self, configuration: Configuration) -> FileView<'p> {
-        tracing::debug!("configuration: {}", configuration.description());
-        let (path, bytes) = (self.data.path.clone(), Arc::clone(&self.data.bytes));
-        let is_primary = *self.configuration() == Configuration::default();
-        let primary = if is_primary { Arc::downgrade(&self.data) } else { self.data.primary.clone() };
-        let data = Arc::new(ViewData { path, bytes, configuration, primary, ..ViewData::default() });
-        FileView { project: self.project, data }
+        FileView::new(self.project, Arc::clone(&self.builds), configuration)
     }
 
     /// Returns the conditions of the file's preprocessor branches.
     pub fn branch_model(&self) -> &BranchModel {
         let (form, options) = (self.tree().source.form, self.project.options());
-        self.data.branch_model.get_or_init(|| reading::branch_model(self.path(), self.bytes(), form, options))
+        self.data.branch_model.get_or_init(|| reading::branch_model(self.path(), self.shared_bytes(), form, options))
     }
 
     /// Returns a result about this view from the project's cache, or computes and stores it. The result must depend
@@ -246,7 +270,7 @@ impl<'p> FileView<'p> {
     }
 
     pub(super) fn text_digest(&self) -> u128 {
-        *self.data.text_digest.get_or_init(|| digest(self.bytes()))
+        *self.builds.file.text_digest.get_or_init(|| digest(self.bytes()))
     }
 
     /// Returns the hashes of the texts of the procedures.
@@ -281,15 +305,15 @@ impl<'p> FileView<'p> {
 
     /// Returns the view of the same text in the primary configuration.
     pub fn primary(&self) -> FileView<'p> {
-        let is_primary = *self.configuration() == Configuration::default();
-        let existing_data = self.data.primary.upgrade().or_else(|| is_primary.then(|| Arc::clone(&self.data)));
-        let existing_view = existing_data.map(|data| FileView { project: self.project, data });
-        existing_view.unwrap_or_else(|| self.in_configuration(Configuration::default()))
+        self.in_configuration(Configuration::default())
     }
 
     /// Returns what a report needs to know about the file, without parsing the file if the cache knows it.
     pub fn outline(&self) -> &FileOutline {
-        self.data.outline.get_or_init(|| self.cached(&|| FileOutline::new(self)))
+        self.builds.outline.get_or_init(|| {
+            let primary = self.primary();
+            primary.cached(&|| FileOutline::new(&primary))
+        })
     }
 
     /// Returns whether the project has files of this name with different contents. A build may use any of these files,
@@ -301,9 +325,9 @@ impl<'p> FileView<'p> {
     /// Returns [`FileView::texts`], followed by the files that only further configurations include. Merged findings
     /// refer to these texts.
     pub fn all_texts(&self) -> &SourceTexts {
-        if !self.data.tree.is_set() && self.project.cache().is_some() {
+        if self.is_default() && !self.data.tree.is_set() && self.project.cache().is_some() {
             let outline = self.outline();
-            return self.data.all_texts.get_or_init(|| outline.texts(self));
+            return self.builds.all_texts.get_or_init(|| outline.texts(self));
         }
         self.parsed_texts()
     }
@@ -314,7 +338,7 @@ impl<'p> FileView<'p> {
         if views.len() == 1 {
             return self.texts();
         }
-        self.data.all_texts.get_or_init(|| {
+        self.builds.all_texts.get_or_init(|| {
             let mut texts = self.texts().clone();
             views[1..].iter().for_each(|view| texts.add_missing(view.texts()));
             texts
@@ -357,7 +381,7 @@ impl<'p> FileView<'p> {
     pub fn is_same_program_as(&self, other: &FileView<'_>) -> bool {
         // `__LINE__` is fixed here, because the project of the language server gives it its real value.
         let hash = |view: &FileView<'_>, configuration: &Configuration| {
-            view.project.fingerprint(&view.tree().source, configuration, view.path(), view.bytes(), Some(0))
+            view.project.fingerprint(&view.tree().source, configuration, view.path(), view.shared_bytes(), Some(0))
         };
         let is_same = |configuration: &Configuration| {
             hash(self, configuration) == hash(other, &other.branch_model().equivalent_configuration(configuration))
@@ -373,11 +397,13 @@ impl<'p> FileView<'p> {
     pub fn has_same_statements(&self, edited: &FileView<'_>) -> bool {
         self.configurations().iter().all(|view| {
             let source = &view.tree().source;
-            let hash = |project: &Project, bytes: &[u8], line| {
-                project.fingerprint(source, view.configuration(), self.path(), bytes, line)
+            let hash = |reader: &FileView<'_>, configuration: &Configuration, line| {
+                reader.project.fingerprint(source, configuration, self.path(), reader.shared_bytes(), line)
             };
-            hash(edited.project, edited.bytes(), None) == fingerprint(source)
-                || hash(edited.project, edited.bytes(), Some(0)) == hash(self.project, self.bytes(), Some(0))
+            // The comments may also have moved an `#undef` of an included file that the configuration skips.
+            let equivalent = || edited.branch_model().equivalent_configuration(view.configuration());
+            hash(edited, view.configuration(), None) == fingerprint(source)
+                || hash(edited, &equivalent(), Some(0)) == hash(self, view.configuration(), Some(0))
         })
     }
 }

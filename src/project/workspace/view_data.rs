@@ -1,72 +1,168 @@
-//! The parsed forms of a file, which views share, and the cache in which a run keeps them between its phases.
+//! The parsed forms of a file, which its views share, and the table in which a project keeps them.
 
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use camfort_semantics::names::Resolved;
 use camfort_source::dependencies::TracedCell;
-use camfort_source::{BranchModel, Configuration, SourceTexts, VaryingMacros};
+use camfort_source::{BranchModel, Configuration, FileBytes, SourceTexts, VaryingMacros};
 use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
 
 use super::outline::FileOutline;
 use super::procedure_texts::ProcedureTexts;
+use super::sharing::Memo;
 
-/// The maximum memory, in bytes, for the syntax trees and names that a project caches.
-const MAX_CACHED_BYTES: usize = 200 << 20;
+/// The memory, in bytes, beyond which a project drops the syntax trees and names that are not in use.
+const MAX_KEPT_BYTES: usize = 200 << 20;
 /// The approximate memory that a parsed file needs for each byte of its statements.
 const MEMORY_PER_BYTE: usize = 18;
 /// The approximate memory that a parsed file needs for each symbol, including the symbol's declarations.
 const MEMORY_PER_SYMBOL: usize = 600;
 
-/// The text of a file in one configuration, and the results that are computed from it on first use.
-#[derive(Debug, Default)]
-pub(super) struct ViewData {
+/// One text of a file, with its readings in the configurations that have been requested.
+#[derive(Debug)]
+pub(super) struct FileData {
     pub path: PathBuf,
-    pub bytes: Arc<Vec<u8>>,
-    pub configuration: Configuration,
-    /// The same text in the primary configuration, if this is another configuration and that view still exists.
-    pub primary: Weak<ViewData>,
+    pub bytes: FileBytes,
     pub text_digest: OnceLock<u128>,
+    pub readings: Memo<Configuration, Arc<Reading>>,
+    /// The approximate memory of the trees and names, in bytes.
+    size: AtomicUsize,
+    /// The sum of the sizes of all files of the project.
+    total_size: Arc<AtomicUsize>,
+}
+
+impl FileData {
+    pub(super) fn add_size_of_tree(&self, tree: &Tree) {
+        self.add_size(MEMORY_PER_BYTE * tree.source.cooked.len());
+    }
+
+    pub(super) fn add_size_of_names(&self, names: &Resolved) {
+        self.add_size(MEMORY_PER_SYMBOL * names.symbols().count());
+    }
+
+    fn add_size(&self, size: usize) {
+        self.size.fetch_add(size, Ordering::Relaxed);
+        self.total_size.fetch_add(size, Ordering::Relaxed);
+    }
+}
+
+impl Drop for FileData {
+    fn drop(&mut self) {
+        self.total_size.fetch_sub(*self.size.get_mut(), Ordering::Relaxed);
+    }
+}
+
+/// The results for a text in one configuration, each computed on first use.
+#[derive(Debug, Default)]
+pub(super) struct Reading {
+    pub configuration: Configuration,
     pub tree: TracedCell<Arc<Tree>>,
     pub names: TracedCell<Resolved>,
     pub branch_model: TracedCell<BranchModel>,
-    pub varying_macros: TracedCell<Arc<VaryingMacros>>,
-    pub further_configurations: TracedCell<Vec<Arc<ViewData>>>,
-    /// Whether the further configurations were omitted, because they cannot change the result of the analysis.
-    pub omits_further_configurations: OnceLock<()>,
-    pub all_texts: TracedCell<SourceTexts>,
     pub procedure_texts: TracedCell<ProcedureTexts>,
     pub is_repeated: TracedCell<Vec<bool>>,
+}
+
+impl Reading {
+    pub(super) fn new(configuration: Configuration) -> Arc<Self> {
+        Arc::new(Reading { configuration, ..Reading::default() })
+    }
+}
+
+/// A text with a choice of further configurations, and the results that depend on this choice.
+#[derive(Debug)]
+pub(super) struct FileBuilds {
+    pub file: Arc<FileData>,
+    pub further_configurations: TracedCell<Vec<Arc<Reading>>>,
+    /// Whether the further configurations were omitted, because they cannot change the result of the analysis.
+    pub omits_further_configurations: bool,
+    pub all_texts: TracedCell<SourceTexts>,
+    pub varying_macros: TracedCell<Arc<VaryingMacros>>,
+    /// The build-independent reading of each configuration.
+    pub in_any_build: Memo<Configuration, Arc<TracedCell<Arc<Reading>>>>,
     pub outline: TracedCell<FileOutline>,
 }
 
-/// The parsed files that a project caches for the later phases of a run.
+impl FileBuilds {
+    pub(super) fn new(file: Arc<FileData>) -> Self {
+        let (further_configurations, all_texts, varying_macros, in_any_build, outline) = Default::default();
+        FileBuilds {
+            file,
+            further_configurations,
+            omits_further_configurations: false,
+            all_texts,
+            varying_macros,
+            in_any_build,
+            outline,
+        }
+    }
+}
+
+/// The files that a project has read. Beyond [`MAX_KEPT_BYTES`], the least recently read ones are dropped.
 #[derive(Debug, Default)]
-pub(super) struct ParsedFiles(Mutex<ParsedTable>);
+pub(super) struct ParsedFiles {
+    table: Mutex<ParsedTable>,
+    total_size: Arc<AtomicUsize>,
+}
 
 #[derive(Debug, Default)]
 struct ParsedTable {
-    by_path: FxHashMap<PathBuf, Arc<ViewData>>,
-    /// The estimated memory of the files in all configurations, in bytes.
-    size: usize,
+    by_path: FxHashMap<PathBuf, KeptFile>,
+    read_count: u64,
+}
+
+#[derive(Debug)]
+struct KeptFile {
+    builds: Arc<FileBuilds>,
+    /// The number of the file's last read, or 0 if it has not been read since its own analysis.
+    last_read: u64,
 }
 
 impl ParsedFiles {
-    /// Returns the cached file with a path, if it was parsed from the same bytes.
-    pub(super) fn get(&self, path: &Path, bytes: &[u8]) -> Option<Arc<ViewData>> {
-        let cached_view = self.0.lock().unwrap_or_else(PoisonError::into_inner).by_path.get(path).cloned();
-        cached_view.filter(|data| **data.bytes == *bytes)
+    /// Returns the shared data of a file. `bytes` are its contents in the project's snapshot.
+    pub(super) fn get_or_insert(&self, path: &Path, bytes: FileBytes) -> Arc<FileBuilds> {
+        self.make_room();
+        let mut table = self.table();
+        table.read_count += 1;
+        let last_read = table.read_count;
+        let create = || KeptFile { builds: self.create(path, bytes), last_read };
+        let kept_file = table.by_path.entry(path.to_path_buf()).or_insert_with(create);
+        kept_file.last_read = last_read;
+        Arc::clone(&kept_file.builds)
     }
 
-    /// Adds a file with this number of bytes in its statements and this number of symbols, unless the cache would
-    /// become too large.
-    pub(super) fn insert(&self, data: &Arc<ViewData>, bytes: usize, symbol_count: usize) {
-        let size = MEMORY_PER_BYTE * bytes + MEMORY_PER_SYMBOL * symbol_count;
-        let mut table = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if table.size + size <= MAX_CACHED_BYTES {
-            table.size += size;
-            table.by_path.insert(data.path.clone(), Arc::clone(data));
+    /// Returns the data for a text that the table does not keep.
+    pub(super) fn create(&self, path: &Path, bytes: FileBytes) -> Arc<FileBuilds> {
+        let (text_digest, readings, size) = Default::default();
+        let total_size = Arc::clone(&self.total_size);
+        let file = FileData { path: path.to_path_buf(), bytes, text_digest, readings, size, total_size };
+        Arc::new(FileBuilds::new(Arc::new(file)))
+    }
+
+    /// Lets a file be dropped first, because its own analysis is over. Otherwise a second pass over the files would
+    /// drop each of them just before it is needed.
+    pub(super) fn mark_as_finished(&self, path: &Path) {
+        self.table().by_path.get_mut(path).into_iter().for_each(|file| file.last_read = 0);
+    }
+
+    fn make_room(&self) {
+        while self.total_size.load(Ordering::Relaxed) > MAX_KEPT_BYTES {
+            // The file is freed here, after the table has been unlocked.
+            let Some(_oldest) = self.remove_oldest() else { return };
         }
+    }
+
+    fn remove_oldest(&self) -> Option<KeptFile> {
+        let files = &mut self.table().by_path;
+        let unused_files = files.iter().filter(|(_, file)| Arc::strong_count(&file.builds) == 1);
+        let path = unused_files.min_by_key(|(_, file)| file.last_read)?.0.clone();
+        files.remove(&path)
+    }
+
+    fn table(&self) -> MutexGuard<'_, ParsedTable> {
+        self.table.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

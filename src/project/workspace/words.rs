@@ -1,14 +1,14 @@
 //! The words in the statements of a file and of the files that it includes, which are found without parsing.
 
 use std::hash::BuildHasher;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_source::SourceText;
 use rustc_hash::{FxBuildHasher, FxHashSet};
 use serde::{Deserialize, Serialize};
 
-use super::{ModuleSearch, OnceMap, SourceOptions, digest};
+use super::{Files, ModuleSearch, OnceMap, SourceOptions, digest};
 
 /// The words of the texts that a run has scanned, without those of their included files. With it, the steps of a
 /// comparison scan each text once.
@@ -52,9 +52,17 @@ impl<'o> WordScanner<'o> {
             let (blocks, others): (Vec<_>, Vec<_>) = statements.partition(|text| text.starts_with(b"common"));
             let mut words = FileWords::new(others);
             words.all.extend(FileWords::new(blocks).all);
+            // The includer may name a symbolic link.
+            let line = format!("include '{}'", real_file_name(&self.options.files, &path));
+            words.all.extend(FileWords::new([line.as_bytes()]).all);
             Arc::new(words)
         })
     }
+}
+
+/// Returns the name of the file to which a path leads, in the form that [`FileWords::may_include`] takes.
+pub fn real_file_name(files: &Files, path: &Path) -> String {
+    files.real_path(path).file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase()
 }
 
 /// The words of a file, as hashes. The names that only `#if`, `#define` and `#undef` test or set are left out.

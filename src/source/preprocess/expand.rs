@@ -387,6 +387,14 @@ fn word_length(text: &[u8]) -> usize {
     text.iter().take_while(|&&byte| is_word_byte(byte)).count()
 }
 
+/// Returns the number of blanks around the arguments after a name. Our expansion drops them, but that of gfortran does
+/// not.
+pub(super) fn blanks_around_arguments(text: &[u8], name_end: usize) -> usize {
+    let Ok((arguments, end)) = split_arguments(text, name_end) else { return 0 };
+    let opening = name_end + first_nonblank(&text[name_end..]).unwrap_or(0);
+    (end - opening - 1).saturating_sub(arguments.iter().map(|argument| argument.len() + 1).sum())
+}
+
 /// Returns the parenthesised arguments after a name, and the index after the closing parenthesis.
 fn split_arguments(text: &[u8], name_end: usize) -> Result<(Vec<&[u8]>, usize), ExpansionError> {
     let text_of_list = &text[name_end..];

@@ -44,6 +44,7 @@ use super::preprocess::kinds::{is_cuda, is_fypp, is_pfunit};
 use super::preprocess::macros::{Macro, MacroTable};
 use super::preprocess::uses::PendingUse;
 use super::prescan::{PrescanOptions, Prescanner, ScanFrame};
+use super::prescanned::MacroUse;
 use super::prescanned::{SourceForm, SourceNote};
 use super::span::Span;
 
@@ -76,6 +77,7 @@ pub(super) struct Preprocessor {
     pub defaulted_macros: Vec<Vec<u8>>,
     /// The names of all macros that a directive has defined.
     pub defined_macros: Vec<Vec<u8>>,
+    pub macro_uses: Vec<MacroUse>,
     /// The start of the current run of inactive lines.
     inactive_from: Option<u32>,
     /// The text of a macro call whose arguments continue on the next line.

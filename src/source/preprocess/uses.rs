@@ -1,11 +1,11 @@
 //! Finds macro uses in statement text, including across continuation lines, and cooks their expansions.
 
 use super::c_syntax::JOINT;
-use super::expand::{ArgumentScan, ExpansionError, ListEnd, TokenKind, token_at};
+use super::expand::{ArgumentScan, ExpansionError, ListEnd, TokenKind, blanks_around_arguments, token_at};
 use crate::classes::{first_nonblank, trim_end};
 use crate::cook::{CookingEnd, LexicalContext, TextOrigin};
 use crate::prescan::Prescanner;
-use crate::prescanned::SourceForm;
+use crate::prescanned::{MacroUse, SourceForm};
 use crate::span::{Span, line_end};
 
 /// The maximum size in bytes of an argument list that spans several lines.
@@ -127,6 +127,13 @@ impl Prescanner<'_> {
                 Ok((expansion, arguments_end)) => {
                     self.cooker.cook(&code[cooked_to..position], origin.starting_at(cooked_to));
                     let use_span = Span::new(name_span.start, origin.source_offset(arguments_end - 1) + 1);
+                    let blanks = blanks_around_arguments(&code[..arguments_end], end);
+                    let growth = (expansion.len() + blanks) as i32 - (arguments_end - position) as i32;
+                    self.preprocessor.macro_uses.push(MacroUse {
+                        name: name_span,
+                        has_arguments: arguments_end > end,
+                        growth,
+                    });
                     match self.cooker.cook_macro(&expansion, use_span) {
                         CookingEnd::End => {}
                         CookingEnd::Ampersand(_) if first_nonblank(&code[arguments_end..]).is_some() => {}

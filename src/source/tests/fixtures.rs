@@ -13,7 +13,7 @@ fn directory() -> PathBuf {
 
 fn fixture(name: &str) -> Prescanned {
     let bytes = std::fs::read(directory().join(name)).expect("the fixture is there");
-    let read = Arc::new(|path: &Path| std::fs::read(directory().join(path)));
+    let read = Arc::new(|path: &Path| std::fs::read(directory().join(path)).map(Arc::new));
     prescan(name, bytes, &PrescanOptions { read_file: read, ..PrescanOptions::default() })
 }
 

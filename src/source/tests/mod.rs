@@ -24,7 +24,7 @@ fn options(form: FormChoice) -> PrescanOptions {
 fn options_with_files(form: FormChoice, files: &'static [(&'static str, &'static str)]) -> PrescanOptions {
     let read = Arc::new(|path: &Path| {
         let file = files.iter().find(|(name, _)| Path::new(name) == path);
-        file.map(|(_, text)| text.as_bytes().to_vec()).ok_or_else(|| io::Error::from(io::ErrorKind::NotFound))
+        file.map(|(_, text)| Arc::new(text.as_bytes().to_vec())).ok_or_else(|| io::Error::from(io::ErrorKind::NotFound))
     });
     PrescanOptions { form, read_file: read, ..PrescanOptions::default() }
 }

@@ -363,7 +363,7 @@ fn code_after_a_comment_that_ends_in_a_backslash_is_part_of_it() {
         messages(Free, &[], text),
         [joined_line_message("x = 1 \\"), joined_line_message("+ 2"), joined_line_message("z = 3")]
     );
-    assert_eq!(prescan("test.F90", text.into(), &options(Free)).cooked, b"y=2w=4");
+    assert_eq!(prescan("test.F90", Vec::from(text), &options(Free)).cooked, b"y=2w=4");
     assert_eq!(messages(Fixed, &[], "C \\\n      W = 1\n"), [joined_line_message("      W = 1")]);
     // Lines are not joined past the end of a file, or in text that the preprocessor does not see.
     let options = options_with_files(Free, &[("last.h", "! C:\\\n"), ("plain.inc", "! C:\\\ny = 2\n")]);

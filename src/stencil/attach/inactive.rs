@@ -52,12 +52,13 @@ fn has_checked_comment(text: &[u8]) -> bool {
 
 /// Returns the lines of the comments in an included file that some includer compiles in some configuration.
 pub fn comment_lines_in_includers(project: &Project, included_path: &Path) -> BTreeSet<u32> {
-    let real_path = included_path.canonicalize().ok();
+    let files = &project.options().files;
     let includers = project.includers(included_path).iter().filter_map(|includer| project.read(includer).ok());
     let mut lines = BTreeSet::new();
     for view in includers.flat_map(|includer| includer.configurations()) {
         let texts = view.texts();
-        let is_wanted: Vec<bool> = texts.all().iter().map(|text| text.path.canonicalize().ok() == real_path).collect();
+        let is_wanted: Vec<bool> =
+            texts.all().iter().map(|text| files.is_same_file(&text.path, included_path)).collect();
         let comments = view.tree().source.comments.iter();
         let comments = comments.filter(|comment| is_wanted[texts.index_at(comment.span.start)]);
         lines.extend(comments.map(|comment| texts.locate(comment.span).1.line));

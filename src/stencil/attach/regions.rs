@@ -362,7 +362,7 @@ impl<'p> ModuleRegions<'p> {
     /// Returns the text of the first declaration of the region variable `name` in a module.
     fn declaration_text(self, resolved: &Resolved, module: &str, name: &str) -> Option<Vec<u8>> {
         let file = resolved.file_of_module(module)?;
-        let read_regions = |file: &Path| Some(module_regions(&self.project.declarations(file).ok()?));
+        let read_regions = |file: &Path| Some(module_regions(self.project.read(file).ok()?.tree()));
         let regions = self.cache.0.get_or_compute(file, read_regions)?;
         let declaration = regions.iter().find(|region| region.module == module && region.name == name)?;
         Some(declaration.text.clone())

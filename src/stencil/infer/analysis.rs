@@ -37,7 +37,7 @@ pub struct InferOptions {
     pub update: Option<RequestedArrays>,
 }
 
-/// The lower-case names of arrays, by the resolved path of a file and the first line of a statement.
+/// The lower-case names of arrays, by the real path of a file and the first line of a statement.
 pub type RequestedArrays = BTreeMap<PathBuf, ArraysByLine>;
 type ArraysByLine = BTreeMap<u32, BTreeSet<String>>;
 
@@ -45,13 +45,11 @@ fn request_key(path: &Path) -> FactKey {
     FactKey::new(FactKind::Request, path)
 }
 
-/// The identity of a view: its path, its configuration, and a hash of its texts, into which a run may insert comments.
-type ViewKey = (PathBuf, Configuration, u128);
+/// The identity of a view: its path and its configuration.
+type ViewKey = (PathBuf, Configuration);
 
 fn view_key(view: &FileView<'_>) -> ViewKey {
-    // Each procedure may include the same headers.
-    let texts = BTreeMap::from_iter(view.texts().all().iter().map(|text| (text.path.as_os_str(), &text.bytes[..])));
-    (view.path().to_path_buf(), view.configuration().clone(), digest(&texts))
+    (view.path().to_path_buf(), view.configuration().clone())
 }
 
 /// Infers specifications.
@@ -226,9 +224,9 @@ impl Infer {
         let Some(requested_arrays) = &self.options.update else { return Vec::new() };
         let mut by_path = FxHashMap::default();
         let find = |path: &Path| {
-            let path = path.canonicalize().unwrap_or_else(|_| path.into());
+            let path = view.project().options().files.real_path(path);
             request_key(&path).record();
-            requested_arrays.get(&path)
+            requested_arrays.get(&*path)
         };
         // Each procedure may include the same headers.
         view.texts().all().iter().map(|text| *by_path.entry(&text.path).or_insert_with(|| find(&text.path))).collect()
@@ -264,7 +262,7 @@ impl Infer {
                 inclusions.extend(self.configuration_inclusions(combination, &inference, &checked_file)?);
             }
             // A combination that was not analysed may read other elements, so it counts as a disagreement.
-            inclusions.extend(untested.into_iter().filter_map(|span| Inclusion::objection(view.all_texts(), span)));
+            inclusions.extend(untested.into_iter().map(|span| Inclusion::objection(view, span)));
         }
         // Most headers have the same lines in all procedures and configurations.
         let mut seen = FxHashSet::default();

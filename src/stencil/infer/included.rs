@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::edit::LineInsertion;
 use camfort_project::workspace::{FileView, Project};
-use camfort_source::{SourceTexts, Span};
+use camfort_source::Span;
 use camfort_syntax::{StatementKind, Tree};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
@@ -25,7 +25,7 @@ pub(super) struct Inclusion {
     /// The path of the included file, as recorded when it was read.
     path: PathBuf,
     /// The same path with links resolved.
-    real_path: PathBuf,
+    real_path: Arc<Path>,
     /// The comments on which the includers must agree.
     lines: NewComments,
     /// The comments that pass the user's filter.
@@ -34,15 +34,11 @@ pub(super) struct Inclusion {
 
 impl Inclusion {
     /// Returns an inclusion that objects to any comment above one statement.
-    pub(super) fn objection(texts: &SourceTexts, statement: Span) -> Option<Self> {
-        let (path, start, _) = texts.locate(statement);
+    pub(super) fn objection(view: &FileView<'_>, statement: Span) -> Self {
+        let (path, start, _) = view.all_texts().locate(statement);
         let lines = [(start.line, NewComment::default())].into();
-        Some(Inclusion {
-            path: path.to_path_buf(),
-            real_path: path.canonicalize().ok()?,
-            lines,
-            selected: NewComments::new(),
-        })
+        let real_path = view.project().options().files.real_path(path);
+        Inclusion { path: path.to_path_buf(), real_path, lines, selected: NewComments::new() }
     }
 }
 
@@ -91,14 +87,15 @@ pub(super) fn inclusions(
         let selected = comments(&selection);
         let is_filtered = matches!(selection, Cow::Owned(_));
         lines.extend(if is_filtered { comments(inference) } else { selected.clone() });
-        Some(Inclusion { path: text.path.clone(), real_path: text.path.canonicalize().ok()?, lines, selected })
+        let real_path = view.project().options().files.real_path(&text.path);
+        Inclusion { path: text.path.clone(), real_path, lines, selected }
     };
-    starts.into_iter().filter_map(inclusion).collect()
+    starts.into_iter().map(inclusion).collect()
 }
 
 /// Returns whether some inclusion of a file has a comment to insert.
 fn has_comment_for(real_path: &Path, inclusions: &[Inclusion]) -> bool {
-    inclusions.iter().any(|inclusion| inclusion.real_path == real_path && !inclusion.selected.is_empty())
+    inclusions.iter().any(|inclusion| *inclusion.real_path == *real_path && !inclusion.selected.is_empty())
 }
 
 /// Returns a test for whether a span of a view lies in a file that is included, by this file or by another.
@@ -111,8 +108,6 @@ pub(super) fn is_shared<'v>(view: &'v FileView<'_>) -> impl Fn(Span) -> bool + '
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct IncludedInsertions {
     pub path: PathBuf,
-    /// The contents of the included file.
-    pub bytes: Vec<u8>,
     /// The comment lines to insert.
     pub insertions: Vec<LineInsertion>,
 }
@@ -154,7 +149,7 @@ impl InclusionAgreement<'_> {
     }
 
     fn is_agreed(&self, path: &Path, line: u32) -> bool {
-        let Ok(real_path) = path.canonicalize() else { return false };
+        let real_path = self.project.options().files.real_path(path);
         let includers = self.project.includers(path).iter().map(PathBuf::as_path);
         let path_as_input = self.project.contains_file(path).then_some(path);
 
@@ -177,7 +172,7 @@ impl InclusionAgreement<'_> {
     }
 
     /// Returns the comment lines to insert into the included files that are not themselves input files. If several
-    /// files include the same file, the lines are returned only for the first that has a comment for it.
+    /// files include the same file, the lines are returned only for the first input that has a comment for it.
     pub(super) fn insertions(&self, view: &FileView<'_>, inclusions: &[Inclusion]) -> Vec<IncludedInsertions> {
         let (tree, includer) = (view.tree(), view.path());
         let mut included_files: Vec<IncludedInsertions> = Vec::new();
@@ -189,8 +184,10 @@ impl InclusionAgreement<'_> {
             if !has_comment_for(real_path, inclusions) || self.project.contains_file(path) {
                 continue;
             }
-            let has_comment =
-                |file: &&PathBuf| (self.inclusions)(file).is_some_and(|found| has_comment_for(real_path, &found));
+            let has_comment = |file: &&PathBuf| {
+                self.project.contains_file(file)
+                    && (self.inclusions)(file).is_some_and(|found| has_comment_for(real_path, &found))
+            };
             if self.project.includers(path).iter().find(has_comment).is_none_or(|first| first != includer) {
                 continue;
             }
@@ -206,7 +203,7 @@ impl InclusionAgreement<'_> {
                 && !comments.is_empty()
             {
                 let insertions = laid_out(&comments, self.options.layout(text));
-                included_files.push(IncludedInsertions { path: path.clone(), bytes: text.bytes.to_vec(), insertions });
+                included_files.push(IncludedInsertions { path: path.clone(), insertions });
             }
         }
         included_files

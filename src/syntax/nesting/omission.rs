@@ -315,7 +315,8 @@ mod tests {
     /// Returns the lines that are omitted from an empty procedure, and then from one with this body.
     fn lines_omitted_by(omission: Omission, body: &str, cache: &DeclarationCache) -> Vec<u32> {
         let text = format!("subroutine s\ninclude 'h'\nend\nsubroutine t\ninclude 'h'\n{body}\nend\n");
-        let options = PrescanOptions { read_file: Arc::new(|_: &Path| Ok(HEADER.into())), ..PrescanOptions::default() };
+        let options =
+            PrescanOptions { read_file: Arc::new(|_: &Path| Ok(Arc::new(HEADER.into()))), ..PrescanOptions::default() };
         let tree = parse_omitting(omission, prescan("a.f90", text.into_bytes(), &options), cache);
         let placeholders =
             tree.statements.iter().filter(|statement| statement.kind == StatementKind::Common(Vec::new()));

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_stencil::StencilOptions;
-use camfort_stencil::edits::{Edit, EditChecker, EditFault, EditKind};
+use camfort_stencil::edits::{EditChecker, EditFault, EditKind};
 
 use crate::common::Folder;
 
@@ -39,7 +39,7 @@ fn an_edit_is_refused_only_if_it_makes_the_file_worse() {
         (":: a, c", ":: c", EditKind::Comments, None),
         (":: a, c", ":: a, b, c", EditKind::Comments, Some(EditFault::Rejected)),
     ] {
-        let result = checker.check(Edit::new(&view, LOOP.replace(old, new).as_bytes(), kind));
+        let result = checker.check(&view, LOOP.replace(old, new).as_bytes(), kind);
         assert_eq!(result.err().map(|refusal| refusal.fault), fault, "{new}");
     }
 }

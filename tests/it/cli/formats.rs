@@ -88,8 +88,12 @@ fn ordinary() -> Vec<Case> {
     let missing = PathBuf::from("none.f90");
     let unreadable = Finding::new(&rules::UNREADABLE_FILE, location(&missing, 1, (1, 1)), "Cannot read 'none.f90'");
     vec![
-        Case { path: path.into(), texts: Some(SourceTexts::new(path, SOURCE.into())), findings },
-        Case { path: "clean.f90".into(), texts: Some(SourceTexts::new("clean.f90", "end\n".into())), findings: vec![] },
+        Case { path: path.into(), texts: Some(SourceTexts::new(path, Vec::from(SOURCE))), findings },
+        Case {
+            path: "clean.f90".into(),
+            texts: Some(SourceTexts::new("clean.f90", Vec::from("end\n"))),
+            findings: vec![],
+        },
         Case { path: missing, texts: None, findings: vec![unreadable] },
     ]
 }
@@ -135,7 +139,7 @@ fn document(format: Format, lowest_severity: Severity, cases: &[Case]) -> String
 fn elsewhere() -> Vec<Case> {
     let case = |name: &str, missing: &[&str]| {
         let path = PathBuf::from(name);
-        let texts = Some(SourceTexts::new(&path, "use lost\ninclude 'none'\nend\n".into()));
+        let texts = Some(SourceTexts::new(&path, Vec::from("use lost\ninclude 'none'\nend\n")));
         let finding = |&name: &&str| {
             let (rule, line, message) = match name {
                 "lost" => (&rules::MODULE_NOT_FOUND, 1, "Module 'lost' is in none of the files"),

@@ -12,4 +12,5 @@ mod gradual_adoption;
 mod ignored_files;
 mod log;
 pub mod since;
+mod snapshot;
 mod source_edits;

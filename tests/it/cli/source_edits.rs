@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use camfort_diagnostics::edit::{
-    LineInsertion, WriteError, apply_insertions, unified_diff, without_insertions, write_atomically,
+    LineInsertion, StagedFile, WriteError, apply_insertions, replace_files, unified_diff, without_insertions,
 };
 use proptest::prelude::*;
 
@@ -85,6 +85,23 @@ fn a_diff_says_that_the_final_newline_is_missing() {
 fn a_diff_applies_to_names_with_blanks() {
     let diff = unified_diff(Path::new("my code/a.f"), b"b\n", b"!= y\nb\n");
     assert!(diff.starts_with(b"--- a/my code/a.f\t\n+++ b/my code/a.f\t\n@@ -1 +1,2 @@\n"));
+}
+
+fn write_atomically(path: &Path, old: &[u8], new: &[u8]) -> Result<(), WriteError> {
+    replace_files(vec![StagedFile::new(path, old, new)?])
+}
+
+#[test]
+fn a_failed_renaming_restores_the_files_before_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let paths = ["a.f90", "b.f90"].map(|name| folder.path().join(name));
+    paths.iter().for_each(|path| fs::write(path, "old").unwrap());
+    let staged_files = paths.iter().map(|path| StagedFile::new(path, b"old", b"new").unwrap()).collect();
+    fs::remove_file(&paths[1]).unwrap();
+    fs::create_dir(&paths[1]).unwrap();
+    assert!(matches!(replace_files(staged_files), Err(WriteError::System { path, .. }) if path == paths[1]));
+    assert_eq!(fs::read(&paths[0]).unwrap(), b"old");
+    assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 2);
 }
 
 #[test]

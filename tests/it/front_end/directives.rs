@@ -27,12 +27,12 @@ fn standards() -> [(DirectiveApi, Examples); 2] {
 }
 
 fn parse(path: &str, text: &str) -> Directives {
-    Directives::parse(&nesting::parse(prescan(path, text.into(), &PrescanOptions::default())))
+    Directives::parse(&nesting::parse(prescan(path, Vec::from(text), &PrescanOptions::default())))
 }
 
 /// Returns the lines of `debug tree` that show directives, without their columns.
 fn shown(path: &str, text: &str) -> Vec<String> {
-    let text = tree_text(&nesting::parse(prescan(path, text.into(), &PrescanOptions::default())));
+    let text = tree_text(&nesting::parse(prescan(path, Vec::from(text), &PrescanOptions::default())));
     text.lines().filter_map(|line| Some(line.split_once("Directive  ")?.1.to_owned())).collect()
 }
 

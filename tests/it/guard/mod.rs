@@ -18,6 +18,7 @@ mod moves;
 mod mutants_oracle;
 mod normal_form_oracle;
 mod relayout_oracle;
+mod repaired_lines;
 mod same_results;
 mod same_results_oracle;
 mod spelling;

@@ -210,6 +210,22 @@ fn diagnostics_follow_unsaved_edits() {
 
 /// Slow rules are reported after a pause in typing, together with the earlier findings.
 #[test]
+fn an_edit_of_a_weight_is_seen_at_once() {
+    let text = "module m\nreal :: w\ncontains\nsubroutine set_up\nw = 0.5\nend subroutine\nsubroutine s(a, b)\n\
+        real :: a(9), b(9)\ndo i = 2, 9\n!= stencil interp(dim=1, at=-1/2) :: a\nb(i) = w*a(i) + 0.5*a(i-1)\nend do\n\
+        end subroutine\nend module\n";
+    let folder = Folder::with(&[("a.f90", text)]);
+    let (mut editor, path) = (Editor::start(&folder, json!({})), folder.path("a.f90"));
+    editor.open(&path, text);
+    assert_eq!(editor.diagnostics(&path, 1), Vec::<Value>::new());
+    editor.change(&path, 2, &format!("! moved\n{text}"));
+    assert_eq!(editor.diagnostics(&path, 2), Vec::<Value>::new());
+    editor.change(&path, 3, &text.replace("w = 0.5", "w = 0.25"));
+    assert_eq!(editor.diagnostics(&path, 3)[0]["code"], "S030");
+    editor.stop();
+}
+
+#[test]
 fn shape_errors_are_reported_in_unsaved_text() {
     let folder = Folder::with(&[("a.f90", "end\n")]);
     let path = folder.path("a.f90");

@@ -29,7 +29,7 @@ use self::calls::{is_status, resolved_call};
 use self::counter_terms::counter_terms;
 use self::target::{Target, root_footprint};
 pub(crate) use self::values::{IndexValue, UnitValues, comparison_context, comparison_flow};
-use super::branches::{configuration_views, extend_with_new};
+use super::branches::extend_with_new;
 use super::collect::argument_position;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
@@ -43,7 +43,7 @@ type FileArray = (Option<SymbolId>, String);
 /// configurations of the preprocessor give it.
 pub(crate) fn record_footprints(view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]) {
     let mut by_name: FxHashMap<UnitPath, UnitFootprints> = FxHashMap::default();
-    for view in configuration_views(view) {
+    for view in view.all_builds() {
         let configuration = view.configuration().into();
         let file = FileRecorder::new(view.tree(), view.names());
         for (name, footprints) in configuration_footprints(&file, configuration, library) {

@@ -23,7 +23,7 @@ use crate::program::effects::dummy_effects;
 use crate::program::scan::{
     CalleeForm, CalleeName, FileScan, ScannedText, UnresolvedChange, VariableWrite, WriteKind, inactive_tree,
 };
-use crate::workspace::FileView;
+use crate::workspace::{FileView, digest};
 
 impl FileRecord {
     /// Lists the changes and calls of all configurations of a file.
@@ -360,9 +360,12 @@ impl Collector<'_, '_> {
     }
 
     fn place(&self, id: StatementId) -> Place {
-        let (path, start, _) = self.view.texts().locate(self.scan.tree.statements[id].span);
+        let span = self.scan.tree.statements[id].span;
+        let (path, start, _) = self.view.texts().locate(span);
+        let text_digest = digest(self.view.texts().bytes(span));
         let (file, configuration) = (self.view.path().to_path_buf(), self.configuration);
-        Place { file, configuration, path: path.to_path_buf(), line: start.line, index: id.raw() }
+        let (path, statement_count) = (path.to_path_buf(), self.scan.tree.statements.len() as u32);
+        Place { file, configuration, path, line: start.line, index: id.raw(), statement_count, text_digest }
     }
 
     /// Returns the change of a statement that gives its subject an unknown value.

@@ -43,7 +43,7 @@ use crate::workspace::{Memo, PerFile, Project, digest};
 
 /// Returns a hash of the present [overview](camfort_source::dependencies::record_overview) of a file.
 pub(crate) fn overview_digest(project: &Project, path: &Path) -> u128 {
-    // The hash has an entry of its own, so that an unchanged file is not read again. `infer` may have rewritten it.
+    // The hash has an entry of its own, so that an unchanged file's record need not be loaded.
     #[derive(Serialize, Deserialize)]
     struct OverviewDigest(u128);
 

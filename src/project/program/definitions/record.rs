@@ -12,7 +12,7 @@ use super::position::ControlPosition;
 use super::variable::{Owner, Variable};
 use crate::program::effects::DummyEffect;
 use crate::program::scan::{CalleeId, CalleeName, PassedArgument};
-use crate::workspace::Project;
+use crate::workspace::{Project, digest};
 
 #[derive(Default, Debug, Serialize, Deserialize)]
 pub(super) struct FileRecord {
@@ -72,7 +72,7 @@ impl Procedure {
 }
 
 /// A statement of a source file. It is displayed as `path:line`.
-#[derive(Clone, Default, Debug, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct Place {
     /// The source file.
     pub file: PathBuf,
@@ -84,25 +84,37 @@ pub struct Place {
     pub(super) line: u32,
     /// The statement's index in that configuration.
     pub(super) index: u32,
+    /// The number of statements in that configuration.
+    pub(super) statement_count: u32,
+    /// A hash of the statement's source text.
+    pub(super) text_digest: u128,
 }
 
 impl Place {
-    /// Returns the statement in a tree of any configuration, if that has it and it cannot be confused with another.
+    /// Returns the statement in a tree of any configuration, if that has it and it cannot be confused with another. The
+    /// tree may also belong to a trial edit, in which comments have moved the statement.
     pub fn statement_in(&self, tree: &Tree) -> Option<StatementId> {
         let texts = &tree.source.texts;
-        let is_here = |id: &StatementId| {
+        if texts.root().path != self.file {
+            return None;
+        }
+        let is_in_line = |id: &StatementId| {
             let start = tree.statements[*id].span.start;
             let text = texts.text_at(start);
             text.line_at(start - text.base) == self.line && text.path == self.path
         };
+        let has_text = |id: &StatementId| digest(texts.bytes(tree.statements[*id].span)) == self.text_digest;
         let usual = Some(StatementId::from_raw(self.index)).filter(|id| tree.statements.get(*id).is_some());
-        if texts.root().path != self.file {
-            return None;
+        // Comments move a statement to another line, and other configurations give it another index.
+        let has_same_index =
+            |id: &StatementId| tree.statements.len() == self.statement_count as usize || is_in_line(id);
+        if let Some(id) = usual.filter(has_text).filter(has_same_index) {
+            return Some(id);
         }
-        usual.filter(is_here).or_else(|| match Vec::from_iter(tree.statements.indices().filter(is_here))[..] {
+        match Vec::from_iter(tree.statements.indices().filter(is_in_line).filter(has_text))[..] {
             [only] => Some(only),
             _ => None,
-        })
+        }
     }
 }
 

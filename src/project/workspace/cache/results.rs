@@ -19,7 +19,7 @@ use rustc_hash::FxHashMap;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::inputs::InputLog;
+use super::inputs::InputDigests;
 use super::store::Cache;
 use crate::workspace::digest::{digest, serialised_digest};
 use crate::workspace::mentions::WordSearch;
@@ -35,7 +35,7 @@ const MAX_VERSIONS: usize = 3;
 #[derive(Clone, Debug)]
 pub struct ResultCache {
     store: ResultStore,
-    log: Arc<InputLog>,
+    inputs: Arc<InputDigests>,
     facts: Vec<Arc<FactDigests>>,
     words: Option<Arc<WordSearch>>,
     /// A hash of the facts on which every result depends.
@@ -123,23 +123,20 @@ struct Version<P> {
 }
 
 impl ResultCache {
-    /// Creates a cache. `log` must see all files that are read.
-    pub fn new(store: ResultStore, log: Arc<InputLog>) -> Self {
-        ResultCache { store, log, facts: Vec::new(), words: None, common_facts: 0, variant: 0 }
-    }
-
-    /// Opens the cache for the version of the files that some options read, and makes them log what they read. Returns
-    /// `None` if they have no store, or if an external command preprocesses some files, because its inputs are unknown.
-    pub(in crate::workspace) fn open(options: &mut SourceOptions) -> Option<Self> {
+    /// Opens the cache for the snapshot that some options read. Returns `None` if they have no store, or if an external
+    /// command preprocesses some files, because its inputs are unknown.
+    pub fn open(options: &SourceOptions) -> Option<Self> {
         let has_unknown_inputs = options.per_file.overrides().iter().any(|files| files.expansion.is_some());
         let store = options.store.clone().filter(|_| !has_unknown_inputs)?;
-        Some(ResultCache { variant: options.digest(), ..ResultCache::new(store, InputLog::start(options)) })
+        let inputs = Arc::new(InputDigests::new(options));
+        Some(ResultCache { store, inputs, facts: Vec::new(), words: None, common_facts: 0, variant: options.digest() })
     }
 
-    /// Returns the cache for computations that may also search for words.
+    /// Returns the cache for computations on the snapshot of a project, which may also search it for words.
     #[must_use]
-    pub(in crate::workspace) fn with_words(self, words: Arc<WordSearch>) -> Self {
-        ResultCache { words: Some(words), ..self }
+    pub(in crate::workspace) fn for_project(&self, project: &Project) -> Self {
+        let inputs = Arc::new(InputDigests::new(project.options()));
+        ResultCache { inputs, words: Some(Arc::clone(project.words())), ..self.clone() }
     }
 
     /// Returns the cache for computations that may also look up these facts.
@@ -181,7 +178,7 @@ impl ResultCache {
     /// dependencies are unchanged, and may keep the parts that the edit has left valid.
     pub fn update<T: Serialize + DeserializeOwned>(&self, view: &FileView<'_>, compute: &dyn Fn(Option<T>) -> T) {
         let request = Request { text_digest: 0, ..self.request(type_name::<T>(), view) };
-        let mut versions: Vec<Version<()>> = self.get(request.key).unwrap_or_default();
+        let mut versions: Vec<Version<()>> = self.store.get(request.key).unwrap_or_default();
         let previous_result = self.load(request, &mut versions, &|()| None);
         let result = Traced::new(|| compute(previous_result.map(Traced::into_inner)));
         self.store(request, versions, &result, Vec::new());
@@ -198,7 +195,9 @@ impl ResultCache {
 
     fn request<'v>(&self, computation: &str, view: &'v FileView<'_>) -> Request<'v> {
         let configurations = (view.configuration(), view.omits_further_configurations());
-        let key = digest(&(self.variant, computation, view.path(), configurations));
+        // The real path decides which headers and modules are nearest.
+        let real_path = view.project().options().files.real_path(view.path());
+        let key = digest(&(self.variant, computation, view.path(), real_path, configurations));
         Request { key, text_digest: view.text_digest(), path: view.path(), project: Some(view.project()) }
     }
 
@@ -208,7 +207,7 @@ impl ResultCache {
         answer_probe: &dyn Fn(&P) -> Option<u128>,
         compute: &dyn Fn() -> Probed<T, P>,
     ) -> T {
-        let mut versions: Vec<Version<P>> = self.get(request.key).unwrap_or_default();
+        let mut versions: Vec<Version<P>> = self.store.get(request.key).unwrap_or_default();
         if let Some(result) = self.load(request, &mut versions, answer_probe) {
             return result.into_inner();
         }
@@ -231,7 +230,7 @@ impl ResultCache {
         answer_probe: &dyn Fn(&P) -> Option<u128>,
     ) -> Option<Traced<T>> {
         let version = self.take_valid(request, versions, answer_probe)?;
-        let (stamp, result): (u128, T) = self.get(digest(&(request.key, version.slot)))?;
+        let (stamp, result): (u128, T) = self.store.get(digest(&(request.key, version.slot)))?;
         (stamp == version.stamp).then(|| Traced::with_dependencies(result, version.dependencies))
     }
 
@@ -243,7 +242,7 @@ impl ResultCache {
         probes: Vec<(P, Option<u128>)>,
     ) {
         if let Some((slot, stamp)) = self.add_version(request, other_versions, result.dependencies(), probes) {
-            self.put(digest(&(request.key, slot)), &(stamp, result.get()));
+            self.store.put(digest(&(request.key, slot)), &(stamp, result.get()));
         }
     }
 
@@ -262,7 +261,7 @@ impl ResultCache {
         let position = versions.iter().position(is_valid)?;
         if position > 0 {
             versions[..=position].rotate_right(1);
-            self.put(request.key, versions);
+            self.store.put(request.key, versions);
         }
         Some(versions.remove(0))
     }
@@ -278,14 +277,14 @@ impl ResultCache {
     ) -> Option<(usize, u128)> {
         versions.truncate(MAX_VERSIONS - 1);
         let slot = (0..MAX_VERSIONS).find(|&slot| versions.iter().all(|version| version.slot != slot))?;
-        if self.log.has_seen_change() || probes.iter().any(|(_, answer)| answer.is_none()) {
+        if probes.iter().any(|(_, answer)| answer.is_none()) {
             return None;
         }
         let (text_digest, state_digest) = (request.text_digest, self.state_digest(request, dependencies)?);
         let answers = serialised_digest(&probes)?;
         let (stamp, dependencies) = (digest(&(text_digest, state_digest, answers)), dependencies.clone());
         versions.insert(0, Version { text_digest, dependencies, state_digest, probes, slot, stamp });
-        self.put(request.key, &versions);
+        self.store.put(request.key, &versions);
         Some((slot, stamp))
     }
 
@@ -293,17 +292,7 @@ impl ResultCache {
     fn state_digest(&self, request: Request<'_>, dependencies: &Dependencies) -> Option<u128> {
         let facts = Vec::from_iter(self.facts.iter().map(|facts| facts.combined(&dependencies.facts)));
         let words = self.words.iter().flat_map(|words| dependencies.words.iter().map(|&key| words.digest_of(key)));
-        let files = untraced(|| self.log.digest_of(dependencies, request.project))?;
+        let files = untraced(|| self.inputs.digest_of(dependencies, request.project))?;
         Some(digest(&(files, words.fold(0, u128::wrapping_add), facts, self.common_facts)))
-    }
-
-    fn get<T: DeserializeOwned>(&self, key: u128) -> Option<T> {
-        if self.log.has_seen_change() { None } else { self.store.get(key) }
-    }
-
-    fn put<T: Serialize>(&self, key: u128, value: &T) {
-        if !self.log.has_seen_change() {
-            self.store.put(key, value);
-        }
     }
 }

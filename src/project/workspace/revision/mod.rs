@@ -31,7 +31,7 @@ use self::objects::{
 };
 use super::discovery::{self, Exclusions};
 use super::git::{GitQuery, Repository, path_from_bytes};
-use super::{Files, SourceOptions, changes, files};
+use super::{SourceOptions, changes, files};
 
 /// The maximum size of a source file that is read from a revision, in bytes.
 const MAX_BYTES: u64 = 64 << 20;
@@ -238,7 +238,8 @@ impl Revision {
     pub fn source_options(&self, options: &SourceOptions) -> SourceOptions {
         let (different_files, unavailable) = (Arc::clone(&self.different_files), Arc::clone(&self.unavailable));
         let (roots, paths) = (options.roots.clone(), Arc::clone(&self.paths));
-        let files = Files::new(move |path| {
+        let work_tree = options.files.clone();
+        let files = options.files.in_version(move |path| {
             let key = paths.resolve(path, &different_files);
             if let Some(is_needed) = unavailable.get(&key) {
                 is_needed.store(true, Ordering::Relaxed);
@@ -246,8 +247,8 @@ impl Revision {
             let link_target = paths.follow_links(path);
             match paths.contents(&key, &different_files) {
                 _ if link_target.is_some() && !roots.contains_real_path(&key) => Err(io::ErrorKind::NotFound.into()),
-                Some(contents) => contents,
-                None if link_target.is_some() || roots.contains(path) => files::read(&key),
+                Some(contents) => contents.map(Arc::new),
+                None if link_target.is_some() || roots.contains(path) => work_tree.read_from_disk(&key),
                 None => Err(io::ErrorKind::NotFound.into()),
             }
         });

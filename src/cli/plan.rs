@@ -1,0 +1,212 @@
+//! The one path by which a command changes source files: it analyses a snapshot, plans and checks its edits in memory,
+//! and then carries out the plan. `--diff` prints the same plan.
+
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, HashMap};
+use std::fs;
+use std::path::{Component, Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::{Context, bail};
+use camfort_diagnostics::Format;
+use camfort_diagnostics::edit::{self, StagedFile};
+use camfort_project::workspace::{Driver, FileView, Files};
+use camfort_source::FileBytes;
+
+use super::terminal::Terminal;
+
+/// The destination of the edited texts.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) enum Destination {
+    /// The command edits nothing.
+    Nowhere,
+    /// The files are replaced. `shows_diff` says whether the changes are printed too.
+    InPlace { shows_diff: bool },
+    /// The changes are only printed, as a diff.
+    Diff,
+    /// The edited text of standard input is printed, or another result that needs standard output for itself.
+    StandardOutput,
+    /// Copies of the files are written below this directory.
+    Copies(PathBuf),
+}
+
+impl Destination {
+    /// Returns the destination that `--diff` and `--fix` select.
+    pub(super) fn for_fixes(diff: bool, fix: bool, format: Format) -> Self {
+        match (diff, fix) {
+            (true, _) => Destination::Diff,
+            (false, true) => Destination::InPlace { shows_diff: format.is_human_readable() },
+            (false, false) => Destination::Nowhere,
+        }
+    }
+
+    pub(super) fn writes_files(&self) -> bool {
+        matches!(self, Destination::InPlace { .. } | Destination::Copies(_))
+    }
+
+    /// Returns the directory of the copies, which discovery must skip.
+    pub(super) fn folder_of_copies(&self) -> Option<&Path> {
+        if let Destination::Copies(folder) = self { Some(folder) } else { None }
+    }
+
+    /// Returns whether the findings must go to standard error.
+    pub(super) fn needs_standard_output(&self) -> bool {
+        matches!(self, Destination::Diff | Destination::StandardOutput)
+    }
+}
+
+/// The old and the new text of a file. They may be equal, because some destinations need every file.
+#[derive(Debug)]
+pub(super) struct FileEdit<C = ()> {
+    pub path: PathBuf,
+    pub old: FileBytes,
+    pub new: FileBytes,
+    /// Whether statements change, and not only comments.
+    pub changes_code: bool,
+    /// The counts and the notes that the run reports once the edit has been made.
+    pub counts: C,
+    pub notes: Vec<String>,
+}
+
+impl<C: Default> FileEdit<C> {
+    /// Creates an edit of comments without counts and notes.
+    pub(super) fn new(file: &FileView<'_>, new: impl Into<FileBytes>) -> Self {
+        let (path, old) = (file.path().to_path_buf(), Arc::clone(file.shared_bytes()));
+        FileEdit { path, old, new: new.into(), changes_code: false, counts: C::default(), notes: Vec::new() }
+    }
+}
+
+impl<C> FileEdit<C> {
+    pub(super) fn is_change(&self) -> bool {
+        self.old != self.new
+    }
+}
+
+/// The checked edits of a run, at most one for each file.
+#[derive(Debug)]
+pub(super) struct EditPlan<C = ()> {
+    files: Files,
+    by_real_path: BTreeMap<Arc<Path>, FileEdit<C>>,
+}
+
+/// The edits of a plan that were made or printed, in path order, and the errors that prevented the others.
+pub(super) struct PlanResult<C> {
+    pub edits: Vec<FileEdit<C>>,
+    pub failures: Vec<String>,
+}
+
+impl<C: Sync> EditPlan<C> {
+    /// Creates an empty plan for a snapshot.
+    pub(super) fn new(files: &Files) -> Self {
+        EditPlan { files: files.clone(), by_real_path: BTreeMap::new() }
+    }
+
+    /// Adds an edit. A second edit of a file counts only if it starts from the result of the first. Otherwise the run
+    /// has reached the file twice, through two includers or two paths.
+    pub(super) fn add(&mut self, edit: FileEdit<C>) {
+        match self.by_real_path.entry(self.files.real_path(&edit.path)) {
+            Entry::Vacant(entry) => _ = entry.insert(edit),
+            Entry::Occupied(mut entry) if entry.get().new == edit.old => {
+                let FileEdit { old, changes_code, .. } = entry.get();
+                entry.insert(FileEdit { old: old.clone(), changes_code: *changes_code || edit.changes_code, ..edit });
+            }
+            Entry::Occupied(_) => {}
+        }
+    }
+
+    pub(super) fn contains(&self, path: &Path) -> bool {
+        self.by_real_path.contains_key(&self.files.real_path(path))
+    }
+
+    pub(super) fn edits(&self) -> impl Iterator<Item = &FileEdit<C>> {
+        self.by_real_path.values()
+    }
+
+    /// Writes or prints the edits.
+    ///
+    /// # Errors
+    ///
+    /// If standard output cannot be written, or the report would replace a source.
+    pub(super) fn carry_out(
+        self,
+        destination: &Destination,
+        driver: &Driver,
+        terminal: &mut Terminal,
+    ) -> anyhow::Result<PlanResult<C>> {
+        terminal.check_output_file()?;
+        let mut edits = Vec::from_iter(self.by_real_path.into_values());
+        edits.sort_by(|left, right| left.path.cmp(&right.path));
+        let mut failures = Vec::new();
+        match destination {
+            Destination::Nowhere | Destination::Diff => {}
+            Destination::InPlace { .. } => failures = write_in_place(&mut edits, driver),
+            Destination::StandardOutput => edits.iter().try_for_each(|edit| terminal.print(&edit.new))?,
+            Destination::Copies(folder) => edits.retain(|edit| {
+                let result = write_copy(&copy_path(folder, &edit.path), &edit.new);
+                result.map_err(|error| failures.push(format!("{error:#}"))).is_ok()
+            }),
+        }
+        if matches!(destination, Destination::Diff | Destination::InPlace { shows_diff: true }) {
+            let diffs = driver.map(&edits, |edit| edit::unified_diff(&edit.path, &edit.old, &edit.new));
+            diffs.iter().try_for_each(|diff| terminal.print(diff))?;
+        }
+        Ok(PlanResult { edits, failures })
+    }
+}
+
+/// Replaces the changed files, and keeps only their edits. Returns the errors.
+///
+/// A comment concerns one file, so a file that cannot be written holds up no other. Half a repair of code would leave
+/// the program in neither layout, so then no file is written.
+fn write_in_place<C: Sync>(edits: &mut Vec<FileEdit<C>>, driver: &Driver) -> Vec<String> {
+    edits.retain(FileEdit::is_change);
+    let references = Vec::from_iter(&*edits);
+    let results = driver.map(&references, |&edit| StagedFile::new(&edit.path, &edit.old, &edit.new));
+    let mut failures = Vec::from_iter(results.iter().filter_map(|result| Some(result.as_ref().err()?.to_string())));
+    let mut is_written = Vec::from_iter(results.iter().map(Result::is_ok));
+    let staged_files = Vec::from_iter(results.into_iter().flatten());
+
+    if !failures.is_empty() && edits.iter().any(|edit| edit.changes_code) {
+        drop(staged_files);
+        failures.push("no file was written, because code is repaired wholly or not at all".to_owned());
+        is_written.clear();
+    } else if let Err(error) = edit::replace_files(staged_files) {
+        failures.push(error.to_string());
+        is_written.clear();
+    }
+    let mut is_written = is_written.into_iter();
+    edits.retain(|_| is_written.next() == Some(true));
+    failures
+}
+
+/// Returns the path of a file's copy below `folder`. The file's path relative to the working directory is appended, or
+/// else its whole path without `..`.
+fn copy_path(folder: &Path, path: &Path) -> PathBuf {
+    let working_directory = std::env::current_dir().unwrap_or_default();
+    let relative_path = path.strip_prefix(&working_directory).unwrap_or(path);
+    let names = relative_path.components().filter(|component| matches!(component, Component::Normal(_)));
+    folder.join(names.collect::<PathBuf>())
+}
+
+fn write_copy(path: &Path, text: &[u8]) -> anyhow::Result<()> {
+    if let Some(parent) = path.parent() {
+        let result = edit::refuse_escaping_links(parent).and_then(|()| fs::create_dir_all(parent));
+        result.with_context(|| format!("'{}' could not be created", parent.display()))?;
+    }
+    edit::write_new(path, text).with_context(|| format!("'{}' could not be written", path.display()))
+}
+
+/// Fails if two files would get the same copy, or if a copy would overwrite its original.
+pub(super) fn refuse_clashes(folder: &Path, files: &[PathBuf]) -> anyhow::Result<()> {
+    let mut originals: HashMap<PathBuf, &PathBuf> = HashMap::new();
+    for file in files {
+        let copy = copy_path(folder, file);
+        if copy.exists() && copy.canonicalize().ok() == file.canonicalize().ok() {
+            bail!("--output '{}' would overwrite '{}' itself", folder.display(), file.display());
+        }
+        if let Some(other_file) = originals.insert(copy, file) {
+            bail!("--output would write '{}' and '{}' to the same file", other_file.display(), file.display());
+        }
+    }
+    Ok(())
+}
