@@ -43,7 +43,8 @@ fn integer_differences(algorithm: Algorithm, old: &[usize], new: &[usize]) -> Ve
 pub fn unified_diff(path: &Path, old: &[u8], new: &[u8]) -> Vec<u8> {
     let old_lines: Vec<&[u8]> = old.split_inclusive(|&byte| byte == b'\n').collect();
     let new_lines: Vec<&[u8]> = new.split_inclusive(|&byte| byte == b'\n').collect();
-    let operations = differences(Algorithm::Myers, &old_lines, &new_lines);
+    // The usual heuristics would show a line of code as replaced in a file that only gains many comments.
+    let operations = differences(Algorithm::RawMyers, &old_lines, &new_lines);
     let mut result = Vec::new();
     for group in group_diff_ops(operations, CONTEXT_LINES) {
         let (Some(first), Some(last)) = (group.first(), group.last()) else { continue };
@@ -120,5 +121,20 @@ fn write_lines(result: &mut Vec<u8>, sign: u8, lines: &[&[u8]]) {
         if !line.ends_with(b"\n") {
             result.extend_from_slice(b"\n\\ No newline at end of file\n");
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn insertions_into_a_repetitive_text_remove_no_line() {
+        let line = |number: usize| format!("code {}\n", number * number / 7 % 5);
+        let comment = |number: usize| if number * number % 11 < 4 { "comment\n" } else { "" };
+        let old = String::from_iter((0..5000).map(line));
+        let new = String::from_iter((0..5000).map(|number| line(number) + comment(number)));
+        let diff = unified_diff(Path::new("a"), old.as_bytes(), new.as_bytes());
+        assert!(!String::from_utf8_lossy(&diff).contains("\n-code"));
     }
 }
