@@ -15,7 +15,7 @@
   language: system
   pass_filenames: false
   always_run: true
-# During a refactoring, set `args: [--same-stencils]`.
+# During a refactoring, set `args: [--same-results=algebraic]`.
 - id: camfort-rs-guard
   name: camfort-rs guard
   description: Guard a refactoring of Fortran code (builds the program; needs Rust and libz3)

@@ -98,7 +98,7 @@ def run(program, arguments, root, cache):
         errors.seek(0)
         printed, messages = output.read(), errors.read().decode(errors="replace").strip()
     # A file that cannot be read gives status 2 as well, but without an error message, and the run is complete.
-    if process.returncode not in (0, 1) and (process.returncode != 2 or "error:" in messages):
+    if process.returncode not in (0, 1, 3) and (process.returncode != 2 or "error:" in messages):
         command = " ".join([str(program), *arguments])
         raise RunFailed("; ".join([f"'{command}' ended with status {process.returncode}", *messages.splitlines()[-3:]]))
     memory = usage.ru_maxrss / (1 << 20 if sys.platform == "darwin" else 1 << 10)

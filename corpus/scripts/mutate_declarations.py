@@ -110,15 +110,16 @@ def main(options, work):
             continue
         result = outcome(options, work, expected, name, text[:start] + new + text[end:])
         counts.update([result] if result else [])
-        if result and (result == (True, 0) or result[1] not in (None, 0, 1)):
+        if result and (result == (True, 0) or result[1] not in (None, 0, 1, 3)):
             line = text.count("\n", 0, start) + 1
             print(f"{name}:{line}: exit status {result[1]} with '{new}' for '{text[start:end]}'", flush=True)
 
     harmful = sum(count for (is_harmful, _), count in counts.items() if is_harmful)
-    print(f"{counts.total()} mutants compile; {harmful} change the output, and {counts[True, 1]} of these fail")
+    stopped = counts[True, 1] + counts[True, 3]
+    print(f"{counts.total()} mutants compile; {harmful} change the output, and {stopped} of these fail")
     if options.all:
         print(f"{counts[False, 0]} of the others pass")
-    sys.exit(harmful == 0 or counts[True, 1] < harmful)
+    sys.exit(harmful == 0 or stopped < harmful)
 
 
 if __name__ == "__main__":

@@ -10,8 +10,8 @@ inputs:
   base:
     description: The revision to compare with; by default, the base of the pull request. Without one, only `check` runs
     default: ${{ github.event.pull_request.base.sha }}
-  same-stencils:
-    description: Whether the change is a refactoring, so that no stencil may change
+  same-results:
+    description: Whether the change is a refactoring, which must keep all results apart from rounding
     default: "false"
   lint:
     description: Whether to report the new findings of `lint`
@@ -33,19 +33,19 @@ runs:
         PATHS: ${{ inputs.paths }}
       run: camfort-rs check --require --format github $PATHS
     - name: Compare with the base
-      if: ${{ !cancelled() && inputs.base != '' && inputs.same-stencils != 'true' }}
+      if: ${{ !cancelled() && inputs.base != '' && inputs.same-results != 'true' }}
       shell: bash
       env:
         BASE: ${{ inputs.base }}
         PATHS: ${{ inputs.paths }}
       run: camfort-rs guard --base "$BASE" --format github $PATHS
-    - name: Check that no stencil changed
-      if: ${{ !cancelled() && inputs.base != '' && inputs.same-stencils == 'true' }}
+    - name: Check that the results are the same
+      if: ${{ !cancelled() && inputs.base != '' && inputs.same-results == 'true' }}
       shell: bash
       env:
         BASE: ${{ inputs.base }}
         PATHS: ${{ inputs.paths }}
-      run: camfort-rs guard --base "$BASE" --same-stencils --format github $PATHS
+      run: camfort-rs guard --base "$BASE" --same-results=algebraic --format github $PATHS
     - name: Find new bugs
       if: ${{ !cancelled() && inputs.base != '' && inputs.lint == 'true' }}
       shell: bash

@@ -171,16 +171,17 @@ impl BaselineUse {
         })
     }
 
-    /// Returns whether the baseline accepts a finding of `guard`. If it is to be written, it accepts all that have at
-    /// least the severity `failing`.
+    /// Returns whether the baseline accepts a finding of `guard`. If it is to be written, it accepts all that need a
+    /// review or have at least the severity `failing`.
     pub(super) fn accepts_change(&self, texts: &SourceTexts, finding: &Finding, failing: Severity) -> bool {
         let entry = self.known.entries_for(texts, std::slice::from_ref(finding)).remove(0);
         let known_entry = self.known.entry_hiding(&entry, &|path| self.files.read(path).ok());
         let mut current_run = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        let affects_status = finding.severity >= failing || finding.rule.needs_review(finding.severity);
         match known_entry {
             Some(_) if self.is_to_be_written => {}
             Some(known_entry) => _ = current_run.findings.insert(known_entry.clone()),
-            None if self.is_to_be_written && finding.severity >= failing => _ = current_run.findings.insert(entry),
+            None if self.is_to_be_written && affects_status => _ = current_run.findings.insert(entry),
             None => return false,
         }
         true

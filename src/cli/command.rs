@@ -48,12 +48,11 @@ pub(super) enum Command {
     /// specification that cannot be verified is an error.
     #[command(after_help = CHECK_EXAMPLES)]
     Check(CheckArguments),
-    /// Review a refactoring; with --same-stencils, fail if a stencil computes other values
+    /// Review a refactoring; with --same-results, fail unless it keeps the results
     ///
     /// Plain `guard` compares the code with an older version without running it: it fails if a use of an array does not
-    /// follow a new layout, and lists the changed stencils as notes. `--same-stencils` also runs the edited procedures
-    /// that concern a stencil, and fails if their values differ, or if a stencil changed and the runs cannot clear it.
-    /// `--same-results` fails unless every change keeps every bit of the results.
+    /// follow a new layout, and lists the changed stencils as notes. `--same-results` also runs both versions of each
+    /// changed procedure, and passes only if they agree and the runs have tested every change.
     #[command(after_help = GUARD_EXAMPLES)]
     Guard(GuardArguments),
     /// Find array bugs, with no annotations or configuration

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 /// The exit status of a run. The numbers are part of the interface.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Exit {
     /// No finding of severity error.
     Clean = 0,
@@ -11,6 +11,8 @@ pub enum Exit {
     Findings = 1,
     /// The run is incomplete because of bad usage, an unreadable path or an internal error.
     Failure = 2,
+    /// `guard` has found no error, but something that a person must review.
+    Review = 3,
 }
 
 impl From<Exit> for ExitCode {

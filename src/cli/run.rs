@@ -332,7 +332,9 @@ pub(super) fn exit_status(has_failed: bool, findings: &FindingCounts, settings: 
     let has_failing_findings = counts(Severity::Error) || (settings.error_on_warning && counts(Severity::Warning));
     match has_failed {
         true => Exit::Failure,
-        false if has_failing_findings && !settings.exit_zero => Exit::Findings,
+        false if settings.exit_zero => Exit::Clean,
+        false if has_failing_findings => Exit::Findings,
+        false if findings.reviews > 0 => Exit::Review,
         false => Exit::Clean,
     }
 }

@@ -21,12 +21,15 @@ pub struct FindingCounts {
     by_severity: BTreeMap<Severity, usize>,
     by_rule: BTreeMap<&'static Rule, usize>,
     harmless: BTreeMap<Harmless, usize>,
+    /// The number of warnings that [need a review](Rule::needs_review).
+    pub reviews: usize,
 }
 
 impl FindingCounts {
     pub fn add(&mut self, finding: &ReportedFinding) {
         *self.by_severity.entry(finding.severity).or_default() += 1;
         *self.by_rule.entry(finding.rule).or_default() += 1;
+        self.reviews += usize::from(finding.rule.needs_review(finding.severity));
         if let Some(reason) = finding.harmless {
             *self.harmless.entry(reason).or_default() += 1;
         }

@@ -115,6 +115,9 @@ pub struct Rule {
     /// Whether the fix preserves the meaning of the comments, or only adds to them. An unsafe fix needs review, because
     /// the code may be at fault.
     pub is_fix_safe: bool,
+    /// Whether a warning of the rule means that a person must look. It then gives the exit status 3, and is shown even
+    /// with `--quiet`.
+    pub asks_for_review: bool,
     /// Whether an `allow` comment can suppress the rule's findings.
     pub is_silenceable: bool,
     /// Whether the rule reports that something is unused or missing. Such a finding is valid only if it occurs in every
@@ -138,9 +141,15 @@ impl Rule {
         options: &[],
         fix: None,
         is_fix_safe: false,
+        asks_for_review: false,
         is_silenceable: true,
         needs_all_configurations: false,
     };
+
+    /// Returns whether a finding of this rule with some severity needs a review.
+    pub fn needs_review(&self, severity: Severity) -> bool {
+        self.asks_for_review && severity == Severity::Warning
+    }
 
     pub fn is_reported_by(&self, command: &str) -> bool {
         self.commands.contains(&command)

@@ -12,7 +12,7 @@ pub enum Cause {
     UnreachedStatement,
     /// A changed condition was not tested with both outcomes, or with equal operands.
     UntestedCondition,
-    /// A slip in a changed statement would not have shown.
+    /// A changed statement or operand had no effect on an output.
     NoEffect,
     /// A value or a formula has changed, but no run showed the effect.
     HiddenDifference,
@@ -50,8 +50,6 @@ pub enum Cause {
     Shortcut,
     /// Calls have changed their order, or may read a variable that has another value.
     SideEffects,
-    /// Other elements are assigned, or calls or input/output differ. `--same-stencils` compares only values.
-    OtherEffects,
     /// The initial values in a COMMON block have changed.
     BlockData,
     /// A declaration or an initial value has changed in a way that no run tests.

@@ -1,8 +1,7 @@
 //! `guard --same-results`: runs the old and the new version of each changed procedure on the same invented inputs.
-//! `--same-stencils` does so for the procedures that concern a stencil; see [`Claim`].
 //!
-//! Versions with the same normal form need no run. For all others, this is a test with a witness, and not a proof: a
-//! procedure counts as the same only if all outputs agree in every run, and a slip in each change would have shown.
+//! Versions whose statements have the same normal forms need no run. For all others, this is a test with a witness, and
+//! not a proof: a procedure is the same only if all outputs agree in every run, and each change has had an effect.
 //!
 //! The crate takes the [pairs](camfort_guard::pairing) of procedures, variables and elements from `camfort-guard`. It
 //! does not know how the pairs were found.
@@ -13,14 +12,13 @@
 //!
 //! 1. `term` is the normal form of expressions and statements.
 //! 2. `changes` pairs the two versions of a unit, and finds its changed statements and operands.
-//! 3. `equality` tries to prove that the changed statements together make no difference.
-//! 4. `selection` lists the procedures that need a verdict.
-//! 5. `coverage` states what the runs must show for each changed statement.
-//! 6. `runs` executes both versions in one scenario, and compares their outputs.
-//! 7. `evidence` decides whether a difference is credible, and blames an edit.
-//! 8. `search` chooses scenarios until the changes are tested or the versions differ.
-//! 9. `verdict` sums up.
-//! 10. `account` checks that these steps have dealt with every changed line.
+//! 3. `selection` lists the procedures that need a verdict.
+//! 4. `coverage` states what the runs must show for each changed statement.
+//! 5. `runs` executes both versions in one scenario, and compares their outputs.
+//! 6. `evidence` decides whether a difference is credible, and blames an edit.
+//! 7. `search` chooses scenarios until the changes are tested or the versions differ.
+//! 8. `verdict` sums up.
+//! 9. `account` checks that these steps have dealt with every changed line.
 //!
 //! The steps share the `rules`, the `obstacle` that keeps a procedure from being compared, its `cause`, and some
 //! `wording`.
@@ -29,7 +27,6 @@ mod account;
 mod cause;
 mod changes;
 mod coverage;
-mod equality;
 mod evidence;
 mod obstacle;
 mod rules;
@@ -47,8 +44,7 @@ use std::path::PathBuf;
 use camfort_diagnostics::Finding;
 use camfort_diagnostics::counts::counted;
 use camfort_guard::ProgramComparison;
-use camfort_guard::pairing::ComparedUnit;
-use camfort_interpreter::execution::{Budget, Resource};
+use camfort_interpreter::execution::Budget;
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{Program, ProgramUnit};
 use camfort_project::workspace::Side::{New, Old};
@@ -61,52 +57,19 @@ use self::account::Auditor;
 pub use self::account::ChangeRecord;
 pub use self::cause::Cause;
 use self::changes::files::{Files, ForeignFiles};
-use self::changes::versions::{ProgramPair, Surroundings, with_internal_procedures};
+use self::changes::versions::{ProgramPair, Surroundings};
 pub use self::evidence::witness::DifferenceRecord;
-pub use self::rules::{RESULTS_DIFFER, RULES};
+pub use self::rules::RULES;
 use self::selection::ChangedProcedure;
-pub use self::selection::RunPolicy;
 use self::selection::dependents::{DependentSearch, Dependents};
 use self::selection::paths::PathSelection;
-use self::selection::stencils::Stencils;
 use self::verdict::judgement::judge;
-pub use self::verdict::stencils::Decision;
-use self::verdict::stencils::{Deciders, deciders, report_edited_weights};
 use self::verdict::unpaired;
 pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
 
-/// The number of steps for all procedures whose own statements changed, and the maximum for any one procedure.
-const EDITED_STEPS: u64 = 50_000_000;
-/// The number of further steps for their callers.
-const CALLER_STEPS: u64 = 10_000_000;
-/// The number of steps that a small procedure gets however many others have changed. A full search of a loop nest over
-/// three dimensions fits into it.
-const SMALL_PROCEDURE_STEPS: u64 = 5_000_000;
-/// The maximum number of executable statements in a small procedure.
-const MAX_SMALL_STATEMENTS: usize = 40;
-/// The memory of one run while procedures run in parallel.
-const PARALLEL_RUN_BYTES: usize = 100 << 20;
-
-/// The claim about a change that the comparison tests.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Claim {
-    /// All changes keep the results and the other effects, for all inputs.
-    SameResults,
-    /// The procedures that concern a stencil compute the same values, on a grid that is not empty and without NaN.
-    SameStencils,
-}
-
-impl Claim {
-    /// Returns whether the versions must also agree for negative sizes, on an empty grid, and after 0/0.
-    fn covers_degenerate_inputs(self) -> bool {
-        self == Claim::SameResults
-    }
-
-    /// Returns whether any change of a call refutes the claim. Otherwise only the values that are computed count.
-    fn covers_calls(self) -> bool {
-        self == Claim::SameResults
-    }
-}
+/// The steps for all runs of one procedure, and the memory for each. A procedure holds two runs at a time. The budget
+/// does not depend on the other changes, and so neither does the verdict.
+const BUDGET: Budget = Budget { steps: 20_000_000, bytes: 150 << 20 };
 
 /// The events that a progress bar shows.
 #[derive(Clone, Copy, Debug)]
@@ -135,7 +98,6 @@ pub struct ComparedResults {
     pub changes: Vec<ChangeRecord>,
 
     foreign_files: ForeignFiles,
-    deciders: BTreeMap<ComparedUnit, Deciders>,
 }
 
 impl ComparedResults {
@@ -147,11 +109,6 @@ impl ComparedResults {
         }
 
         findings
-    }
-
-    /// Returns the outcome of the runs for one of the [suspects](ResultComparer::suspects).
-    pub fn decision_on(&self, suspect: &ComparedUnit) -> Decision<'_> {
-        self.deciders.get(suspect).map_or(Decision::NotRun, |deciders| deciders.decision(&self.results))
     }
 
     /// Returns the line that counts the changed files in other languages, if there are any.
@@ -181,14 +138,10 @@ pub struct ResultComparer<'c> {
     pub projects: &'c dyn Fn() -> &'c [Project; 2],
     /// The changes of layouts, through which the elements of arrays are matched.
     pub comparison: &'c ProgramComparison,
-    /// The units in which the static comparison has found other reads, ranges or formulas.
-    pub suspects: &'c BTreeSet<ComparedUnit>,
-    /// The claim to test.
-    pub claim: Claim,
     /// The relations between inputs that the user has stated.
     pub assumptions: &'c [Assumption],
-    /// The procedures to run.
-    pub policy: RunPolicy,
+    /// Whether all procedures of the edited files are run, to test the runs themselves.
+    pub runs_unchanged: bool,
 }
 
 impl ResultComparer<'_> {
@@ -202,10 +155,8 @@ impl ResultComparer<'_> {
         let mut compared =
             if files.texts.is_empty() { ComparedResults::default() } else { self.compare_files(&files, progress)? };
         compared.foreign_files = files.foreign;
-        if self.claim == Claim::SameResults {
-            for directory in self.missing_submodules {
-                account::missing_submodule(directory).add_to(&mut compared.results);
-            }
+        for directory in self.missing_submodules {
+            account::missing_submodule(directory).add_to(&mut compared.results);
         }
         Ok(compared)
     }
@@ -218,38 +169,28 @@ impl ResultComparer<'_> {
         let driver = self.driver;
         let projects = (self.projects)();
         let primary = &projects.each_ref().map(Program::new);
-        let ResultComparer { versions, comparison, claim, .. } = *self;
-        let mut surroundings = driver.install(|| Surroundings::new(versions, primary, files, comparison, claim));
+        let ResultComparer { versions, comparison, .. } = *self;
+        let mut surroundings = driver.install(|| Surroundings::new(versions, primary, files, comparison));
         let search = DependentSearch { driver, projects, primary, surroundings: &surroundings, files };
         let dependents = &search.run(&Vec::from_iter(files.edited()));
         let selection = &PathSelection::new(&search, self.named, dependents.files());
         surroundings.changed_names = dependents.changed_names();
-        let stencils = (self.claim == Claim::SameStencils).then(|| Stencils::new(files, self.suspects));
 
         let programs = [primary].into_iter().chain(&dependents.further_programs);
-        let pairs = Vec::from_iter(programs.map(|programs| ProgramPair::new(programs, &surroundings)));
-        let mut procedures = self.changed_procedures(files, dependents, &pairs, selection);
-        procedures.retain(|procedure| stencils.as_ref().is_none_or(|stencils| stencils.selects(procedure)));
-        let procedures = &procedures;
+        let pairs = Vec::from_iter(programs.map(|programs| ProgramPair::new(programs, &surroundings, files)));
+        let procedures = &self.changed_procedures(files, dependents, &pairs, selection);
         let mut results = self.run_all(procedures, &surroundings, progress)?;
 
         verdict::acquit_cleared_procedures(&mut results);
         unpaired::require_callers(procedures, &mut results);
-        if let Some(stencils) = &stencils {
-            results.iter_mut().zip(procedures).for_each(|(result, procedure)| result.keep_other_values(procedure));
-            report_edited_weights(stencils, self.suspects, procedures, &mut results);
-        }
         // A merged finding stands for the code of all its procedures, so that is recorded first.
         verdict::add_changed_code(procedures, &dependents.facts, &mut results);
         verdict::merge_causes(procedures, files, &mut results);
         verdict::inherit_from_callees(procedures, &mut results);
-        let deciders = deciders(&pairs[0], files, self.suspects, &results);
 
         let readings = &dependents.readings(&pairs, files);
-        if stencils.is_none() {
-            let unpaired = unpaired::unpaired_results(&pairs[0], readings, &results);
-            results.extend(unpaired.into_iter().filter(|result| selection.has_path(&result.path)));
-        }
+        let unpaired = unpaired::unpaired_results(&pairs[0], readings, &results);
+        results.extend(unpaired.into_iter().filter(|result| selection.has_path(&result.path)));
 
         // The account comes last, because the class of a line depends on the final verdicts.
         let auditor = Auditor {
@@ -262,12 +203,9 @@ impl ResultComparer<'_> {
             procedures,
             results: &results,
         };
-        let (changes, untested) = match &stencils {
-            Some(stencils) => (Vec::new(), auditor.audit_weights(stencils)),
-            None => driver.install(|| auditor.audit()),
-        };
+        let (changes, untested) = driver.install(|| auditor.audit());
         untested.into_iter().for_each(|change| change.add_to(&mut results));
-        Ok(ComparedResults { results, changes, deciders, ..ComparedResults::default() })
+        Ok(ComparedResults { results, changes, ..ComparedResults::default() })
     }
 
     /// Returns the procedures that need a verdict. `pairs` has an entry for each build of the `dependents`.
@@ -278,12 +216,12 @@ impl ResultComparer<'_> {
         pairs: &'p [ProgramPair<'p>],
         selection: &PathSelection,
     ) -> Vec<ChangedProcedure<'p>> {
-        let policy = self.policy;
-        let pairs = if policy == RunPolicy::All { &pairs[..1] } else { pairs };
+        let runs_unchanged = self.runs_unchanged;
+        let pairs = if runs_unchanged { &pairs[..1] } else { pairs };
         let lists = self.driver.map(&Vec::from_iter(dependents.files()), |&index| {
             let builds = pairs.iter().zip(&dependents.builds).filter(|(_, build)| build.files.contains(&index));
             let pairs = Vec::from_iter(builds.map(|(pair, _)| pair));
-            let mut procedures = selection::changed_procedures(files, index, &pairs, policy);
+            let mut procedures = selection::changed_procedures(files, index, &pairs, runs_unchanged);
             procedures.retain(|procedure| selection.has_name(index, procedure.unit().name()));
             procedures
         });
@@ -303,8 +241,7 @@ impl ResultComparer<'_> {
         let indices = || (0..procedures.len()).filter(|&index| !procedures[index].has_new_arguments);
         let (edited, callers): (Vec<usize>, Vec<usize>) =
             indices().partition(|&index| procedures[index].has_changed_statements);
-        let mut steps = EDITED_STEPS;
-        self.run_some(procedures, &edited, &mut steps, &mut results, progress)?;
+        self.run_some(procedures, &edited, &mut results, progress)?;
 
         // If `step(dx)` becomes `step(rdx)`, it differs on equal arguments, but its callers may now pass `1/dx`.
         let callers_of = |callee: usize| {
@@ -330,8 +267,7 @@ impl ResultComparer<'_> {
                 results.insert(index, ProcedureResult::without_runs(&procedures[index]));
             }
         }
-        steps += CALLER_STEPS;
-        self.run_some(procedures, &doubtful_callers, &mut steps, &mut results, progress)?;
+        self.run_some(procedures, &doubtful_callers, &mut results, progress)?;
 
         let through_callers = Vec::from_iter(
             (0..procedures.len())
@@ -342,57 +278,29 @@ impl ResultComparer<'_> {
         Ok(results.into_values().collect())
     }
 
-    /// Runs some procedures in parallel, each with an equal share of the remaining `steps`. Those that need more are
-    /// then run again one by one, with the steps that the others have left and with more memory. The shares do not
-    /// depend on the number of threads.
+    /// Runs some procedures in parallel.
     fn run_some(
         &self,
         procedures: &[ChangedProcedure<'_>],
         indices: &[usize],
-        steps: &mut u64,
         results: &mut BTreeMap<usize, ProcedureResult>,
         progress: &mut dyn FnMut(ResultProgress),
     ) -> anyhow::Result<()> {
         progress(ResultProgress::Planned(indices.len()));
-        let share = |steps: u64, count: usize| EDITED_STEPS.min(steps / count.max(1) as u64);
-        let first_share = share(*steps, indices.len());
-        let first = |index: usize| budget(&procedures[index], first_share, PARALLEL_RUN_BYTES);
         let assumptions = self.assumptions;
-        let run = |&index: &usize| (index, judge(&procedures[index], assumptions, first(index)));
-        let error = self.driver.for_each(indices, run, |(index, result)| {
-            progress(ResultProgress::Finished);
-            result.map_or_else(ControlFlow::Break, |result| {
-                *steps = steps.saturating_sub(result.steps.min(first_share));
-                results.insert(index, result);
-                ControlFlow::Continue(())
-            })
-        });
-        if let Some(error) = error {
-            return Err(error);
-        }
-
-        let cut_short = Vec::from_iter(indices.iter().filter(|index| results[index].shortage.is_some()));
-        progress(ResultProgress::Planned(cut_short.len()));
-        for (position, &index) in cut_short.iter().copied().enumerate() {
-            let second = budget(&procedures[index], share(*steps, cut_short.len() - position), runs::MAX_RUN_BYTES);
-            // A second search starts from the beginning, so a slightly larger budget would mostly repeat the first.
-            if second.steps >= 2 * first(index).steps || results[&index].shortage == Some(Resource::Memory) {
-                let result = self.driver.install(|| judge(&procedures[index], assumptions, second))?;
-                *steps = steps.saturating_sub(result.steps);
-                results.insert(index, result);
-            }
-            progress(ResultProgress::Finished);
-        }
-        Ok(())
+        let error = self.driver.for_each(
+            indices,
+            |&index| (index, judge(&procedures[index], assumptions, BUDGET)),
+            |(index, result)| {
+                progress(ResultProgress::Finished);
+                result.map_or_else(ControlFlow::Break, |result| {
+                    results.insert(index, result);
+                    ControlFlow::Continue(())
+                })
+            },
+        );
+        error.map_or(Ok(()), Err)
     }
-}
-
-/// Returns the budget of a procedure, given its share of the steps.
-fn budget(procedure: &ChangedProcedure<'_>, share: u64, bytes: usize) -> Budget {
-    let unit = procedure.unit();
-    let statements = with_internal_procedures(unit).flat_map(ProgramUnit::statements);
-    let is_small = statements.filter(|&&id| unit.file.is_executable(id)).count() <= MAX_SMALL_STATEMENTS;
-    Budget { steps: if is_small { share.max(SMALL_PROCEDURE_STEPS) } else { share }, bytes }
 }
 
 /// Returns whether an edited callee has given other bits, or has no verdict yet. Its callers must then be run.

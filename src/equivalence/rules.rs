@@ -29,7 +29,7 @@ macro_rules! step {
 const OLD_LOOP: &str = step!("temp(i,j) - temp(i-1,j)");
 
 /// The rule G012.
-pub static RESULTS_DIFFER: Rule = Rule {
+pub(crate) static RESULTS_DIFFER: Rule = Rule {
     code: "G012",
     name: "results-differ",
     level: Level::Error,
@@ -42,8 +42,8 @@ value of a variable, or another default of a component, is reported without a ru
 **Why it matters.** A reversed condition, a lost floor or a recurrence that became a section changes no layout and no
 read, but changes the results.
 
-**Options.** Needs `--same-results` or `--same-stencils`. If the program never has the listed inputs, state their
-relation in the configuration: `[guard] assume = [\"nzm == nz - 1\"]`.",
+**Options.** Needs `--same-results`. If the program never has the listed inputs, state their relation in the
+configuration: `[guard] assume = [\"nzm == nz - 1\"]`.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(i,j) - abs(temp(i-1,j))") },
     good_example: Example::Versions { before: OLD_LOOP, after: step!("-temp(i-1,j) + temp(i,j)") },
     commands: &["guard"],
@@ -55,12 +55,13 @@ relation in the configuration: `[guard] assume = [\"nzm == nz - 1\"]`.",
 pub(crate) static EFFECTS_DIFFER: Rule = Rule {
     code: "G013",
     name: "effects-differ",
+    asks_for_review: true,
     explanation: "\
 **What it does.** Reports a changed procedure that assigns other elements than before, passes other values to a
-procedure that is not inlined, or reads, writes or stops differently.
+procedure that is not inlined, or reads, writes or stops differently. Other elements or bounds are an error. Other calls
+or output are a warning, with the exit status 3.
 
-**Why it matters.** A lost row is a slip, but a halo cell that is now zeroed or a new message may be harmless. The runs
-cannot tell these apart.
+**Why it matters.** A lost row is usually a slip. A new call or message may be harmless, but the runs cannot tell.
 
 **Options.** Needs `--same-results`. Accept a harmless difference with `--write-baseline`.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(i,j) - temp(i-1,j)", "  b(1,1) = 0\n") },
@@ -84,13 +85,15 @@ point. It marks the first expression whose bits differ.
 pub(crate) static RESULTS_NOT_COMPARED: Rule = Rule {
     code: "G015",
     name: "results-not-compared",
+    level: Level::Warning,
+    asks_for_review: true,
     explanation: "\
 **What it does.** Reports a changed procedure in which the runs found no credible difference, but were not a full
-test. It gives the reason: a missing module, a feature that the interpreter lacks, a change in which a slip would not
-have shown, a difference for inputs that the program may never have, a removed synchronisation, or an exhausted budget.
+test. It gives the reason: a missing module, a feature that the interpreter lacks, a change that had no effect on an
+output, a difference for inputs that the program may never have, a removed synchronisation, or an exhausted budget.
 It also reports any other changed line that nothing has tested, such as a binding, an attribute or a template.
 
-**Why it matters.** Such a procedure needs another test, or a careful reading.
+**Why it matters.** Such a procedure needs another test, or a careful reading, so the exit status is 3.
 
 **Options.** Needs `--same-results`. Once you have tested the procedure in another way, accept the finding with
 `--write-baseline`. To accept all such procedures, use `--ignore G015`.",

@@ -108,7 +108,7 @@ impl ProgramComparison {
 
     /// Returns the number of changed procedures whose reads, ranges and formulas were compared.
     pub fn changed_procedure_count(&self) -> usize {
-        self.footprints.iter().filter(|unit| unit.is_paired).count()
+        self.footprints.len()
     }
 
     /// Returns whether a name in [`Goal::Repair`] denotes an array that was compared.

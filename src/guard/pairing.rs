@@ -1,5 +1,4 @@
-//! The pairs of two versions: of their procedures, their variables, and the elements of their arrays; and the
-//! stencils of a file.
+//! The pairs of two versions: of their procedures, their variables, and the elements of their arrays.
 //!
 //! This is all that other comparisons need from `guard`. They get it from [`ProgramComparison::correspondence`] and
 //! [`ProgramComparison::element_maps`].
@@ -15,9 +14,7 @@
 pub use crate::align::correspondence::{
     Caller, Correspondence, PairRecord, Place, SharedName, UnitPair, Unpaired, VariablePair,
 };
-pub use crate::footprint::ComparedUnit;
 pub use crate::layout::elements::{ElementMap, ElementMaps, KeptDimension, Mapping, Resizing};
-pub use crate::record::footprints::stencils::{Weights, units_with_stencils};
 pub use crate::snapshot::affine::variable_of;
 pub use crate::snapshot::designators::last_name;
 pub use crate::snapshot::outline::{Designator, Lifetime, Step, path_of, text_of};

@@ -121,28 +121,29 @@ pub(crate) static UNEXPLAINED_USE_CHANGE: Rule = Rule {
 reads or writes a different element.
 
 **Why it matters.** In a refactoring, this is a mistake that changes the results. If the change is intended, make it
-in a separate commit.",
+in a separate commit.
+
+**Options.** `--same-results` withdraws the finding if its runs have tested the use, and give the same results.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i+1,j,1)") },
     good_example: UPDATED_LOOP,
     commands: &["guard"],
     ..Rule::DEFAULT
 };
 
-/// G004, which asks for a review of a use.
-pub static USE_NOT_COMPARED: Rule = Rule {
+pub(crate) static USE_NOT_COMPARED: Rule = Rule {
     code: "G004",
     name: "use-not-compared",
-    level: Level::Error,
+    level: Level::Warning,
+    asks_for_review: true,
     explanation: "\
 **What it does.** Reports a use that may depend on the old layout of its array, and cannot be compared with its old
 version. For example, the order or number of its elements matters, its index was edited elsewhere, or a library gets the
 array. It also reports each place that may be a use but cannot be resolved.
 
-**Why it matters.** The change is not known to be finished until someone has reviewed the use.
+**Why it matters.** The change is not known to be finished until someone has reviewed the use, so the exit status is 3.
 
 **Options.** Edit the use so that it can be compared, or review it and accept it with `--write-baseline`. The uses with
-one reason are merged for each array, changed width, or procedure without source; `--verbose` lists them all. With
-`--same-stencils`, this rule also reports an edited assignment or loop that no preprocessor configuration compiles.",
+one reason are merged for each array, changed width, or procedure without source; `--verbose` lists them all.",
     bad_example: Example::Versions {
         before: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  write (*,*) temp\n"),
         after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)", "", "  write (*,*) temp\n"),
@@ -253,22 +254,17 @@ macro_rules! sections {
     };
 }
 
-/// The rules that `--same-stencils` makes errors.
-pub const STENCIL_RULES: &[&Rule] = &[&READS_CHANGED, &RANGE_CHANGED, &FORMULA_CHANGED];
-
 pub(crate) static READS_CHANGED: Rule = Rule {
     code: "G008",
     name: "reads-changed",
     level: Level::Note,
     explanation: "\
 **What it does.** Reports an assignment, a condition or a CALL that reads an array at other offsets than in the base
-version, or reads another array in its place. Reads through scalars, associate names and functions count. With
-`--same-stencils`, it also reports a stencil that has no counterpart in the other version.
+version, or reads another array in its place. Reads through scalars, associate names and functions count.
 
 **Why it matters.** The change may be intended. In a refactoring it is usually a slip, and hard to see in the diff.
 
-**Options.** This note is shown by default. With `--same-stencils` it is an error, unless runs of both versions
-clear it or show a counterexample. `--write-baseline` accepts an intended change.",
+**Options.** This note is shown by default. `--same-results` omits it in a procedure that gives the same results.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "temp(i,j) - temp(i,j-1)") },
     good_example: Example::Versions { before: OLD_LOOP, after: sections!(":") },
     commands: &["guard"],
@@ -287,27 +283,23 @@ new local array that is written for a smaller range than is read.
 **Why it matters.** When loops are fused, split or ported, a statement easily gets the range of its neighbour. It then
 misses a row, or overwrites a boundary.
 
-**Options.** This note is shown by default. With `--same-stencils` it is an error, unless runs of both versions
-clear it or show a counterexample. `--write-baseline` accepts an intended change.",
+**Options.** This note is shown by default. `--same-results` omits it in a procedure that gives the same results.",
     bad_example: Example::Versions { before: OLD_LOOP, after: sections!("1:nx") },
     ..READS_CHANGED
 };
 
-/// The rule G010.
-pub static FORMULA_CHANGED: Rule = Rule {
+pub(crate) static FORMULA_CHANGED: Rule = Rule {
     code: "G010",
     name: "formula-changed",
     explanation: "\
 **What it does.** Reports a statement that reads a neighbour, and computes another function of the same elements than
 in the base version. It names the sign, number or scalar that differs, and the old and the new operator if there are
-any. Order, factoring and temporaries do not count, nor does rounding. The rule needs no specification. With
-`--same-stencils`, it also reports an edited weight in a set-up routine that could not be run.
+any. Order, factoring and temporaries do not count, nor does rounding. The rule needs no specification.
 
 **Why it matters.** A sign or a factor is easily lost when a formula is rearranged or ported, and the result still looks
 plausible.
 
-**Options.** This note is shown by default. With `--same-stencils` it is an error, unless runs of both versions
-clear it or show a counterexample. `--write-baseline` accepts an intended change.",
+**Options.** This note is shown by default. `--same-results` omits it in a procedure that gives the same results.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "temp(i,j) + temp(i-1,j)") },
     ..READS_CHANGED
 };

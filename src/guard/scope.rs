@@ -130,7 +130,6 @@ impl Scope {
             groups,
             causes: _,
             footprints,
-            unpaired_stencils,
             origins: _,
             comments,
             syntax_errors,
@@ -139,8 +138,6 @@ impl Scope {
         syntax_errors.retain(is_in_named_file);
         footprints.retain(is_in_named_file);
         unused_suppressions.retain(is_in_named_file);
-        let was_named = |finding: &Finding| self.named.old.files.iter().any(|file| file.path == finding.location.path);
-        unpaired_stencils.retain(|finding| is_in_named_file(finding) || was_named(finding));
         comparison.footprints.retain(|unit| unit.changes.iter().all(|change| is_named(&change.location.path)));
         if !has_named_cause {
             comparison.arrays.retain(|array| array.uses.iter().any(|array_use| is_named(&array_use.location.path)));

@@ -284,18 +284,20 @@ pub struct Execution {
     pub operands: FxHashMap<ExpressionId, Evaluation>,
     /// For each watched statement, a hash of the exact values that it assigned and of its decisions, in their order.
     pub digests: FxHashMap<Site, u64>,
-    /// A hash for each comparison of reals, made of the exact difference between its operands.
-    pub comparisons: FxHashSet<u64>,
+    /// The pairs of statements of which the second has assigned an element that the first had assigned.
+    pub overwrites: FxHashSet<[Site; 2]>,
+    /// The comparisons of reals, each as a hash of the exact difference between its operands, with their origins.
+    pub comparisons: Vec<(u64, [Trace; 2])>,
+    /// The hashes of the exact reals that were truncated, as by INT or MOD.
+    pub truncations: FxHashSet<u64>,
     /// The first thing that the run did which is harmless here, but need not be in a compiled program.
     pub hazard: Option<Hazard>,
-    /// The hash of the outcomes of all forced comparisons.
-    pub forced_outcomes: u64,
     /// The latest statement whose condition was not a constant, with the outcome.
     pub last_decision: Option<(Site, bool)>,
     /// The [`Element::unshared`] hashes of all variables that the run used.
     pub unshared: Vec<u64>,
-    /// A hash of the outputs that the other version's arrays lack. They are not among the `outputs`.
-    pub surplus_digest: u64,
+    /// The origins of the outputs that the other version's arrays lack. They are not among the `outputs`.
+    pub surplus: Vec<Trace>,
     /// An array of which the run used a [slice](Surplus::Slice) that the other version lacks.
     pub sliced_array: Option<Rc<str>>,
     /// The kinds whose values are not known, as they are written.

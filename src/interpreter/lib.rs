@@ -12,7 +12,7 @@
 //!    floating-point value and its exact value.
 //! 3. [`trace`]: the graph of the operations and statements that led to each value.
 //! 4. [`inputs`]: invents the inputs of a procedure, and learns from each run which sizes are valid.
-//! 5. [`probe`]: watches operands, and makes deliberate slips in them.
+//! 5. [`probe`]: watches operands and statements.
 //! 6. [`execution`]: the result of a run.
 //! 7. `machine`: the language. It leaves everything else to a *world*.
 //! 8. `trial`: the world of one procedure on invented inputs. `whole_program` is the world of a complete program.

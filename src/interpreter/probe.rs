@@ -1,7 +1,7 @@
-//! Probes: the operands and statements that a run watches, and the deliberate slips that it can make in them.
+//! Probes: the operands and statements that a run watches.
 //!
-//! Two runs that agree say nothing about an operand that had no effect in them. So a run records how each watched
-//! operand was evaluated, and can be repeated with a slip in that operand to see whether the slip shows.
+//! Two runs that agree say nothing about an operand that had no effect in them. So each evaluation of a watched operand
+//! is a node of the [dependence graph](crate::trace), which shows whether the value has reached an output.
 
 use camfort_syntax::Expression;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -29,8 +29,8 @@ pub enum OperandRole {
     Clause,
     /// An argument of ABS or SIGN. Its two cases are negative (true) and not negative.
     Signed,
-    /// A bound or the step of a loop, with the least change that always makes the loop shorter.
-    Bound(i64),
+    /// A bound or the step of a loop. It has an effect only through the first or the last iteration.
+    Bound,
     /// An actual argument, a target or a selector, which other statements may change.
     Reference,
 }
@@ -59,23 +59,6 @@ pub struct Probes {
     pub operands: FxHashMap<ExpressionId, Probe>,
     /// The statements, for [`Execution::digests`](crate::Execution::digests).
     pub statements: FxHashSet<Site>,
-}
-
-/// A deliberate mistake in one run.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Slip {
-    /// A statement is not executed, nor is the construct that it opens.
-    Omission(Site),
-    /// A watched operand has another value, and an argument is replaced by a copy with other values.
-    Operand {
-        /// The operand.
-        id: ExpressionId,
-        /// The [case](OperandRole::cases) in which the value changes.
-        case: bool,
-        /// The change of an integer, and of a real in quarters of its value. With 0, only the exact value of a real
-        /// changes, so that all true comparisons keep their outcomes.
-        step: i64,
-    },
 }
 
 /// The evaluations of one watched operand in a run.

@@ -38,6 +38,20 @@ pub struct Sample {
     pub(crate) is_element: bool,
 }
 
+/// The ways in which a value may affect a result, the weakest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub enum Effect {
+    /// Nothing has used the value.
+    #[default]
+    None,
+    /// The value was used in vain. It was multiplied by zero, was outweighed, or decided a branch without any effect.
+    Hidden,
+    /// The value passes through an integer, a subscript or a branch, so a similar one may give the same result.
+    Discrete,
+    /// Any other value would have given another result.
+    Exact,
+}
+
 /// The meaning of a node.
 #[derive(Clone, Copy, Debug)]
 pub enum Step {
@@ -53,11 +67,17 @@ pub enum Step {
     Comparison(f64),
     /// The assignment of a real or complex value to one element, and whether the element had another value before.
     RealStore(Site, Fingerprint, bool),
-    /// A value that a mask selected. The second operand is the mask.
+    /// Like [`Step::RealStore`], for a value of any other type.
+    Store(Site, bool),
+    /// A value that a mask or a subscript selected. The second operand is the mask or the subscript.
     Selection,
-    /// An evaluation of a watched real operand, with its [case](crate::probe::OperandRole::cases).
+    /// A value that another has outweighed, such as the losing operand of MAX or a factor of an integer 0.
+    Outweighed,
+    /// Two arguments of a call that is not inlined. Its results are a hash of their values.
+    Arguments,
+    /// An evaluation of a watched operand, with its [case](crate::probe::OperandRole::cases).
     Operand(ExpressionId, bool),
-    /// Any other execution of a statement: an assignment, a condition, a loop, an allocation or an inlined call.
+    /// Any other execution of a statement: a condition, a loop, an allocation or an inlined call.
     Statement(Site),
     /// A call that is not inlined, with its index into [`Execution::calls`](crate::Execution::calls).
     Call(Site, u32),
@@ -67,23 +87,35 @@ impl Step {
     /// Returns the statement that this step executes, if it is one.
     pub fn site(&self) -> Option<Site> {
         match *self {
-            Step::RealStore(site, ..) | Step::Statement(site) | Step::Call(site, _) => Some(site),
+            Step::RealStore(site, ..) | Step::Store(site, _) | Step::Statement(site) | Step::Call(site, _) => {
+                Some(site)
+            }
             Step::Join
             | Step::Input(_)
             | Step::Real(_)
             | Step::Comparison(_)
             | Step::Operation(..)
             | Step::Selection
+            | Step::Outweighed
+            | Step::Arguments
             | Step::Operand(..) => None,
         }
     }
 
-    /// Returns for each operand whether the value of this step certainly changes with it.
-    fn sensitivity(&self) -> [bool; 2] {
+    /// Returns the effect of each operand on the value of this step.
+    fn effects(&self) -> [Effect; 2] {
         match *self {
-            Step::Operation(_, _, slopes) => slopes.map(|slope| slope.0 != 0.0),
-            Step::Real(_) | Step::RealStore(..) | Step::Selection | Step::Operand(..) => [true, false],
-            Step::Join | Step::Input(_) | Step::Statement(_) | Step::Comparison(_) | Step::Call(..) => [false; 2],
+            Step::Operation(_, _, slopes) => {
+                slopes.map(|slope| if slope.0 == 0.0 { Effect::Hidden } else { Effect::Exact })
+            }
+            Step::Arguments => [Effect::Exact; 2],
+            Step::Real(_) | Step::RealStore(..) | Step::Selection | Step::Operand(..) | Step::Call(..) => {
+                [Effect::Exact, Effect::Discrete]
+            }
+            Step::Join | Step::Input(_) | Step::Store(..) | Step::Statement(_) | Step::Comparison(_) => {
+                [Effect::Discrete; 2]
+            }
+            Step::Outweighed => [Effect::Hidden; 2],
         }
     }
 }
@@ -117,9 +149,23 @@ impl Traces {
         }
     }
 
-    /// Returns the origin of a value that a mask selected.
+    /// Returns the origin of a value that a mask or a subscript selected.
     pub(crate) fn select(&mut self, value: Trace, mask: Trace) -> Trace {
         if mask == Trace::NONE { value } else { self.add(Step::Selection, [value, mask]) }
+    }
+
+    /// Returns the assignment of a real constant from which a value was read, or else [`Trace::NONE`].
+    pub(crate) fn constant_store(&self, value: Trace) -> Trace {
+        match *self.node(value) {
+            (Step::Operand(..), [inner, _]) => self.constant_store(inner),
+            (Step::RealStore(..), [Trace::NONE, _]) => value,
+            _ => Trace::NONE,
+        }
+    }
+
+    /// Returns the origin of a value that another has outweighed.
+    pub(crate) fn outweigh(&mut self, value: Trace) -> Trace {
+        if self.is_constant(value) { Trace::NONE } else { self.add(Step::Outweighed, [value, Trace::NONE]) }
     }
 
     /// Returns the origin of a value that depends on reals, but keeps its value when these change a little.
@@ -174,7 +220,7 @@ impl Traces {
             let Some(trace) = pending.pop() else { return true };
             match *self.node(trace) {
                 (Step::Input(_) | Step::Call(..), _) => return false,
-                (Step::RealStore(..) | Step::Statement(_), [value, _]) => {
+                (Step::RealStore(..) | Step::Store(..) | Step::Statement(_) | Step::Selection, [value, _]) => {
                     if value != Trace::NONE {
                         pending.push(value);
                     }
@@ -200,6 +246,11 @@ impl Traces {
         self.nodes.iter().map(|(step, _)| step)
     }
 
+    /// Returns the executions of statements, the oldest first.
+    pub fn executions(&self) -> impl Iterator<Item = (Trace, Site)> {
+        self.steps().zip(0..).filter_map(|(step, index)| Some((Trace(index), step.site()?)))
+    }
+
     /// Returns the backward slice of some values: all nodes on which they depend, the oldest first.
     pub fn slice(&self, roots: impl IntoIterator<Item = Trace>) -> Vec<Trace> {
         self.slice_until(roots, &|_| false)
@@ -207,30 +258,36 @@ impl Traces {
 
     /// Returns a backward slice that does not continue through the steps that `is_end` accepts.
     pub fn slice_until(&self, roots: impl IntoIterator<Item = Trace>, is_end: &dyn Fn(&Step) -> bool) -> Vec<Trace> {
-        self.sweep(roots, &|step| (!is_end(step)).then_some([true; 2]))
-    }
-
-    /// Returns the part of the backward slice of some reals in which any other value would have changed one of them.
-    /// It omits the operands of comparisons, and values that were multiplied by zero or truncated.
-    pub fn sensitive_slice(&self, roots: impl IntoIterator<Item = Trace>) -> Vec<Trace> {
-        self.sweep(roots, &|step| Some(step.sensitivity()))
-    }
-
-    /// Collects nodes backwards. `edges` returns the operands of a step to follow, or `None` to omit the step.
-    fn sweep(&self, roots: impl IntoIterator<Item = Trace>, edges: &dyn Fn(&Step) -> Option<[bool; 2]>) -> Vec<Trace> {
         let mut is_needed = vec![false; self.nodes.len()];
         roots.into_iter().for_each(|root| is_needed[root.0 as usize] = true);
         let mut slice = Vec::new();
         for (index, (step, operands)) in self.nodes.iter().enumerate().skip(1).rev() {
-            if is_needed[index]
-                && let Some(edges) = edges(step)
-            {
-                operands.iter().zip(edges).for_each(|(operand, edge)| is_needed[operand.0 as usize] |= edge);
+            if is_needed[index] && !is_end(step) {
+                operands.iter().for_each(|operand| is_needed[operand.0 as usize] = true);
                 slice.push(Trace(index as u32));
             }
         }
         slice.reverse();
         slice
+    }
+
+    /// Returns the steps that have any effect, each with its strongest effect on one of the `results`. The effect of a
+    /// path through the graph is that of its weakest edge.
+    pub fn effects(&self, results: impl IntoIterator<Item = Trace>) -> impl Iterator<Item = (&Step, Effect)> {
+        let mut effects = vec![Effect::None; self.nodes.len()];
+        results.into_iter().for_each(|result| effects[result.0 as usize] = Effect::Exact);
+        self.nodes.iter().enumerate().skip(1).rev().filter_map(move |(index, (step, operands))| {
+            let is_use = matches!(step, Step::Comparison(_) | Step::Outweighed | Step::Statement(_) | Step::Call(..));
+            let effect = effects[index].max(if is_use { Effect::Hidden } else { Effect::None });
+            if effect == Effect::None {
+                return None;
+            }
+            for (operand, edge) in operands.iter().zip(step.effects()) {
+                let known = &mut effects[operand.0 as usize];
+                *known = effect.min(edge).max(*known);
+            }
+            Some((step, effect))
+        })
     }
 
     /// Returns the inputs among the `limit` nodes on which a value depends most directly, the nearest first.

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Severity};
-use camfort_guard::{GuardOptions, compare_layouts, open_base};
+use camfort_guard::{compare_layouts, open_base};
 use camfort_project::workspace::{Driver, SourceOptions};
 
 use super::settings::GuardSettings;
@@ -33,9 +33,8 @@ impl ProjectComparison<'_> {
         let mut versions =
             open_base(self.base, self.roots, self.paths.to_vec(), None, (options, &|_| options.clone()), exclusions)?;
         versions.replace_fragments(self.driver, None);
-        let guard_options = GuardOptions { rules: *rules, ..GuardOptions::default() };
         let mut findings = Vec::new();
-        for group in compare_layouts(self.driver, &versions, guard_options) {
+        for group in compare_layouts(self.driver, &versions, *rules) {
             if !group.is_harmless {
                 findings.extend(group.heading);
             }

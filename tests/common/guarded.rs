@@ -28,6 +28,18 @@ pub fn guard(folder: &Folder, options: &[&str]) -> Ran {
     folder.run_in("new", &[&["guard", "--base", "../old"], options].concat())
 }
 
+/// Returns whether a line in the concise format is an error, or a warning that needs a review.
+pub fn is_error_or_review(line: &str) -> bool {
+    line.contains(" error: ")
+        || ["G004", "G013", "G015"].iter().any(|code| line.contains(&format!(" {code} warning: ")))
+}
+
+/// Returns the exit status that some findings in the concise format require.
+pub fn status_of(findings: &str) -> i32 {
+    let status = |line: &str| if line.contains(" error: ") { 1 } else { 3 };
+    findings.lines().filter(|line| is_error_or_review(line)).map(status).min().unwrap_or(0)
+}
+
 /// Returns the worst verdict in a JSON document.
 pub fn verdict(document: &Value) -> &str {
     let verdicts = Vec::from_iter(document["results"].as_array().unwrap().iter().map(|result| &result["verdict"]));

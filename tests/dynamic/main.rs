@@ -26,7 +26,7 @@ fn main() -> ExitCode {
     let groups = [
         front_end::trials(),
         guard::changes::trials(),
-        guard::normal_form::trials(),
+        guard::clean_ups::trials(),
         guard::same_results::trials(),
         infer::trials(),
         inputs::trials(),

@@ -96,11 +96,11 @@ const TERMS: &[(&[&str], &str)] = &[
         "`guard` takes an old and a new name for the same procedure or variable. Read these pairs, because a wrong \
         variable can look like a renamed one. In `shapes`, a check is assumed if it became a precondition."),
     (&["same", "same results", "bit for bit", "bitwise", "invented input"],
-        "Both versions of a procedure have the same normal form, or gave the same bits in every run on invented \
-        inputs. The runs are a test, and not a proof."),
+        "Both versions of a procedure gave the same bits in every run on invented inputs, or their statements have \
+        the same normal forms. The runs are a test, and not a proof."),
     (&["normal form"],
-        "A procedure with its constants folded, its operands ordered, its jumps as a graph, and its dead code, \
-        temporaries and helpers removed. Versions with the same normal form give the same bits, and need no run."),
+        "A statement with its constants folded and its operands ordered. Statements with the same normal form give the \
+        same bits, and need no run."),
     (&["excerpt"],
         "The statements around an edit. `--same-results` runs them from invented values, if the whole procedure is \
         too long or its runs do not test the edit."),

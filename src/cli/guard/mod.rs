@@ -19,11 +19,9 @@ use anyhow::{Context, bail};
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_diagnostics::render::quotation::printable;
-use camfort_diagnostics::{Contents, Level, Rule, Severity};
-use camfort_equivalence::{ComparedResults, RESULTS_DIFFER};
-use camfort_guard::{
-    Goal, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, STENCIL_RULES, Scope,
-};
+use camfort_diagnostics::{Contents, Severity};
+use camfort_equivalence::ComparedResults;
+use camfort_guard::{Goal, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, Scope};
 use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
 use camfort_project::workspace::revision::{self, CloneGaps, Revision};
 use camfort_project::workspace::{Driver, Side, SourceOptions, SummaryCache};
@@ -49,12 +47,12 @@ Examples:
   camfort-rs guard                          compare with the last commit
   camfort-rs guard --staged                 check the next commit, as a hook does
   camfort-rs guard --base main src/         show changed reads and ranges, and stale uses
-  camfort-rs guard --base main --same-stencils
-                                            fail if a stencil changed: the gate for a refactoring
-  camfort-rs guard --base main --same-stencils --write-baseline
-                                            accept the changes that were intended
   camfort-rs guard --base main --same-results
-                                            fail unless all results keep every bit
+                                            the gate for a refactoring: all results must keep every bit
+  camfort-rs guard --base main --same-results=algebraic
+                                            the same, but rounding may change
+  camfort-rs guard --base main --same-results --write-baseline
+                                            accept the changes that were intended or reviewed
   camfort-rs guard --base ../v1.2 .         compare with another directory
   camfort-rs guard --base main --fix src/   update the specifications to the new layouts
   camfort-rs guard --base main --diff --fix-code
@@ -62,8 +60,8 @@ Examples:
   camfort-rs guard --fix --fix-code --keep buffer
                                             repair them, and let the change stop at one array
 
-Exit status: 0 no error found, 1 an error such as a stale use, 2 the run itself failed.
-With --same-results, any change that differs or is not compared is an error.";
+Exit status: 0 everything is accounted for, 1 something is wrong or different, 2 the run itself failed,
+3 no error, but something needs a review.";
 
 /// Arguments of `guard`.
 #[derive(Args, Debug)]
@@ -79,18 +77,12 @@ pub(super) struct GuardArguments {
     /// Compare the files that are staged in git, and not those in the work tree
     #[arg(long, conflicts_with_all = ["fix", "write_baseline"])]
     pub staged: bool,
-    /// Fail if a stencil assigns other values in exact arithmetic, or has changed and the runs cannot clear it
-    #[arg(long)]
-    same_stencils: bool,
     /// Fail unless every changed procedure gives the same results, bit for bit, when it is run on invented inputs
     #[arg(long, value_name = "HOW", num_args = 0..=1, require_equals = true, default_missing_value = "bitwise")]
     same_results: Option<Sameness>,
     /// Also run the unchanged procedures of the edited files, to test the comparison itself
     #[arg(long, requires = "same_results", hide = true)]
     debug_unchanged: bool,
-    /// Also run the changed procedures that could be proved equal, to test the runs
-    #[arg(long, requires = "same_results", hide = true)]
-    debug_without_proofs: bool,
     /// Apply fixes; by default, only update specification comments to the new layouts
     #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub fix: bool,
@@ -135,14 +127,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     }
     arguments.paths.iter().try_for_each(|path| refuse_option_value(path))?;
     if arguments.same_results.is_some() {
-        refuse_partial_selection("--same-results", camfort_equivalence::RULES, &arguments.output_options)?;
-    }
-    if arguments.same_stencils {
-        refuse_partial_selection(
-            "--same-stencils",
-            &[STENCIL_RULES, &[&RESULTS_DIFFER]].concat(),
-            &arguments.output_options,
-        )?;
+        refuse_partial_selection(&arguments.output_options)?;
     }
 
     let options = &arguments.output_options;
@@ -157,9 +142,6 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     };
     let mut settings = Settings::load_from(current.as_ref(), &named_paths, flags.clone(), config)?;
     let cache = if paths.no_cache { RunCache::default() } else { RunCache::open(&settings) };
-    if arguments.same_stencils {
-        STENCIL_RULES.iter().for_each(|rule| settings.stencils.levels.set(rule, Level::Error));
-    }
     if base.is_dir() {
         refuse_escaping_links(base).with_context(|| format!("cannot read '{}'", base.display()))?;
         settings.source.roots = settings.source.roots.with_directory(base);
@@ -252,13 +234,14 @@ fn refuse_option_value(path: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Fails if `--select` would turn off one of the `rules` of an option that `--ignore` does not name.
-fn refuse_partial_selection(option: &str, rules: &[&'static Rule], options: &OutputArguments) -> anyhow::Result<()> {
+/// Fails if `--select` would turn off a rule of `--same-results` that `--ignore` does not name.
+fn refuse_partial_selection(options: &OutputArguments) -> anyhow::Result<()> {
     let ignored = Vec::from_iter(options.ignore.iter().flat_map(|selector| RULES.select(selector)));
-    let omitted = run::unselected_rules(rules, options).into_iter().filter(|rule| !ignored.contains(rule));
+    let omitted =
+        run::unselected_rules(camfort_equivalence::RULES, options).into_iter().filter(|rule| !ignored.contains(rule));
     let codes = Vec::from_iter(omitted.map(|rule| rule.code)).join(",");
     if !options.select.is_empty() && !codes.is_empty() {
-        bail!("--select leaves out rules of {option}: add {codes} to it, or pass `--ignore {codes}`");
+        bail!("--select leaves out rules of --same-results: add {codes} to it, or pass `--ignore {codes}`");
     }
     Ok(())
 }
@@ -278,8 +261,7 @@ struct GuardRun<'a> {
 impl GuardRun<'_> {
     /// Compares the versions, applies the requested fixes, and reports the findings.
     fn compare(mut self, has_unreadable_file: bool, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-        let GuardArguments { diff, fix, fix_code, same_stencils, same_results, ref output_options, .. } =
-            *self.arguments;
+        let GuardArguments { diff, fix, fix_code, same_results, ref output_options, .. } = *self.arguments;
         let destination = Destination::for_fixes(diff, fix, self.settings.format);
         let output_settings = OutputSettings::new(output_options, &self.settings, Contents::Findings, destination)?;
         // The repairs stay in memory until the comments have been updated for the repaired code.
@@ -312,23 +294,20 @@ impl GuardRun<'_> {
         if !output_options.verbose {
             outcome.causes.merge(&mut outcome.groups);
         }
-        let needs_review = outcome.needs_review();
         let source = &self.scope.named.new.options;
         let counts = report::print_findings(outcome, results, &output_settings, source, terminal)?;
         let error_count = counts.count_with_severity(Severity::Error);
-        if let Some(summary) = closing_lines.last_mut()
-            && error_count > 0
-        {
-            *summary = joined_clauses([summary.clone(), counted(error_count, "error")]);
+        if let Some(summary) = closing_lines.last_mut() {
+            let errors = (error_count > 0).then(|| counted(error_count, "error"));
+            let reviews = (counts.reviews > 0).then(|| format!("{} to review", counted(counts.reviews, "warning")));
+            *summary = joined_clauses([summary.clone()].into_iter().chain(errors).chain(reviews));
         }
         closing_lines.push(accepted);
         let option = if self.arguments.staged { " in place of --staged" } else { "" };
-        if (same_stencils || same_results.is_some()) && error_count > 0 {
+        if same_results.is_some() && error_count > 0 {
             closing_lines.push(format!("to accept these findings, repeat the command with --write-baseline{option}"));
-        } else if needs_review {
-            closing_lines.push(format!(
-                "review the uses that were not compared, and then accept them with --write-baseline{option}"
-            ));
+        } else if error_count == 0 && counts.reviews > 0 {
+            closing_lines.push(format!("review these warnings, and then accept them with --write-baseline{option}"));
         }
         closing_lines.retain(|line| !line.is_empty());
         if !output_options.quiet {
@@ -340,7 +319,7 @@ impl GuardRun<'_> {
 
         // With `--diff`, the stale uses are not listed but are still in the files.
         Ok(match run::exit_status(is_incomplete, &counts, &self.settings.exit) {
-            Exit::Clean if has_pending_repairs && !self.settings.exit.exit_zero => Exit::Findings,
+            Exit::Clean | Exit::Review if has_pending_repairs && !self.settings.exit.exit_zero => Exit::Findings,
             exit => exit,
         })
     }
@@ -364,10 +343,9 @@ impl GuardRun<'_> {
             Side::Old => self.progress.show_count("reading the old files", done, total),
             Side::New => self.progress.show_count("reading the new files", done, total),
         };
-        let options = GuardOptions { rules: RULES, is_stencil_gate: self.arguments.same_stencils };
         let mut recordings = ProgramRecorder {
             driver,
-            options,
+            rules: RULES,
             reach: self.scope.reach,
             wanted_words: &self.scope.wanted_words,
             word_cache: &self.scope.word_cache,
@@ -474,7 +452,7 @@ impl GuardRun<'_> {
         let mut clauses = Vec::new();
         let results = result_outcome.map(|outcome| &outcome.compared);
         if let Some(outcome) = result_outcome {
-            clauses.push(camfort_equivalence::closing_text(outcome.claim, &outcome.compared.results));
+            clauses.push(camfort_equivalence::closing_text(&outcome.compared.results));
         } else if comparison.changed_procedure_count() > 0 {
             let changed = counted(comparison.changed_procedure_count(), "procedure");
             clauses.push(format!("{changed} changed, and only the stencils were compared"));

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Location, Severity, sort_findings};
 use camfort_guard::pairing::last_name;
-use camfort_guard::{GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope, USE_NOT_COMPARED, add_places};
+use camfort_guard::{GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope, add_places};
 use camfort_lint_rules::Family;
 use camfort_lint_rules::undefined::{ELEMENTS_NOT_DEFINED, NOT_ALLOCATED, Undefined};
 use camfort_linter::ArrayRules;
@@ -232,7 +232,7 @@ fn is_wanted(finding: &Finding) -> bool {
 
 /// Returns whether a finding only asks for a review of a use, so that it may be accepted.
 fn is_review(finding: &Finding) -> bool {
-    finding.rule == &USE_NOT_COMPARED
+    finding.rule.asks_for_review
 }
 
 /// Removes the reviews of the uses that an error proves wrong. The error gets the reason and the evidence of the first.

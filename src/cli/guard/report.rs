@@ -41,8 +41,7 @@ pub(super) fn print_findings(
         }
     }
 
-    let (compared, result_findings) =
-        results.map(|results| ((results.claim, results.compared), results.findings)).unzip();
+    let (compared, result_findings) = results.map(|results| (results.compared, results.findings)).unzip();
     let findings = [outcome.footprints, result_findings.unwrap_or_default()].concat();
     let mut text = printer.report(&with_notes, findings, &mut document)?;
     text.push_str(&printer.report(output, [outcome.comments, outcome.unused_suppressions].concat(), &mut document)?);
@@ -50,10 +49,10 @@ pub(super) fn print_findings(
     if !pairs.is_empty() {
         text.push_str(&document.add_list("pair", &pairs));
     }
-    if let Some((claim, ComparedResults { results, changes, .. })) = &compared {
+    if let Some(ComparedResults { results, changes, .. }) = &compared {
         text.push_str(&document.add_list("change", changes));
         text.push_str(&document.add_list("result", &Vec::from_iter(results.iter().map(ProcedureResult::record))));
-        document.set_closing(&camfort_equivalence::closing_text(*claim, results));
+        document.set_closing(&camfort_equivalence::closing_text(results));
     }
     output_settings.print(&text, terminal)?;
     document.print_tail(|text| output_settings.print(text, terminal))?;

@@ -1,14 +1,12 @@
-//! `--same-results` and `--same-stencils`: compares the results of the changed procedures, and reconciles them with the
-//! static findings.
+//! `--same-results`: compares the results of the changed procedures, and reconciles them with the static findings.
 
 use std::cell::LazyCell;
 use std::path::Path;
 
 use camfort_diagnostics::{Finding, sort_findings};
-use camfort_equivalence::{
-    Cause, Claim, ComparedResults, Decision, RESULTS_DIFFER, ResultComparer, ResultProgress, RunPolicy, Verdict,
-};
-use camfort_guard::{EquivalentProcedure, GuardOutcome, RecordedVersions, Ruling};
+use camfort_equivalence::{Cause, ComparedResults, ResultComparer, ResultProgress, Verdict};
+use camfort_guard::{EquivalentProcedure, GuardOutcome, RecordedVersions};
+use camfort_project::workspace::program::SourceFile;
 use clap::ValueEnum;
 
 use super::{GuardRun, directives};
@@ -26,7 +24,6 @@ pub(super) enum Sameness {
 
 /// The outcome of the runs.
 pub(super) struct ResultOutcome {
-    pub(super) claim: Claim,
     pub(super) compared: ComparedResults,
     /// The differences, the untested changes, and the new races and undefined values.
     pub(super) findings: Vec<Finding>,
@@ -40,10 +37,9 @@ impl GuardRun<'_> {
         recordings: &RecordedVersions,
         outcome: &mut GuardOutcome,
     ) -> anyhow::Result<Option<ResultOutcome>> {
-        let (claim, accepted) = match self.arguments.same_results {
-            Some(Sameness::Bitwise) => (Claim::SameResults, Verdict::Same),
-            Some(Sameness::Algebraic) => (Claim::SameResults, Verdict::SameUpToRounding),
-            None if self.arguments.same_stencils => (Claim::SameStencils, Verdict::SameUpToRounding),
+        let accepted = match self.arguments.same_results {
+            Some(Sameness::Bitwise) => Verdict::Same,
+            Some(Sameness::Algebraic) => Verdict::SameUpToRounding,
             None => return Ok(None),
         };
         let versions = &self.scope.named;
@@ -61,20 +57,14 @@ impl GuardRun<'_> {
             word_cache: &self.scope.word_cache,
             projects: &|| &projects,
             comparison: &outcome.comparison,
-            suspects: &outcome.suspects(),
-            claim,
             assumptions: &self.settings.assumptions()?,
-            policy: match (self.arguments.debug_unchanged, self.arguments.debug_without_proofs) {
-                (true, _) => RunPolicy::All,
-                (false, true) => RunPolicy::Changed,
-                (false, false) => RunPolicy::Unproved,
-            },
+            runs_unchanged: self.arguments.debug_unchanged,
         };
         let mut compared = run_procedures(&comparer, &self.progress)?;
 
         let levels = &self.settings.stencils.levels;
         let mut findings = Vec::new();
-        if claim == Claim::SameResults && compared.results.iter().any(|result| result.unit.is_some()) {
+        if compared.results.iter().any(|result| result.unit.is_some()) {
             let correspondence = outcome.comparison.correspondence();
             let old_files = &self.scope.compared().old.files;
             findings =
@@ -87,30 +77,11 @@ impl GuardRun<'_> {
         findings.extend(compared.findings(accepted));
         sort_findings(&mut findings);
 
-        outcome.remove_refuted_findings(&equivalent_procedures(&compared));
-        outcome.apply_rulings(|suspect| self.ruling(compared.decision_on(suspect), claim));
+        outcome.remove_refuted_findings(&equivalent_procedures(&compared, &self.scope.compared().new.files));
+        let undecided = compared.results.iter().filter(|result| result.verdict == Verdict::NotCompared);
+        outcome.doubt_tested_uses(&Vec::from_iter(undecided.flat_map(|result| &result.plain_statements)));
         self.scope.narrow(outcome, recordings);
-        Ok(Some(ResultOutcome { claim, compared, findings }))
-    }
-
-    /// Returns what becomes of the static findings in a unit.
-    fn ruling<'r>(&self, decision: Decision<'r>, claim: Claim) -> Ruling<'r> {
-        let result = match decision {
-            Decision::By(result) => result,
-            Decision::NotRun => return Ruling::Upheld { reason: None, change: None },
-            Decision::Unreachable => return Ruling::Dropped,
-        };
-        // One edit gives one error, so a counterexample replaces the static finding, unless it is ignored.
-        let is_replaced =
-            self.arguments.same_stencils && self.settings.stencils.levels.is_any_on(&[&RESULTS_DIFFER], &result.path);
-        match result.verdict {
-            Verdict::Same | Verdict::SameUpToRounding => Ruling::Dropped,
-            Verdict::Differs if is_replaced => Ruling::Dropped,
-            Verdict::NotCompared if claim == Claim::SameStencils => {
-                Ruling::Upheld { reason: result.reason.as_deref(), change: Some(result.change) }
-            }
-            Verdict::NotCompared | Verdict::Differs => Ruling::Upheld { reason: None, change: None },
-        }
+        Ok(Some(ResultOutcome { compared, findings }))
     }
 }
 
@@ -137,10 +108,15 @@ fn withdraw_faulty_procedures(compared: &mut ComparedResults, faults: &[Finding]
     }
 }
 
-fn equivalent_procedures(compared: &ComparedResults) -> Vec<EquivalentProcedure<'_>> {
+fn equivalent_procedures<'r>(compared: &'r ComparedResults, files: &'r [SourceFile]) -> Vec<EquivalentProcedure<'r>> {
     let results = compared.results.iter().filter(|result| result.verdict <= Verdict::SameUpToRounding);
-    Vec::from_iter(
-        results
-            .filter_map(|result| Some(EquivalentProcedure { path: result.unit.as_ref()?, dummies: &result.dummies })),
-    )
+    let procedures = results.filter_map(|result| {
+        Some(EquivalentProcedure {
+            file: &files.iter().find(|file| file.path == result.path)?.name,
+            path: result.unit.as_ref()?,
+            dummies: &result.dummies,
+            plain_statements: &result.plain_statements,
+        })
+    });
+    procedures.collect()
 }

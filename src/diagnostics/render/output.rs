@@ -198,8 +198,10 @@ impl Output {
         self.levels.apply(&mut report.findings);
         self.gaps.apply(&self.levels, &mut report.findings);
         let findings = &report.findings;
-        let mut selection: Vec<usize> =
-            (0..findings.len()).filter(|&number| findings[number].severity >= self.lowest_severity).collect();
+        let is_shown = |Finding { rule, severity, .. }: &Finding| {
+            *severity >= self.lowest_severity || rule.needs_review(*severity)
+        };
+        let mut selection = Vec::from_iter((0..findings.len()).filter(|&number| is_shown(&findings[number])));
         let is_shown_once = |finding: &Finding| {
             let is_repetitive = finding.severity == Severity::Note || self.gaps.consequences.contains(&finding.rule);
             self.format == Format::Full || is_repetitive && !self.format.includes_all_findings()

@@ -16,7 +16,7 @@ use crate::verdict::OtherChange;
 
 impl Auditor<'_, '_> {
     /// Returns the reason for each line with a changed fact, and the verdicts on the wanted, untested facts.
-    pub(super) fn judge_facts(&self, is_wanted: &dyn Fn(&ChangedFact) -> bool) -> (FactReasons, Vec<OtherChange>) {
+    pub(super) fn judge_facts(&self) -> (FactReasons, Vec<OtherChange>) {
         let refuted_words = self.refuted_words();
         let linked_files = LazyCell::new(|| self.files_of_main_programs());
         let mut reasons = FactReasons::new();
@@ -31,10 +31,7 @@ impl Auditor<'_, '_> {
             }
 
             let name = fact.subject.name.as_str();
-            if !matches!(reason, Reason::Declaration | Reason::OtherValue)
-                || refuted_words.contains(name)
-                || !is_wanted(fact)
-            {
+            if !matches!(reason, Reason::Declaration | Reason::OtherValue) || refuted_words.contains(name) {
                 continue;
             }
             // All extensions of a type inherit its changed binding.

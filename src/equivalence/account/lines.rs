@@ -27,6 +27,8 @@ const EXPANDED_DIRECTIVES: [&str; 9] = ["define", "elif", "else", "endif", "if",
 /// The directives that keep the order of all operations. IVDEP and SIMD do not.
 const HINTS: [&str; 9] =
     ["error", "forceinline", "inline", "line", "noinline", "nounroll", "prefetch", "unroll", "warning"];
+/// The directives that only allow a compiler to reorder operations, and so may be removed.
+const PERMISSIONS: [&str; 3] = ["ivdep", "simd", "vector"];
 
 /// A text as part of a source file in one configuration.
 #[derive(Clone, Copy)]
@@ -216,7 +218,8 @@ impl<'a, 'p> Auditor<'a, 'p> {
         let source = &file.tree.source;
         let line = item.lines[0];
         let statements = Vec::from_iter(inclusion.statements(line));
-        let is_hint = || item.words().next().is_some_and(|keyword| HINTS.contains(&keyword.as_str()));
+        let starts_with = |keywords: &[&str]| item.words().next().is_some_and(|word| keywords.contains(&word.as_str()));
+        let is_hint = || starts_with(&HINTS) || side == Old && starts_with(&PERMISSIONS);
         let in_unit = || inclusion.unit(line).map(|unit| self.judge_code(inclusion.reading, unit, None));
 
         // All branches of a template are read one after the other, so a run says nothing about any one of them.

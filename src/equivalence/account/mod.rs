@@ -16,7 +16,6 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Location, paths};
-use camfort_guard::FORMULA_CHANGED;
 use camfort_project::workspace::Project;
 use camfort_project::workspace::Side;
 use camfort_source::SourceText;
@@ -25,13 +24,11 @@ pub use self::record::ChangeRecord;
 use self::record::Reason;
 
 use super::cause::Cause;
-use super::changes::facts::{Aspect, ChangedFact};
 use super::changes::files::Files;
 use super::changes::versions::ProgramPair;
 use super::selection::ChangedProcedure;
 use super::selection::dependents::{Dependents, Reading};
 use super::selection::paths::PathSelection;
-use super::selection::stencils::Stencils;
 use super::verdict::{OTHER_TEST, OtherChange, ProcedureResult};
 use crate::rules;
 
@@ -52,7 +49,7 @@ pub(super) struct Auditor<'a, 'p> {
 impl Auditor<'_, '_> {
     /// Returns the account of the changed lines, and the changes that no run has tested.
     pub(super) fn audit(&self) -> (Vec<ChangeRecord>, Vec<OtherChange>) {
-        let (reasons, mut untested) = self.judge_facts(&|_| true);
+        let (reasons, mut untested) = self.judge_facts();
         let records = self.judge_lines(&reasons, &mut untested);
         let mut distinct: Vec<OtherChange> = Vec::new();
         let mut positions = BTreeMap::new();
@@ -65,20 +62,6 @@ impl Auditor<'_, '_> {
             }
         }
         (records, distinct)
-    }
-
-    /// Returns the changes that give a weight of a stencil another initial value, or may do so.
-    pub(super) fn audit_weights(&self, stencils: &Stencils<'_>) -> Vec<OtherChange> {
-        let is_weight = |fact: &ChangedFact| {
-            matches!(fact.subject.aspect, Aspect::InitialValue | Aspect::CommonValue)
-                && stencils.is_weight(self.primary, fact)
-        };
-        let (_, mut changes) = self.judge_facts(&is_weight);
-        for change in changes.iter_mut().filter(|change| change.cause.is_some()) {
-            change.finding.rule = &FORMULA_CHANGED;
-            change.finding.message = format!("A weight of a stencil may differ: {}", change.reason);
-        }
-        changes
     }
 }
 

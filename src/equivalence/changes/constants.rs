@@ -104,7 +104,7 @@ impl<'m> Normaliser<'_, 'm> {
     }
 
     /// Returns the intrinsic type of an entity.
-    pub(crate) fn variable_type(&self, entity: Entity<'m>) -> Option<ExpressionType> {
+    fn variable_type(&self, entity: Entity<'m>) -> Option<ExpressionType> {
         let type_ = entity.symbol().type_?.intrinsic()?;
         // An associate name has no declaration that could show a default kind.
         if type_.kind == TypeKind::Unknown

@@ -23,7 +23,7 @@ use crate::term::Term;
 /// The depth to which the names in a declaration are followed. A longer chain counts as changed.
 pub(super) const MAX_DECLARATION_DEPTH: usize = 100;
 /// The size up to which the initial values of a local variable are evaluated. `work(10**7) = 0` is compared as text.
-pub(crate) const MAX_EVALUATED_BYTES: i64 = 1 << 16;
+const MAX_EVALUATED_BYTES: i64 = 1 << 16;
 
 impl<'m> Normaliser<'_, 'm> {
     /// Hashes the declaration of an entity. `with_shape` includes the bounds of an array.

@@ -7,8 +7,8 @@
 //! pairs the units. `signature`, `moves` and `layouts` pair the arguments, variables and elements.
 //! `statements` aligns the executable statements by their `meaning`, and finds their changed `operands`. A meaning is
 //! the term that the `normaliser` builds from `constants`, `moved` entities, and the `declarations`, `types` and
-//! `callees` of names. `facts` compares all other statements. `mentions` lists the names that statements use, and
-//! `literals` finds the constants that may have been rounded.
+//! `callees` of names. `facts` compares all other statements. `mentions` lists the names that statements use,
+//! `literals` finds the constants that may have been rounded, and `scratch` the variables that hold no result.
 
 pub(super) mod callees;
 mod conditions;
@@ -25,6 +25,7 @@ mod moved;
 pub(super) mod moves;
 pub(super) mod normaliser;
 pub(super) mod operands;
+pub(super) mod scratch;
 pub(super) mod signature;
 pub(super) mod statements;
 pub(super) mod text;

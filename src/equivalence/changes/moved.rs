@@ -15,7 +15,7 @@ use camfort_syntax::*;
 use super::meaning::Meanings;
 use super::normaliser::Normaliser;
 use super::signature::{Fate, Signature};
-use crate::term::{Key, Operator, Origin, Term, fingerprint};
+use crate::term::{Key, Operator, Term, fingerprint};
 
 /// Returns the subscript that stands for all elements that a dimension had in the old version.
 fn whole_dimension() -> Term {
@@ -186,9 +186,8 @@ impl<'m> Normaliser<'_, 'm> {
         );
         let mark = self.unmatched(unpaired_steps.map(|position| steps[position].name()));
         let key = Key(fingerprint((name, variable, moved, components, mark)));
-        let origin = Origin { file: entity.file.id, symbol: entity.id, is_whole: steps.len() == 1 };
         let type_ = self.reference_type(&Reference { parts: parts.iter().cloned().collect() });
-        let term = self.with_subscripts(Term::variable(key, type_, Some(origin)), parts, steps, &layouts);
+        let term = self.with_subscripts(Term::leaf(Operator::Variable(key), type_), parts, steps, &layouts);
         Some(self.with_components(term, entity, reference, steps.len()))
     }
 

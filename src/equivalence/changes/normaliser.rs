@@ -16,7 +16,7 @@ use rustc_hash::FxBuildHasher;
 
 use super::callees::Callee;
 use super::meaning::Meanings;
-use crate::term::{Key, Operator, Origin, Term, fingerprint};
+use crate::term::{Key, Operator, Term, fingerprint};
 
 /// The intrinsic functions whose specific names may also choose the kind of the result.
 const KIND_CHOOSERS: [&str; 5] = ["cmplx", "dble", "int", "nint", "real"];
@@ -257,7 +257,7 @@ impl<'m> Normaliser<'_, 'm> {
             matches!(entity.symbol().kind, SymbolKind::Generic { .. }).then(|| self.overloads(entity, reference));
         let key = Key(fingerprint((entity.name(), self.entity(entity, true), overloads, mark)));
         let type_ = if reference.parts.len() == 1 { self.reference_type(reference) } else { None };
-        let variable = Term::variable(key, type_, Some(Origin { file: self.file.id, symbol: id, is_whole: true }));
+        let variable = Term::leaf(Operator::Variable(key), type_);
         let term = self.with_lists(variable, first, self.file.names.classify_first_part(id, first));
         self.with_components(term, entity, reference, 1)
     }

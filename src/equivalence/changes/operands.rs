@@ -88,6 +88,13 @@ pub(crate) fn is_constant(context: ExpressionContext<'_>, expression: &Expressio
     is_constant
 }
 
+/// The two ends of a range of indices.
+#[derive(Clone, Copy, Hash)]
+enum Extreme {
+    Least,
+    Greatest,
+}
+
 /// An expression with its use.
 struct Node<'t> {
     expression: &'t Expression,
@@ -182,17 +189,15 @@ impl<'t> Operands<'_, 't> {
         for (variable, first, last, step) in kind.loop_controls() {
             let name = self.meanings.unit.file.text(variable.name);
             let constant_step = step.and_then(|step| self.context().integer_constant(step));
-            // `do i = n, 1, -1` has the same bounds as `do i = 1, n`. A probe moves a bound inwards by a whole step, so
-            // that it removes an iteration and stays within the arrays.
-            let (least, greatest) =
-                if constant_step.is_some_and(i64::is_negative) { (last, first) } else { (first, last) };
-            let stride = constant_step.map_or(1, i64::saturating_abs);
-            let bounds = [(least, 1), (greatest, -1)];
+            // `do i = n, 1, -1` has the same bounds as `do i = 1, n`.
+            let bounds = if constant_step.is_some_and(i64::is_negative) { [last, first] } else { [first, last] };
             roots.extend(
-                bounds.map(|(bound, inwards)| self.node((name, inwards), bound, Role::Bound(inwards * stride))),
+                [Extreme::Least, Extreme::Greatest]
+                    .into_iter()
+                    .zip(bounds)
+                    .map(|(extreme, bound)| self.node((name, extreme), bound, Role::Bound)),
             );
-            let role = constant_step.map_or(Role::Value, |step| Role::Bound(step.signum()));
-            roots.extend(step.map(|step| self.node(name, step, role)));
+            roots.extend(step.map(|step| self.node(name, step, Role::Bound)));
         }
         roots.extend(kind.action().iter().flat_map(|action| self.roots(&action.kind)));
         roots
@@ -203,7 +208,7 @@ impl<'t> Operands<'_, 't> {
     fn children(&self, node: &Node<'t>) -> Vec<Node<'t>> {
         use OperandRole::{Bound, Clause, Value};
         match &node.expression.kind {
-            _ if matches!(node.role, Bound(_)) || is_constant(self.context(), node.expression) => Vec::new(),
+            _ if node.role == Bound || is_constant(self.context(), node.expression) => Vec::new(),
             ExpressionKind::Unary(UnaryOperator::Not, operand) => vec![self.node(".not.", operand, Clause)],
             ExpressionKind::Unary(operator, operand) => {
                 vec![self.node(std::mem::discriminant(operator), operand, Value)]
@@ -293,8 +298,8 @@ impl<'t> Operands<'_, 't> {
         let mut keys = Vec::new();
         self.visit_subscripts(self.id, &mut |dimension, subscript| {
             let ArgumentValue::Section(Section { lower, upper, stride: None }) = &subscript.value else { return };
-            for (bound, inwards) in [(lower, 1), (upper, -1)] {
-                keys.extend(bound.as_deref().map(|bound| self.range_key(dimension, bound, inwards)));
+            for (bound, extreme) in [(lower, Extreme::Least), (upper, Extreme::Greatest)] {
+                keys.extend(bound.as_deref().map(|bound| self.range_key(dimension, bound, extreme)));
             }
         });
         keys
@@ -309,20 +314,21 @@ impl<'t> Operands<'_, 't> {
         let is_bound = |expression: &Expression| std::ptr::eq(expression, bound.expression);
         let control =
             controls.iter().find(|(_, first, last, step)| step.is_none() && (is_bound(first) || is_bound(last)));
-        let (OperandRole::Bound(inwards), Some((variable, ..))) = (bound.role, control) else { return keys };
+        let Some((variable, first, ..)) = control else { return keys };
+        let extreme = if is_bound(first) { Extreme::Least } else { Extreme::Greatest };
         for &id in self.meanings.unit.statements().iter().filter(|&id| file.extent(self.id).contains(id)) {
             self.visit_subscripts(id, &mut |dimension, subscript| {
                 let name = subscript.reference().and_then(Reference::as_name);
                 if name.is_some_and(|name| name.name == variable.name) {
-                    keys.push(self.range_key(dimension, bound.expression, inwards));
+                    keys.push(self.range_key(dimension, bound.expression, extreme));
                 }
             });
         }
         keys
     }
 
-    fn range_key(&self, dimension: (&str, usize), bound: &Expression, inwards: i64) -> u64 {
-        FxBuildHasher.hash_one((dimension, inwards, self.meanings.expression(self.id, bound)))
+    fn range_key(&self, dimension: (&str, usize), bound: &Expression, extreme: Extreme) -> u64 {
+        FxBuildHasher.hash_one((dimension, extreme, self.meanings.expression(self.id, bound)))
     }
 
     /// Visits the subscripts in a statement, each with the name of its array and its position.

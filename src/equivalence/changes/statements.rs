@@ -371,6 +371,10 @@ pub(crate) fn is_jump(file: &File, id: StatementId) -> bool {
     matches!(kind, jump!() | StatementKind::Return(_) | StatementKind::Stop { .. })
 }
 
+pub(crate) fn is_stop(file: &File, id: StatementId) -> bool {
+    matches!(file.tree.statements[id].kind.executed_statement(), StatementKind::Stop { .. })
+}
+
 /// Returns the statement that must run to test a changed one: the header for a moved END, and the next executable
 /// statement for a moved label.
 fn responsible_statement(unit: ProgramUnit<'_>, id: StatementId) -> Option<StatementId> {

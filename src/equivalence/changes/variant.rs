@@ -128,6 +128,13 @@ impl<'p> Variant<'p> {
         Some(object.parts.len() == 1 && is_dynamic(variable) && !other.is_some_and(is_dynamic))
     }
 
+    /// Returns whether both versions have a statement that was not parsed.
+    pub(crate) fn is_malformed(&self) -> bool {
+        self.units.iter().all(|unit| {
+            unit.statements().iter().any(|&id| matches!(unit.file.tree.statements[id].kind, StatementKind::Unparsed(_)))
+        })
+    }
+
     /// Returns the changed statements of the procedure and its internal procedures in one version.
     pub(crate) fn changed_ids(&self, side: Side) -> impl Iterator<Item = StatementId> {
         let units = running_units(self.units[side]).into_iter();

@@ -12,15 +12,14 @@ use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::Versions;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{DerivedTypeTable, SymbolType, TypeId};
-use camfort_syntax::UnitKind;
+use camfort_syntax::{StatementId, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::files::{FileNames, Files};
 use super::layouts::Layouts;
 use super::literals::{Literals, long_literals};
 use super::moves::check_initial_values;
-use super::statements::UnitChanges;
-use crate::Claim;
+use super::statements::{UnitChanges, callees_at};
 
 /// The properties of a change that hold in all configurations.
 pub(crate) struct Surroundings {
@@ -52,7 +51,6 @@ pub(crate) struct Surroundings {
     /// The macros that only the conditionals of one version test, if the other version has such macros too.
     pub(crate) exchanged_macros: [BTreeSet<String>; 2],
     pub(crate) layouts: Layouts,
-    pub(crate) claim: Claim,
 }
 
 impl Surroundings {
@@ -61,7 +59,6 @@ impl Surroundings {
         programs: &[Program<'_>; 2],
         sources: &Files,
         comparison: &ProgramComparison,
-        claim: Claim,
     ) -> Self {
         let edited_paths = [Old, New]
             .map(|side| Vec::from_iter(sources.edited().filter_map(|index| sources.pairs[index].paths[side].clone())));
@@ -112,7 +109,6 @@ impl Surroundings {
             other_paths: [Old, New].map(|side| sources.other_paths(side).collect()),
             edited_paths,
             layouts,
-            claim,
         };
         surroundings.add_names(&files[New]);
         surroundings
@@ -182,14 +178,24 @@ fn tested_macros(text: &[u8]) -> Vec<String> {
 pub(crate) struct ProgramPair<'p> {
     pub(crate) programs: &'p [Program<'p>; 2],
     pub(crate) surroundings: &'p Surroundings,
+    files: &'p Files,
     /// The changes of the units that have been compared, by their two versions.
     changes: Memo<[UnitKey; 2], Arc<UnitChanges>>,
     module_literals: [OnceLock<Literals>; 2],
 }
 
 impl<'p> ProgramPair<'p> {
-    pub(crate) fn new(programs: &'p [Program<'p>; 2], surroundings: &'p Surroundings) -> Self {
-        ProgramPair { programs, surroundings, changes: Memo::default(), module_literals: Default::default() }
+    pub(crate) fn new(programs: &'p [Program<'p>; 2], surroundings: &'p Surroundings, files: &'p Files) -> Self {
+        ProgramPair { programs, surroundings, files, changes: Memo::default(), module_literals: Default::default() }
+    }
+
+    /// Returns the statements of the new version that may call a procedure with a lower-case name.
+    pub(crate) fn calls_of(&self, name: &'p str) -> impl Iterator<Item = (&'p File, StatementId)> + use<'p> {
+        let program = &self.programs[New];
+        let users = self.files.pairs.iter().filter(move |pair| pair.words.contains(name));
+        let files = users.filter_map(|pair| program.file_at(pair.paths[New].as_ref()?));
+        let statements = files.flat_map(|file| file.tree.statements.indices().map(move |id| (file, id)));
+        statements.filter(move |&(file, id)| callees_at(file, id).contains(&name))
     }
 
     pub(crate) fn edited_files(&self, side: Side) -> impl Iterator<Item = &'p File> + use<'p> {

@@ -1,13 +1,7 @@
-//! The evidence that a slip in one changed statement would have shown.
+//! The evidence that one changed statement has been tested.
 //!
-//! A statement has one *check* for itself, and one for each case of each changed operand. A check passes once slips in
-//! its target have shown often enough, in one of three places:
-//!
-//! - in an output that was compared;
-//! - in the statement's own digest, if the statement was edited in place and its digest has agreed with the other
-//!   version's in every run. Both versions then did the same there, whatever the later use of the value;
-//! - in a comparison of reals that both versions make, unless they have also made different ones in some run. A value
-//!   that only meets a threshold rarely shows in an output.
+//! A statement has one *check* for itself, and one for each case of each changed operand. A check passes once its
+//! target has had an [effect](super::effects) in enough runs.
 
 use std::ops::AddAssign;
 
@@ -15,21 +9,22 @@ use camfort_interpreter::Execution;
 use camfort_interpreter::inputs::{Comparisons, InputId, Reals, Scenario};
 use camfort_interpreter::probe::{ExpressionId, OperandRole};
 use camfort_interpreter::program::{File, Site};
+use camfort_interpreter::trace::Effect;
 use camfort_source::Span;
 use camfort_syntax::*;
 
+use super::effects::{Effects, RunEffects};
+use super::overwrites::{Overwrites, is_assignment};
 use crate::changes::operands::ChangedOperand;
-use crate::changes::statements::ChangedStatement;
+use crate::changes::statements::{ChangedStatement, is_jump};
 
 /// The weight of the evidence with which a check passes.
 const ENOUGH: u32 = Weight::Full as u32;
-/// The weight with which a clause must have decided its condition, if this case of it never changed an output.
-const ENOUGH_FOR_REDUNDANT_CASE: u32 = 2 * ENOUGH;
 
-/// The weights of one slip that showed. They depend on the chance that a real slip would have been missed in that run.
+/// The weights of one run with an effect. They depend on the chance that a mistake would have been missed in that run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Weight {
-    /// The slip changed a real so that a comparison or a truncation had another outcome.
+    /// A real has only decided a comparison or a truncation.
     Slight = 1,
     /// The value was discrete or the inputs had ties, so that a wrong value may have equalled the right one.
     Half = 4,
@@ -37,7 +32,7 @@ pub(crate) enum Weight {
     Full = 8,
 }
 
-/// The sum of the weights of the slips that showed, for each place in which they can show.
+/// The sum of the weights of the runs, for each place in which a mistake can show.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Score {
     pub(crate) outputs: u32,
@@ -59,7 +54,7 @@ pub(crate) enum Gap {
     NeverRan,
     /// The statement's condition, or this clause of it, never had this value.
     NeverWas(Option<Span>, bool),
-    /// A slip in the statement, or in this operand of it, would not have shown.
+    /// The statement, or this operand of it, has had no effect.
     NoInfluence(Option<Span>),
     /// This comparison has another outcome than before if its operands are equal.
     Tie(Span),
@@ -82,8 +77,6 @@ pub(crate) enum Target {
 pub(crate) struct Check {
     pub(crate) target: Target,
     pub(crate) score: Score,
-    /// The number of slips that have not shown since the last one that did.
-    pub(crate) failures: u32,
     has_occurred: bool,
     /// Whether the operand is a clause that has depended on more than constants.
     is_variable: bool,
@@ -91,7 +84,7 @@ pub(crate) struct Check {
 
 impl Check {
     pub(crate) fn new(target: Target) -> Self {
-        Check { target, score: Score::default(), failures: 0, has_occurred: false, is_variable: false }
+        Check { target, score: Score::default(), has_occurred: false, is_variable: false }
     }
 
     /// Returns whether a run executed the target, given its statement.
@@ -116,6 +109,31 @@ impl Check {
 /// Returns whether a statement ran, and its action too if it has a condition.
 fn has_acted(run: &Execution, site: Site) -> bool {
     run.executed.contains_key(&site) && run.decisions.get(&site).is_none_or(|decision| decision.outcomes[1])
+}
+
+/// Returns a statement, with the statements of the construct that it opens.
+fn controlled(file: &File, id: StatementId) -> impl Iterator<Item = StatementId> {
+    (id.index()..=file.extent(id).end().index()).map(StatementId::new)
+}
+
+/// A run of one version in which the versions agree, with the file of a goal.
+#[derive(Clone, Copy)]
+pub(super) struct RunEvidence<'e> {
+    pub(super) run: &'e Execution,
+    pub(super) scenario: &'e Scenario,
+    pub(super) effects: &'e RunEffects,
+    pub(super) overwrites: &'e Overwrites,
+    pub(super) file: &'e File,
+}
+
+impl RunEvidence<'_> {
+    fn weight(&self, effect: Effect) -> u32 {
+        match effect {
+            Effect::None | Effect::Hidden => 0,
+            Effect::Exact if !self.scenario.reals.has_coincidences() => Weight::Full as u32,
+            Effect::Exact | Effect::Discrete => Weight::Half as u32,
+        }
+    }
 }
 
 /// A run that came close to a goal, and the inputs on which the decision in its way depends.
@@ -148,6 +166,10 @@ pub(crate) struct Goal {
     /// Whether constants kept every run so far from reaching the statement. `None` until a run came near it.
     pub(crate) is_unreachable: Option<bool>,
 
+    /// Whether any run has used a value that it assigns, even in vain.
+    is_read: bool,
+    /// The [open conditions](Overwrites::open_conditions) of the statements that overwrite its values, if none is read.
+    pub(super) open_conditions: Option<Vec<StatementId>>,
     /// The statements that may read its values, and have not run in a run in which it ran.
     pub(crate) untested_readers: Vec<StatementId>,
     pub(crate) lead: Option<Lead>,
@@ -158,7 +180,7 @@ pub(crate) struct Goal {
     /// The inputs that have decided the statement's conditions, and the value of one at which an outcome changes.
     pub(crate) switches: Vec<InputId>,
     pub(crate) boundary: Option<(InputId, i64)>,
-    /// The kinds of reals and comparisons of the latest run in which a slip showed, if a check needs more such runs.
+    /// The kinds of reals and comparisons of the latest run with an effect, if a check needs more such runs.
     pub(crate) promising_mode: Option<(Reals, Comparisons)>,
     /// The number of runs that were steered to the goal since it last came closer.
     pub(crate) attempts: u32,
@@ -172,7 +194,7 @@ impl Goal {
 
     /// Adds the checks for a changed statement of a file.
     pub(crate) fn add_checks(&mut self, file: &File, statement: &ChangedStatement) {
-        // A further header of a construct is not executed by itself, and so cannot be omitted.
+        // A further header of a construct is not executed by itself, and so has no effect of its own.
         let construct = file.tree.constructs_around(statement.id).next();
         if construct.is_none_or(|construct| !construct.headers[1..].contains(&statement.id)) {
             self.checks.push(Check::new(Target::Statement(None)));
@@ -208,13 +230,109 @@ impl Goal {
         deviates || !self.has_deviated
     }
 
-    /// Returns the greatest sum in a score, among the places in which a real slip would show too.
+    /// Records whether the values that the statement assigns have only been overwritten so far.
+    pub(super) fn observe_reads(&mut self, file: &File, id: StatementId, outputs: &Effects, overwrites: &Overwrites) {
+        let stores = |id| outputs.statements.get(&file.site(id)).map_or(Effect::None, |effects| effects.stores);
+        let has_other_action = |id: StatementId| {
+            let kind = &file.tree.statements[id].kind;
+            file.is_executable(id)
+                && !is_assignment(file, id)
+                && !matches!(kind, construct_part!() | StatementKind::Do { .. })
+        };
+        self.is_read |=
+            controlled(file, id).any(|id| has_other_action(id) || is_assignment(file, id) && stores(id) > Effect::None);
+        self.open_conditions = if self.is_read { None } else { overwrites.open_conditions(file, id) };
+    }
+
+    /// Adds the evidence of a run in which the versions agree to each open check.
+    pub(super) fn add_evidence(&mut self, evidence: &RunEvidence<'_>, site: Site) {
+        for index in 0..self.checks.len() {
+            let check = &self.checks[index];
+            if self.passes(check) || !check.occurs_in(evidence.run, site) {
+                continue;
+            }
+            let score = match check.target {
+                Target::Statement(_) => self.score_of_statement(evidence, site.statement),
+                Target::Operand(operand, case) => self.score_of_operand(evidence, site, operand, case),
+            };
+            if self.valid_weight(score) == 0 {
+                continue;
+            }
+            self.checks[index].score += score;
+            self.attempts = 0;
+            // The check needs more evidence, which the kind of run that has just given some is likely to give.
+            if !self.passes(&self.checks[index]) {
+                self.promising_mode = Some((evidence.scenario.reals, evidence.scenario.comparisons));
+            }
+        }
+    }
+
+    fn score_of_statement(&self, evidence: &RunEvidence<'_>, id: StatementId) -> Score {
+        let RunEvidence { run, file, effects, overwrites, .. } = *evidence;
+        let effect_on = |results: &Effects| {
+            let effect = |id: StatementId| {
+                let effects = results.statements.get(&file.site(id)).copied().unwrap_or_default();
+                match effects.stores {
+                    _ if !is_assignment(file, id) => effects.others,
+                    // An assignment of the value that is already there would not be missed.
+                    stores if stores > effects.changes && overwrites.is_repetition(file, id) => stores,
+                    _ => effects.changes,
+                }
+            };
+            controlled(file, id).map(effect).max().unwrap_or_default()
+        };
+
+        // These statements give no value that could be followed.
+        let is_release = matches!(
+            file.tree.statements[id].kind.executed_statement(),
+            StatementKind::Deallocate { .. } | StatementKind::Nullify(_) | StatementKind::Continue
+        );
+        let has_jumped = controlled(file, id).any(|id| is_jump(file, id) && has_acted(run, file.site(id)));
+        let least =
+            if has_jumped || is_release && self.untested_readers.is_empty() { Effect::Discrete } else { Effect::None };
+        Score {
+            outputs: evidence.weight(effect_on(&effects.outputs).max(least)),
+            digest: if run.digests.contains_key(&file.site(id)) { ENOUGH } else { 0 },
+            comparisons: evidence.weight(effect_on(&effects.comparisons)),
+        }
+    }
+
+    fn score_of_operand(&self, evidence: &RunEvidence<'_>, site: Site, operand: ChangedOperand, case: bool) -> Score {
+        let RunEvidence { run, effects, scenario, .. } = *evidence;
+        let is_real = run.operands[&operand.id].is_real;
+        // If the comparisons differ, only a forced one would show a mistake as small as a real one may be.
+        let is_fine = !self.has_other_comparisons || scenario.comparisons == Comparisons::Forced;
+        let weight = |results: &Effects| match results.operands.get(&(operand.id, case)).copied().unwrap_or_default() {
+            Effect::Discrete if is_real => u32::from(is_fine) * Weight::Slight as u32,
+            effect if is_real => evidence.weight(effect),
+            effect => evidence.weight(effect.min(Effect::Discrete)),
+        };
+
+        let mut score = Score {
+            outputs: weight(&effects.outputs),
+            digest: if run.digests.contains_key(&site) { weight(&effects.digests) } else { 0 },
+            comparisons: weight(&effects.comparisons),
+        };
+        let least = match operand.probe.role {
+            // A clause only has to decide its condition. The check of the statement asks for the effect of that.
+            OperandRole::Clause => weight(&effects.digests),
+            // The last iteration of a loop may compute values that none of their readers needs.
+            OperandRole::Bound if self.untested_readers.is_empty() && effects.outputs.has_statement(site) => {
+                Weight::Slight as u32
+            }
+            _ => 0,
+        };
+        score.outputs = score.outputs.max(least);
+        score
+    }
+
+    /// Returns the greatest sum in a score, among the places in which a mistake would show.
     pub(crate) fn valid_weight(&self, score: Score) -> u32 {
         let digest = if self.is_in_step() { score.digest } else { 0 };
         score.outputs.max(digest).max(if self.has_other_comparisons { 0 } else { score.comparisons })
     }
 
-    /// Returns whether the statement's digest is as good a place to see a slip as an output.
+    /// Returns whether the statement's digest is as good a place to see a mistake as an output.
     pub(crate) fn is_in_step(&self) -> bool {
         self.counterpart.is_some() && !self.has_deviated
     }
@@ -223,13 +341,11 @@ impl Goal {
         if self.valid_weight(check.score) >= ENOUGH {
             return true;
         }
-        let Some(other) = self.opposite_case(check) else { return false };
-
-        // A clause of constants, such as `wp == 8`, never has its other value.
-        let is_constant = other.has_occurred && !check.has_occurred && !other.is_variable;
-        // A test that only saves work, as in `if (a /= 0) y = y + a*x`, has no effect when it is false.
-        let is_redundant = other.score.outputs >= ENOUGH && check.score.digest >= ENOUGH_FOR_REDUNDANT_CASE;
-        is_constant || is_redundant
+        match self.opposite_case(check) {
+            // A clause of constants, such as `wp == 8`, never has its other value.
+            Some(other) => (check.has_occurred || other.has_occurred) && !check.is_variable && !other.is_variable,
+            None => self.open_conditions.as_ref().is_some_and(Vec::is_empty) && self.untested_readers.is_empty(),
+        }
     }
 
     /// Returns the check for the other value of the same clause.
@@ -237,16 +353,6 @@ impl Goal {
         let (operand, case) = check.clause()?;
         let is_opposite = |(other, other_case): (ChangedOperand, bool)| other.id == operand.id && other_case != case;
         self.checks.iter().find(|other| other.clause().is_some_and(is_opposite))
-    }
-
-    /// Lets the checks of a loop's bounds start again, because a slip in them may show only at other sizes.
-    pub(crate) fn retry_bounds(&mut self) {
-        for check in &mut self.checks {
-            if matches!(check.target, Target::Operand(operand, _) if matches!(operand.probe.role, OperandRole::Bound(_)))
-            {
-                check.failures = 0;
-            }
-        }
     }
 
     /// Returns whether an expression is a changed operand of the statement.
@@ -310,7 +416,7 @@ mod tests {
 
     use super::*;
 
-    /// Returns the goal of a statement that has acted, and whose omission has this score.
+    /// Returns the goal of a statement that has acted, and has this score.
     fn goal_with(score: Score) -> Goal {
         let check = Check { score, ..Check::new(Target::Statement(None)) };
         Goal { checks: vec![check], has_run: true, has_acted: true, ..Goal::default() }
@@ -321,7 +427,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slip_of_half_weight_must_show_twice() {
+    fn an_effect_of_half_weight_must_occur_twice() {
         let half = Score { outputs: Weight::Half as u32, ..Score::default() };
         let mut goal = goal_with(half);
         assert_eq!(gap(&goal), Some(Gap::NoInfluence(None)));

@@ -1,12 +1,14 @@
 //! Tracks which changed statements the runs have tested, and finds the decisions that keep the others from counting.
 //!
 //! Each version has a [`Coverage`], with a `goal` for each changed statement that is not dead. A *gap* is the reason
-//! why a goal does not count yet, and a *lead* is the run that came closest to it. This step only observes runs.
+//! why a goal does not count yet, and a *lead* is the run that came closest to it. This step only observes runs:
+//! it follows their `effects`, and their `overwrites` of values that have none.
 
+pub(super) mod effects;
 pub(super) mod goal;
 mod idle;
+mod overwrites;
 
-use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_interpreter::Execution;
@@ -21,8 +23,10 @@ use camfort_syntax::visit::Access;
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use self::goal::{Check, Gap, Goal, Lead, Target};
+use self::effects::RunEffects;
+use self::goal::{Check, Gap, Goal, Lead, RunEvidence, Target};
 use self::idle::IdleStatements;
+use self::overwrites::Overwrites;
 use super::changes::statements::is_jump;
 use super::changes::variant::Variant;
 use super::changes::versions::with_internal_procedures;
@@ -38,6 +42,9 @@ pub(crate) struct Coverage {
     pub(crate) probes: Probes,
     /// The magnitudes of the constant steps of the changed loops.
     pub(crate) strides: BTreeSet<i64>,
+    /// All statements that have had an effect on an output, whether they have changed or not.
+    pub(crate) effective_statements: FxHashSet<Site>,
+    overwrites: Overwrites,
 }
 
 impl Coverage {
@@ -74,13 +81,14 @@ impl Coverage {
             let goal = self.goals.entry(file.site(id)).or_default();
             goal.counterpart = other_unit.zip(statement.counterpart).map(|(unit, id)| unit.file.site(id));
             goal.is_moved = statement.has_copy || other_texts.contains(file.source_text(id));
+            let exclusive = idle.liveness.exclusive_statements(id);
             goal.untested_readers = readers(unit, id);
+            goal.untested_readers.retain(|reader| !exclusive.contains(reader));
             // The runs of the procedures that use such a variable test its allocation.
             if !variant.prepares_one_sided_variables(side, unit, id) {
                 goal.add_checks(file, statement);
             }
 
-            let exclusive = LazyCell::new(|| idle.liveness.exclusive_statements(id));
             for &crossed in &statement.crossed {
                 // The order shows only if both statements act, which a jump prevents.
                 let companion = if is_jump(file, id) || is_jump(file, crossed) { None } else { Some(id) };
@@ -99,15 +107,18 @@ impl Coverage {
         self.goals.iter().filter_map(|(&site, goal)| Some((site, gap(site, goal)?))).collect()
     }
 
-    /// Records which statements a valid run executed, and the inputs that decided their conditions. `influential`
-    /// are the statements on which its outputs depend.
+    /// Records which statements a valid run executed, and the inputs that decided their conditions.
     pub(crate) fn observe(
         &mut self,
+        program: &Program<'_>,
         run: &Execution,
         inputs: &Inputs,
         scenario: &Scenario,
-        influential: &FxHashSet<Site>,
+        effects: &RunEffects,
     ) {
+        self.overwrites.add(run);
+        let outputs = &effects.outputs;
+        self.effective_statements.extend(outputs.statements.keys().filter(|&&site| outputs.has_statement(site)));
         for (&site, goal) in self.goals.iter_mut().filter(|(site, _)| run.executed.contains_key(site)) {
             goal.observe(run, site);
             let clauses = goal.checks.iter().filter_map(|check| clause_decision(check, run));
@@ -119,10 +130,39 @@ impl Coverage {
                 switches.retain(|&input| inputs.is_switch(input) && !goal.switches.contains(&input));
                 goal.switches.extend(switches.into_iter().take(2));
             }
-            if influential.contains(&site) {
+            if effects.outputs.has_statement(site) {
                 goal.first_success.get_or_insert_with(|| scenario.clone());
             }
+            if let Some(file) = program.file(site.file) {
+                goal.observe_reads(file, site.statement, &effects.outputs, &self.overwrites);
+            }
         }
+    }
+
+    /// Compares the digests of the goals in the `runs` of this version and of the other one. If the versions agree,
+    /// adds the `effects` as evidence.
+    pub(crate) fn add_evidence(
+        &mut self,
+        program: &Program<'_>,
+        runs @ [run, _]: [&Execution; 2],
+        scenario: &Scenario,
+        effects: Option<&RunEffects>,
+    ) {
+        for (&site, goal) in &mut self.goals {
+            let is_evidence = goal.compare_digests(runs, site);
+            if is_evidence && let Some((effects, file)) = effects.zip(program.file(site.file)) {
+                goal.add_evidence(&RunEvidence { run, scenario, effects, overwrites: &self.overwrites, file }, site);
+            }
+        }
+    }
+
+    /// Returns the statements that may need more evidence. One whose digest deviates loses the evidence that it has.
+    pub(crate) fn open_statements(&self, [run, other]: [&Execution; 2]) -> FxHashSet<Site> {
+        let deviates = |site, goal: &Goal| {
+            goal.counterpart.is_some_and(|counterpart| run.digests.get(site) != other.digests.get(&counterpart))
+        };
+        let open = self.goals.iter().filter(|(site, goal)| goal.open_check().is_some() || deviates(*site, goal));
+        open.map(|(&site, _)| site).collect()
     }
 
     /// Notes how close a run came to each open goal, even if the run was not valid.
@@ -186,6 +226,7 @@ pub(crate) fn decision_in_the_way(
         Gap::NeverRan => run.last_decision.filter(|(last, _)| last.file == site.file)?.0.statement,
         Gap::NoInfluence(_) => {
             let hindrance = goal.idle_companion(run, site).or(goal.untested_readers.first().copied());
+            let hindrance = hindrance.or(goal.open_conditions.iter().flatten().next().copied());
             hindrance.and_then(|id| obstacle_to_action(file, id, run)).unwrap_or(site.statement)
         }
         Gap::NeverWas(..) | Gap::Tie(_) | Gap::DynamicType | Gap::OtherValues => site.statement,

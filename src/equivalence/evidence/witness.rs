@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-use camfort_diagnostics::{Finding, Rule};
+use camfort_diagnostics::{Finding, Rule, Severity};
 use camfort_guard::pairing::last_name;
 use camfort_interpreter::Execution;
 use camfort_interpreter::execution::{Agreement, Call, CallKind, Input, Output, OutputPair};
@@ -77,6 +77,9 @@ impl Witness<'_> {
         };
         let (rule, predicate, sentence) = self.symptom(difference, values);
         let mut finding = Finding::new(rule, heading(unit), format!("'{}' {predicate}", spelling(unit)));
+        if rule == &rules::EFFECTS_DIFFER && matches!(difference, Difference::Call(..) | Difference::Order(_)) {
+            finding.severity = Severity::Warning;
+        }
 
         let edit = if let Difference::Rounding(..) = difference {
             let (first, span) = self.first_rounded_value(origins[New]);
@@ -160,16 +163,15 @@ impl Witness<'_> {
         }
     }
 
-    /// Returns whether a claim that ignores calls is refuted, because an unedited call or WRITE gets a real value that
-    /// the versions compute differently. `call exchange_halo(u)` gives `u` invented values, so no later test sees this.
+    /// Returns whether an unedited call or WRITE gets a real value that the versions compute differently. That is a
+    /// result, because `call exchange_halo(u)` gives `u` invented values, so no later test sees this.
     fn shows_other_result(&self, [old, new]: [&Call; 2], (before, after): (&Output, &Output)) -> bool {
         let variant = &self.runner.variant;
         let is_computed = |side: Side, Output { value, .. }: &Output| {
             matches!(value.data, Data::Real(..) | Data::Complex(..))
                 && matches!(self.runs[side].traces.step(value.trace), Step::Operation(..) | Step::RealStore(..))
         };
-        !variant.pair.surroundings.claim.covers_calls()
-            && is_computed(Old, before)
+        is_computed(Old, before)
             && is_computed(New, after)
             && variant.twin(New, new.site).is_some_and(|(unit, id)| unit.file.site(id) == old.site)
     }

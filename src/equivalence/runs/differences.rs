@@ -61,15 +61,6 @@ pub(crate) fn changed_argument<'e>(old: &'e Call, new: &'e Call) -> Option<Outpu
     })
 }
 
-/// The origins of one run's outputs that were compared.
-#[derive(Default)]
-pub(crate) struct Roots {
-    /// Those of reals, in which every change of the exact value shows.
-    pub(crate) reals: Vec<Trace>,
-    /// Those of other values, and of calls.
-    pub(crate) others: Vec<Trace>,
-}
-
 /// The result of comparing two runs.
 #[derive(Default)]
 pub(crate) struct RunComparison<'e> {
@@ -77,7 +68,7 @@ pub(crate) struct RunComparison<'e> {
     /// Why the runs do not show that the versions agree, although no difference could be blamed on the code.
     pub(crate) doubt: Option<Obstacle>,
     /// For each side, the origins of the outputs that were compared.
-    pub(crate) roots: [Roots; 2],
+    pub(crate) roots: [Vec<Trace>; 2],
 }
 
 /// Returns a noun phrase for a call.
@@ -126,6 +117,11 @@ pub(crate) fn compare_runs(runs: [&Execution; 2]) -> RunComparison<'_> {
                 format!("the array '{name}' has other initial values, but no run showed their effect"),
             ));
         }
+    }
+    // For the usual inputs, `floor(t/86400)` and `floor(t/84600)` are both 0.
+    if runs[Old].truncations != runs[New].truncations {
+        let reason = "the versions truncate different reals, but no run showed the effect";
+        comparison.doubt = Some(Obstacle::new(Cause::HiddenDifference, reason));
     }
     if runs[Old].full_lengths != runs[New].full_lengths {
         comparison.doubt =
@@ -214,9 +210,7 @@ impl<'e> RunComparison<'e> {
         // If the old value is undefined or infinite, every new one is accepted.
         if pair.old.is_none_or(|old| old.value.data.is_usable()) {
             for (roots, output) in self.roots.iter_mut().zip([pair.old, pair.new]) {
-                let Some(Output { value, .. }) = output else { continue };
-                let traces = if value.data.type_().is_floating() { &mut roots.reals } else { &mut roots.others };
-                traces.push(value.trace);
+                roots.extend(output.map(|output| output.value.trace));
             }
         }
     }
@@ -236,8 +230,8 @@ impl<'e> RunComparison<'e> {
                 // An unpaired old call of the same name is taken to be this call, so that one difference shows both.
                 let namesake =
                     unpaired.iter().position(|old| old.name == call.name).map(|position| unpaired.remove(position));
-                self.roots[Old].others.extend(namesake.map(|old| old.trace));
-                self.roots[New].others.push(call.trace);
+                self.roots[Old].extend(namesake.map(|old| old.trace));
+                self.roots[New].push(call.trace);
                 differences.push(Difference::Call(New, call, namesake));
                 continue;
             };
@@ -251,8 +245,8 @@ impl<'e> RunComparison<'e> {
                     differences.push(Difference::Rounding(old, new));
                 }
             }
-            self.roots[Old].others.push(old.trace);
-            self.roots[New].others.push(call.trace);
+            self.roots[Old].push(old.trace);
+            self.roots[New].push(call.trace);
 
             // Another order of input/output is visible. The order of two calls may not matter, so it is only a doubt.
             if call.kind == CallKind::Transfer {

@@ -18,6 +18,7 @@ use super::shortcuts::Shortcuts;
 use crate::changes::layouts::run_layout;
 use crate::changes::literals::one_sided_literals;
 use crate::changes::moves::Moves;
+use crate::changes::scratch::{is_changed_only_by, is_scratch};
 use crate::changes::statements::{called_names, callees_at};
 use crate::changes::variant::Variant;
 use crate::changes::versions::with_internal_procedures;
@@ -45,7 +46,7 @@ pub(crate) struct OtherVersion<'p> {
     /// The names that only one version calls, and the subroutines that one calls more often than the other.
     one_sided_callees: FxHashSet<String>,
     recounted_callees: FxHashSet<String>,
-    /// The names that a changed statement calls, if only the callee's results can show whether the edit matters.
+    /// The names that a changed statement calls. Only the callee's results can show whether the edit matters.
     edited_calls: FxHashSet<&'p str>,
     /// The words that the changed statements of only one version have.
     pub(crate) one_sided_words: FxHashSet<String>,
@@ -60,6 +61,8 @@ pub(crate) struct OtherVersion<'p> {
     /// The decision for each callee that a run has reached.
     pub(crate) decisions: RefCell<FxHashMap<UnitKey, Inlining>>,
     shared_variables: RefCell<FxHashMap<EntityId, bool>>,
+    /// The answers of [`Environment::is_result`].
+    results: RefCell<FxHashMap<EntityId, bool>>,
     /// The answers of [`Environment::may_skip`], by the first and the last statement.
     skippable: RefCell<FxHashMap<(Site, StatementId), bool>>,
 }
@@ -85,12 +88,10 @@ impl<'p> OtherVersion<'p> {
 
         let signature = variant.signature();
         let file = variant.units[New].file;
-        let arrays = Vec::from_iter(variant.pair.surroundings.layouts.arrays().map(EntityId::name));
-        let has_layout =
-            |&id: &StatementId| arrays.iter().any(|name| contains_word(file.source_text(id), name.as_bytes()));
-        // A callee that declares `a(:,:)` may adapt to a new layout by itself.
-        let needs_results = |id: &StatementId| !variant.pair.surroundings.claim.covers_calls() || has_layout(id);
-        let edited_calls = variant.changed_ids(New).filter(needs_results).flat_map(|id| callees_at(file, id)).collect();
+        // After an edit of `call s%correct(dt)`, the procedure of one dynamic type says nothing about the others.
+        let static_callees =
+            |id| callees_at(file, id).into_iter().filter(move |name| !file.may_call_overrider(id, name));
+        let edited_calls = variant.changed_ids(New).flat_map(static_callees).collect();
         OtherVersion {
             variant,
             side,
@@ -108,6 +109,7 @@ impl<'p> OtherVersion<'p> {
             opaque: FxHashMap::default(),
             decisions: RefCell::default(),
             shared_variables: RefCell::default(),
+            results: RefCell::default(),
         }
     }
 
@@ -247,6 +249,23 @@ impl Environment for OtherVersion<'_> {
             .borrow_mut()
             .entry(variable.identity())
             .or_insert_with(|| self.has_counterpart(variable) == Some(true))
+    }
+
+    fn is_result(&self, variable: Entity<'_>) -> bool {
+        let is_scratch_here = || {
+            let programs = self.variant.pair.programs;
+            let owner = variable.owner()?;
+            let other = self.variant.counterpart(self.side, owner)?.declared(variable.name())?;
+            let own = owner.declared(variable.name())?;
+            Some(is_scratch([(&programs[self.side], own), (&programs[self.side.other()], other)]))
+        };
+        *self.results.borrow_mut().entry(variable.identity()).or_insert_with(|| is_scratch_here() != Some(true))
+    }
+
+    fn is_safe_from_calls(&self, variable: Entity<'_>) -> bool {
+        let declared = variable.owner().and_then(|owner| owner.declared(variable.name()));
+        let (program, procedure) = (&self.variant.pair.programs[self.side], self.variant.units[self.side]);
+        declared.is_some_and(|variable| is_changed_only_by(program, procedure, variable))
     }
 
     fn shares_component(&self, component: &Component<'_>) -> bool {

@@ -2,8 +2,10 @@
 //!
 //! Entry point: [`Runner::valid_runs`]; result: two executions, which `differences` compares. `environment` decides
 //! which callees are executed. If a run halts, `remedies` chooses a measure, such as one of the `shortcuts`.
-//! `excerpts` finds the blocks that can be run in place of the whole procedure.
+//! `excerpts` finds the blocks that can be run in place of the whole procedure, and `allocations` the
+//! statements whose effect a declaration of the other version has.
 
+mod allocations;
 mod copies;
 pub(super) mod differences;
 mod environment;
@@ -15,7 +17,6 @@ pub(super) mod shortcuts;
 use camfort_interpreter::execution::{Budget, CallKind, Resource};
 use camfort_interpreter::hash::mix;
 use camfort_interpreter::inputs::{Adjustments, Assumption, InputId, Inputs, Reals, Repair, Scenario};
-use camfort_interpreter::probe::Slip;
 use camfort_interpreter::program::{Program, ProgramUnit, Site, UnitKey};
 use camfort_interpreter::trace::Trace;
 use camfort_interpreter::{Excerpt, Execution, Halt, HaltKind, Trial, run_procedure};
@@ -23,6 +24,7 @@ use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use self::allocations::replaces_declaration;
 use self::environment::{Inlining, OtherVersion};
 use super::cause::Cause;
 use super::changes::statements::running_units;
@@ -42,8 +44,6 @@ const MAX_VAIN_REPAIRS: usize = 24;
 /// The new version may always take [`step_limit`] of the old one's.
 const USUAL_RUN_STEPS: u64 = 400_000;
 const MAX_RUN_STEPS: u64 = 4_000_000;
-/// The maximum memory of a run. A procedure holds three runs at a time.
-pub(crate) const MAX_RUN_BYTES: usize = 300 << 20;
 /// The cost of starting a run, in steps.
 const SET_UP_STEPS: u64 = 2000;
 /// The number of steps in a run above which named sizes shrink. A full search with longer runs needs a large share of
@@ -201,10 +201,13 @@ impl<'p> Runner<'p> {
             assumptions: self.assumptions,
             earlier_calls: earlier.map(|run| &run.calls[..]),
             probes: &self.coverage[side].probes,
-            slip: None,
             budget: Budget { steps: limit.min(rest), ..self.budget },
         };
-        let run = run_procedure(program, self.variant.units[side], trial);
+        let mut run = run_procedure(program, self.variant.units[side], trial);
+        run.outputs.retain(|output| {
+            let site = || run.traces.step(output.value.trace).site();
+            !(output.element.is_property && site().is_some_and(|site| replaces_declaration(&self.variant, side, site)))
+        });
 
         self.steps += run.steps.min(limit) + SET_UP_STEPS;
         if limits::reached!(self.budget.steps, rest < limit && run.steps > rest) {
@@ -447,27 +450,6 @@ impl<'p> Runner<'p> {
         self.tested_callees = tested_callees;
         self.is_optional = false;
         runs
-    }
-
-    /// Repeats one of the latest valid `runs` with a slip. Returns `None` if the budget for such runs is used up.
-    pub(crate) fn run_with_slip(&mut self, side: Side, slip: Slip, runs: [&Execution; 2]) -> Option<Execution> {
-        if self.is_spent() {
-            return None;
-        }
-        let trial = Trial {
-            environment: &self.environments[side],
-            excerpt: self.excerpt.as_ref().map(|excerpt| &excerpt[side]),
-            // A wrong program must not teach anything about the inputs.
-            inputs: &mut self.inputs.clone(),
-            assumptions: self.assumptions,
-            earlier_calls: Some(&runs[Old].calls),
-            probes: &self.coverage[side].probes,
-            slip: Some(slip),
-            budget: Budget { steps: step_limit(runs[side].steps), ..self.budget },
-        };
-        let run = run_procedure(self.program(side), self.variant.units[side], trial);
-        self.steps += run.steps.min(step_limit(runs[side].steps)) + SET_UP_STEPS;
-        Some(run)
     }
 
     /// Records a halt that has no remedy: as a rejection if other inputs may avoid it, and otherwise as an obstacle.

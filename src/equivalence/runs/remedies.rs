@@ -6,7 +6,7 @@ use camfort_interpreter::{Execution, HaltKind};
 use camfort_project::workspace::Side::{self, New, Old};
 
 use super::environment::Inlining;
-use super::{MAX_RUN_BYTES, MAX_RUN_STEPS, Runner, USUAL_RUN_STEPS, shortcuts};
+use super::{MAX_RUN_STEPS, Runner, USUAL_RUN_STEPS, shortcuts};
 
 /// The number of scenarios that a statement must reject before it is skipped.
 const MAX_REJECTIONS: usize = 3;
@@ -40,10 +40,6 @@ impl Runner<'_> {
             }
         }
 
-        // The remaining measures leave code unexecuted. It is better to run the procedure again with all the memory.
-        if matches!(halt.kind, HaltKind::Budget(Resource::Memory)) && self.budget.bytes < MAX_RUN_BYTES {
-            return None;
-        }
         if let Some(key) = self.first_optional_callee(side, &halt.callees) {
             self.make_opaque(side, key, &halt.kind.to_string());
             return Some(Remedy::OpaqueCallee);

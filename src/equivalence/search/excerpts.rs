@@ -61,7 +61,7 @@ impl<'p> Search<'p> {
     }
 
     /// Returns whether a finished search has tested all its goals, and has found at most rounding.
-    fn is_cleared(&self) -> bool {
+    pub(super) fn is_cleared(&self) -> bool {
         self.runner.run_count > 0
             && self.runner.shortage.is_none()
             && !self.is_settled()
@@ -79,6 +79,7 @@ impl<'p> Search<'p> {
             let steps = self.runner.budget.steps.saturating_sub(self.runner.steps) / 2;
             // Assumptions hold on entry, and need not hold at the start of an excerpt.
             let mut search = Search::new(self.runner.variant, &[], Budget { steps, ..self.runner.budget });
+            search.is_repeated = self.is_repeated;
             search.runner.restrict_to(excerpt);
             search.start();
             search.finish();

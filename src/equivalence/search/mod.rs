@@ -5,15 +5,13 @@
 //! of reals, with forced comparisons, with each axis long, and under unusual conditions.
 //!
 //! Entry point: [`Search::run`]; result: the findings and the [gaps](Search::gaps). `modes` lists the kinds of reals,
-//! `pursuit` repairs inputs, `outcome` records a scenario's result, and `slips` finds out which goals it has tested.
-//! `stresses` makes the unusual runs.
+//! `pursuit` repairs inputs, `outcome` records a scenario's result, and `stresses` makes the unusual runs.
 //! `excerpts` repeats the search for the blocks around the edits, if the procedure is too long or gives no verdict.
 
 mod excerpts;
 mod modes;
 mod outcome;
 mod pursuit;
-mod slips;
 mod stresses;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,7 +28,7 @@ use rustc_hash::FxHashSet;
 
 use self::modes::{CONFIRMING_MODES, FORCED_MODE, MODES, with_mode};
 use super::changes::variant::Variant;
-use super::coverage::goal::{Gap, Goal};
+use super::coverage::goal::Gap;
 use super::evidence::{Evidence, Report};
 use super::runs::Runner;
 use super::runs::loops::is_plain_reversal;
@@ -53,11 +51,13 @@ const MAX_FINDINGS: usize = 5;
 /// The numbers of runs with a credible difference, and with any difference, after which the search ends.
 const MAX_REFUTING_RUNS: usize = 6;
 const MAX_DIFFERING_RUNS: usize = 30;
+/// The number of steps after which one credible difference is enough.
+const MAX_REFUTING_STEPS: u64 = 500_000;
 /// The number of further steps after which the search ends, once statements that were only edited in place have all
 /// been tested and have always computed the same values.
 const MAX_CONFIRMING_STEPS: u64 = 2_000_000;
-/// The number of runs of a procedure in which nothing changed.
-const UNCHANGED_RUNS: u64 = 4;
+/// The number of runs of a procedure that has no change to test.
+const BRIEF_RUNS: u64 = 4;
 
 /// The runs of one procedure in one configuration, with the findings so far.
 pub(crate) struct Search<'p> {
@@ -78,6 +78,10 @@ pub(crate) struct Search<'p> {
     pub(crate) findings: Vec<(Evidence, Finding)>,
     /// The notes of the findings that quote the old version of a marked statement.
     pub(crate) quotations: Vec<Note>,
+    /// Whether the versions have differed for a negative size, and for no other.
+    pub(crate) needs_valid_sizes: bool,
+    /// Whether another configuration has had all kinds of runs for the same texts, so that only the goals remain.
+    pub(crate) is_repeated: bool,
     /// The first fault of the new version that a relation between two sizes avoids.
     precondition: Option<Report>,
 }
@@ -95,6 +99,8 @@ impl<'p> Search<'p> {
             shortcuts: Vec::new(),
             findings: Vec::new(),
             quotations: Vec::new(),
+            needs_valid_sizes: false,
+            is_repeated: false,
             precondition: None,
         }
     }
@@ -127,9 +133,9 @@ impl<'p> Search<'p> {
         (!is_plain_reversal([header, other_header])).then_some(site)
     }
 
-    /// Like [`Search::run`], with the few runs that show whether an unchanged procedure differs from itself.
-    pub(crate) fn run_unchanged(mut self) -> (Vec<Search<'p>>, u64) {
-        for index in 0..UNCHANGED_RUNS {
+    /// Like [`Search::run`], with only a few runs.
+    pub(crate) fn run_briefly(mut self) -> (Vec<Search<'p>>, u64) {
+        for index in 0..BRIEF_RUNS {
             let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
             self.test(scenario);
         }
@@ -162,6 +168,14 @@ impl<'p> Search<'p> {
             self.test(scenario);
         }
 
+        // The remaining runs are needed only for the verdict "same", which the open goals rule out.
+        if self.runner.is_spent() && self.least_tried_goal().is_some() {
+            return;
+        }
+        if self.is_repeated && self.differing_runs == 0 && self.is_cleared() {
+            return;
+        }
+
         let mut best = self.scenarios.clone();
         best.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
         for (rank, (_, scenario)) in best.iter().take(REPEATED_RUNS).enumerate() {
@@ -182,9 +196,7 @@ impl<'p> Search<'p> {
                 self.test_optional(scenario);
             }
             self.test_stresses(scenario);
-            if self.runner.variant.pair.surroundings.claim.covers_degenerate_inputs() {
-                self.test_degenerate_sizes(scenario);
-            }
+            self.test_degenerate_sizes(scenario);
         }
         self.confirm_forced_runs();
         self.add_precondition();
@@ -299,7 +311,6 @@ impl<'p> Search<'p> {
             runs.extend(pairs.filter(|pair| pair[0].1 <= MAX_PAIRED_LENGTH));
         }
 
-        self.runner.coverage.iter_mut().flat_map(|coverage| coverage.goals.values_mut()).for_each(Goal::retry_bounds);
         for long_axes in runs {
             let mut scenario = self.in_mode(scenario, 0);
             scenario.pinned.extend(long_axes);
@@ -349,7 +360,7 @@ impl<'p> Search<'p> {
     fn is_refuted(&self) -> bool {
         self.refuting_runs >= MAX_REFUTING_RUNS
             || self.differing_runs >= MAX_DIFFERING_RUNS
-            || self.has_difference() && self.runner.is_spent()
+            || self.has_difference() && (self.runner.steps > MAX_REFUTING_STEPS || self.runner.is_spent())
     }
 
     /// Returns a scenario with the same sizes and switches, and new reals.

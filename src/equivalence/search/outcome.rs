@@ -9,10 +9,11 @@ use camfort_interpreter::inputs::{Reals, Scenario};
 use camfort_interpreter::program::Site;
 use camfort_interpreter::{Execution, Halt, HaltKind};
 use camfort_project::workspace::Side::{self, New, Old};
+use rustc_hash::FxHashSet;
 
 use super::Search;
-use super::slips::{Influences, SlipTest};
 use crate::cause::Cause;
+use crate::coverage::effects::RunEffects;
 use crate::evidence::credibility::guessed_bounds;
 use crate::evidence::{Evidence, Report, explain, is_alike};
 use crate::obstacle::Obstacle;
@@ -21,8 +22,6 @@ use crate::runs::differences::{RunComparison, compare_runs, fault};
 
 /// The number of unconfirmed scenarios beyond which only those for a further edit are kept.
 const MAX_UNCONFIRMED: usize = 4;
-/// The number of runs that are not repeated with slips, because the sweeps of the next few settle most operands.
-const RUNS_WITHOUT_SLIPS: usize = 2;
 
 impl Search<'_> {
     /// Runs both versions in a scenario, and records their differences and the evidence for the goals.
@@ -204,9 +203,7 @@ impl Search<'_> {
     fn doubt_new_branch(&mut self, run: &Execution) {
         let Some(Halt { site, .. }) = run.halt else { return };
         let runner = &mut self.runner;
-        if runner.variant.pair.surroundings.claim.covers_degenerate_inputs()
-            && runner.coverage[New].goals.contains_key(&site)
-        {
+        if runner.coverage[New].goals.contains_key(&site) {
             let reason =
                 "the versions may differ after a division by zero, because only the new one branches on its result";
             runner.obstacle.get_or_insert(Obstacle::new(Cause::UnusualInputs, reason).at(New, site));
@@ -216,10 +213,10 @@ impl Search<'_> {
     /// Adds the evidence of a scenario to the goals. `pinned` is the scenario with its switches fixed.
     fn count(&mut self, runs: &[Execution; 2], comparison: &RunComparison<'_>, scenario: &Scenario, pinned: &Scenario) {
         let agrees = !comparison.has_exact_difference() && fault(&runs[New]).is_none();
-        let may_repeat = !self.is_settled() && self.runner.run_count > RUNS_WITHOUT_SLIPS;
-        let influences = [Old, New].map(|side| Influences::new(&runs[side], &comparison.roots[side]));
+        let comparisons =
+            runs.each_ref().map(|run| FxHashSet::from_iter(run.comparisons.iter().map(|&(hash, _)| hash)));
 
-        let has_extra_comparison = |side: Side| !runs[side].comparisons.is_subset(&runs[side.other()].comparisons);
+        let has_extra_comparison = |side: Side| !comparisons[side].is_subset(&comparisons[side.other()]);
         // Rewritten checks may end both runs before they have made the same comparisons.
         let ends_at_new_check = |side: Side| {
             let goal =
@@ -231,26 +228,24 @@ impl Search<'_> {
             && !(ends_at_new_check(Old) && ends_at_new_check(New));
 
         let mut executed_count = 0;
-        for (side, influences) in Side::enumerate(&influences) {
-            let runner = &mut self.runner;
-            runner.coverage[side].observe(&runs[side], &runner.inputs, pinned, &influences.statements);
-            let mut goals = std::mem::take(&mut runner.coverage[side].goals);
-            let mut test = SlipTest { runner, runs: runs.each_ref(), side, influences, may_repeat };
-            for (&site, goal) in &mut goals {
-                goal.has_other_comparisons |= has_other_comparisons;
-                let has_run = runs[side].executed.contains_key(&site);
-                let is_evidence = goal.compare_digests([&runs[side], &runs[side.other()]], site);
-                if is_evidence && agrees && has_run {
-                    test.test(site, goal);
-                }
-                executed_count += usize::from(has_run);
+        let mut exact_inputs = Vec::new();
+        for (side, run) in Side::enumerate(runs) {
+            let (program, both_runs) = (self.runner.program(side), [run, &runs[side.other()]]);
+            let coverage = &mut self.runner.coverage[side];
+            coverage.goals.values_mut().for_each(|goal| goal.has_other_comparisons |= has_other_comparisons);
+            let open_statements = coverage.open_statements(both_runs);
+            let statements = [&coverage.effective_statements, &open_statements];
+            let effects = RunEffects::new(run, &comparison.roots[side], &comparisons[side.other()], statements);
+            coverage.observe(program, run, &self.runner.inputs, pinned, &effects);
+            coverage.add_evidence(program, both_runs, scenario, agrees.then_some(&effects));
+            executed_count += coverage.goals.keys().filter(|site| run.executed.contains_key(site)).count();
+            self.runner.follow(side, run, scenario);
+            if side == Old {
+                exact_inputs = effects.outputs.exact_inputs;
             }
-            self.runner.coverage[side].goals = goals;
-            self.runner.follow(side, &runs[side], scenario);
         }
 
-        // This may change the inputs of the scenario, so it must follow the runs with slips.
-        self.runner.inputs.observe_limits(&runs[Old], &influences[Old].sensitive);
+        self.runner.inputs.observe_limits(&runs[Old], &exact_inputs);
         self.scenarios.push((executed_count, pinned.clone()));
     }
 

@@ -63,17 +63,20 @@ impl Search<'_> {
         }
     }
 
-    /// Repeats a run with one negative size at a time, and with all sizes 0. `size(a)` then differs from the `n` of
-    /// `a(n)`, and a first level that was peeled off does not exist.
+    /// Repeats a run with one size 0 at a time and with all of them, so that a first level that was peeled off does not
+    /// exist. Then makes one size negative at a time, so that `size(a)` differs from the `n` of `a(n)`.
     pub(super) fn test_degenerate_sizes(&mut self, scenario: &Scenario) {
         let sizes = self.runner.inputs.variable_sizes();
-        let negative = sizes.iter().take(MAX_EMPTY_RUNS).map(|&size| vec![(size, -1)]);
+        let one_size = |value| sizes.iter().take(MAX_EMPTY_RUNS).map(move |&size| vec![(size, value)]);
         let empty = (sizes.len() > 1).then(|| sizes.iter().map(|&size| (size, 0)).collect());
-        for values in negative.chain(empty) {
+        for values in one_size(0).chain(empty).chain(one_size(-1)) {
             if self.is_settled() || self.is_confirmed() {
                 return;
             }
             let mut scenario = self.in_mode(scenario, 0);
+            let is_negative = values.iter().any(|&(size, value)| value < 0 && self.runner.inputs.is_extent(size));
+            // With `lo = 2`, the size of `a(lo:hi)` would be negative for `hi = 0`.
+            scenario.pinned.extend(self.runner.inputs.variable_lower_bounds().map(|bound| (bound, 1)));
             scenario.pinned.extend(values);
             // The known constraints come from statements that may not run now.
             let inputs = self.runner.inputs.clone();
@@ -84,8 +87,11 @@ impl Search<'_> {
             let Some(runs) = runs else { continue };
             let is_value =
                 |found: &Difference<'_>| matches!(found, Difference::Value(_, new) if !new.element.is_property);
-            if fault(&runs[New]).is_some() || compare_runs(runs.each_ref()).differences.iter().any(is_value) {
-                let obstacle = Obstacle::new(Cause::UnusualInputs, "the versions differ if a size is zero or negative");
+            let differs = fault(&runs[New]).is_some() || compare_runs(runs.each_ref()).differences.iter().any(is_value);
+            if differs && is_negative {
+                self.needs_valid_sizes = true;
+            } else if differs {
+                let obstacle = Obstacle::new(Cause::UnusualInputs, "the versions differ if a range is empty");
                 self.runner.obstacle = Some(obstacle.with_help(POSITIVE_SIZES));
             }
         }

@@ -133,7 +133,7 @@ impl<'p> DependentSearch<'_, 'p> {
         let (edited, others): (Vec<_>, Vec<_>) =
             indices.into_iter().partition(|&index| !self.files.pairs[index].texts.is_empty());
         let batches = Vec::from_iter([&edited[..]].into_iter().chain(others.chunks(BATCH)));
-        let pair = ProgramPair::new(programs, self.surroundings);
+        let pair = ProgramPair::new(programs, self.surroundings, self.files);
         let load = |&index: &usize| (index, versions_of(programs, &self.files.pairs[index]));
         self.driver.map(&batches, |batch| changed_facts(&pair, &Vec::from_iter(batch.iter().map(load)))).concat()
     }

@@ -3,8 +3,7 @@
 //! Entry point: [`changed_procedures`]; result: a [`ChangedProcedure`] for each procedure that needs a verdict. A
 //! change that no run can test, such as a lost safeguard in the `directives`, other `objects`, bypassed
 //! `private_copies` or `overlaps` of arguments, already gets its obstacle here.
-//! `dependents` finds the files to look at, `paths` the changes that the user has asked about, and `stencils` those
-//! that concern a stencil.
+//! `dependents` finds the files to look at, and `paths` the changes that the user has asked about.
 
 mod cuda;
 pub(super) mod dependents;
@@ -13,7 +12,6 @@ mod objects;
 mod overlaps;
 pub(super) mod paths;
 mod private_copies;
-pub(super) mod stencils;
 
 use std::cell::LazyCell;
 
@@ -35,20 +33,8 @@ use super::changes::signature::Fate;
 use super::changes::statements::{called_names, callees_at, running_units};
 use super::changes::variant::Variant;
 use super::changes::versions::{ProgramPair, is_procedure, units};
-use super::equality::{Equality, prove};
 use super::obstacle::Obstacle;
 use super::wording::location;
-
-/// The procedures that are run. All policies but the first serve to test the runs themselves.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum RunPolicy {
-    /// The procedures with changed statements that are not proved equal.
-    Unproved,
-    /// All procedures with changed statements.
-    Changed,
-    /// All procedures of the edited files.
-    All,
-}
 
 /// A procedure that both versions have, and that changed itself or calls one in its file that did.
 pub(crate) struct ChangedProcedure<'p> {
@@ -64,8 +50,6 @@ pub(crate) struct ChangedProcedure<'p> {
     pub(crate) is_respelled: bool,
     /// Whether it has changed statements that need runs.
     pub(crate) has_changed_statements: bool,
-    /// The proofs for the configurations in which its changed statements need none.
-    pub(crate) proofs: Vec<Equality>,
     /// Whether the procedure only counts as changed, to test the comparison itself.
     pub(crate) is_unchanged: bool,
     pub(crate) has_changed_directives: bool,
@@ -92,15 +76,16 @@ impl ChangedProcedure<'_> {
     }
 }
 
-/// Returns the changed procedures of the file with an index, given its configurations.
+/// Returns the changed procedures of the file with an index, given its configurations. With `runs_unchanged`, all
+/// procedures count as changed.
 pub(crate) fn changed_procedures<'p>(
     files: &Files,
     index: usize,
     pairs: &[&'p ProgramPair<'p>],
-    policy: RunPolicy,
+    runs_unchanged: bool,
 ) -> Vec<ChangedProcedure<'p>> {
     let mut directives: FxHashMap<*const File, Directives> = FxHashMap::default();
-    let describe = |variants| find_changes(variants, files, &mut directives, policy);
+    let describe = |variants| find_changes(variants, &mut directives, runs_unchanged);
     let mut procedures = Vec::from_iter(variants_by_procedure(&files.pairs[index], pairs).into_iter().map(describe));
 
     let edited_units = Vec::from_iter(
@@ -113,14 +98,10 @@ pub(crate) fn changed_procedures<'p>(
         }
         let names = called_names(unit);
         let is_called = |callee: &&ProgramUnit<'_>| callee.file.id == unit.file.id && names.contains(callee.name());
-        let is_inlined =
-            |callee: &&ProgramUnit<'_>| caller.proofs.iter().any(|proof| proof.inlined[New].contains(&callee.path()));
-        let callees = edited_units.iter().filter(|callee| is_called(callee) && !is_inlined(callee));
-        caller.edited_callees = callees.copied().collect();
+        caller.edited_callees = edited_units.iter().filter(is_called).copied().collect();
     }
     procedures.retain(|procedure| {
         procedure.is_edited()
-            || !procedure.proofs.is_empty()
             || procedure.is_respelled
             || procedure.has_moves
             || procedure.has_changed_directives
@@ -154,9 +135,8 @@ fn variants_by_procedure<'p>(source: &FilePair, pairs: &[&'p ProgramPair<'p>]) -
 /// Finds out in which ways one procedure has changed. `directives` is a cache.
 fn find_changes<'p>(
     variants: Vec<Variant<'p>>,
-    files: &Files,
     directives: &mut FxHashMap<*const File, Directives>,
-    policy: RunPolicy,
+    runs_unchanged: bool,
 ) -> ChangedProcedure<'p> {
     for unit in variants.iter().flat_map(|variant| variant.units) {
         directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree));
@@ -182,27 +162,17 @@ fn find_changes<'p>(
     }));
 
     let is_changed = |variant: &Variant<'p>| variant.changed_ids(Old).chain(variant.changed_ids(New)).next().is_some();
-    // A configuration that is unchanged or proved equal has no edit for the runs to test.
-    let mut proofs = Vec::new();
-    let mut unproved = Vec::new();
-    for variant in variants.iter().filter(|variant| is_changed(variant)) {
-        untestable_change = untestable_change.or_else(|| overlapping_arguments(variant, files));
-        let may_prove = policy == RunPolicy::Unproved && !has_new_arguments;
-        match may_prove.then(|| prove(variant)).flatten() {
-            Some(proof) => proofs.push(proof),
-            None => unproved.push(*variant),
-        }
-    }
-    let has_changed_statements = !unproved.is_empty();
+    let changed_variants = Vec::from_iter(variants.iter().copied().filter(is_changed));
+    untestable_change = untestable_change.or_else(|| changed_variants.iter().find_map(overlapping_arguments));
+    let has_changed_statements = !changed_variants.is_empty();
     ChangedProcedure {
-        variants: if has_changed_statements { unproved } else { vec![variants[0]] },
-        proofs,
+        variants: if has_changed_statements { changed_variants } else { vec![variants[0]] },
         has_new_arguments,
         has_moves: changes.iter().any(|changes| changes.has_moves),
         is_respelled: changes.iter().any(|changes| changes.is_respelled),
         untestable_change,
-        has_changed_statements: has_changed_statements || policy == RunPolicy::All,
-        is_unchanged: policy == RunPolicy::All && !has_changed_statements,
+        has_changed_statements: has_changed_statements || runs_unchanged,
+        is_unchanged: runs_unchanged && !has_changed_statements,
         has_changed_directives,
         edited_callees: Vec::new(),
     }

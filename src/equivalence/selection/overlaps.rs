@@ -1,6 +1,6 @@
 //! Finds the calls in which a changed procedure gets the same storage under two names, and changes it.
 //!
-//! The standard forbids such calls (15.5.2.13), and both the proofs and the runs rely on that. But programs make them,
+//! The standard forbids such calls (15.5.2.13), and the runs rely on that. But programs make them,
 //! as in `call scale(n, row, row(1))`, and their results then depend on the order of reads and writes in the callee.
 //!
 //! Only an overlap that the text of a call shows is found, also through callers that pass their own dummy arguments on.
@@ -17,7 +17,7 @@ use rustc_hash::FxHashMap;
 use rustc_hash::FxHashSet;
 
 use crate::cause::Cause;
-use crate::changes::files::{Files, file_name};
+use crate::changes::files::file_name;
 use crate::changes::statements::{control_statements, running_units, statement_words};
 use crate::changes::variant::Variant;
 use crate::obstacle::Obstacle;
@@ -43,7 +43,7 @@ struct Callee<'p> {
 
 /// Returns the obstacle for a call of a changed procedure that passes overlapping variables, if the change may affect
 /// the order in which they are used.
-pub(super) fn overlapping_arguments(variant: &Variant<'_>, files: &Files) -> Option<Obstacle> {
+pub(super) fn overlapping_arguments(variant: &Variant<'_>) -> Option<Obstacle> {
     let unit = variant.units[New];
     if unit.dummies().is_empty() {
         return None;
@@ -65,23 +65,20 @@ pub(super) fn overlapping_arguments(variant: &Variant<'_>, files: &Files) -> Opt
     let mut pending = vec![(unit, own_names)];
     let mut seen = FxHashSet::default();
     while let Some((procedure, dummies)) = pending.pop() {
-        let users = files.pairs.iter().filter(|pair| pair.words.contains(procedure.name()));
-        for file in users.filter_map(|pair| program.file_at(pair.paths[New].as_ref()?)) {
-            for id in file.tree.statements.indices() {
-                for arguments in callee.calls_in((file, id), procedure, &dummies) {
-                    if let Some(names) = callee.overlaps(file, id, &arguments).into_iter().find(is_affected) {
-                        return Some(obstacle(&location(file, id), names));
-                    }
-                    let passed_on = arguments
-                        .iter()
-                        .filter(|passed| passed.variable.symbol().is_dummy && passed.actual.parts.len() == 1);
-                    let passed_on = Vec::from_iter(passed_on.map(|passed| (passed.variable.name(), passed.dummy)));
-                    if !passed_on.is_empty()
-                        && let Some(caller) = file.tree.unit_of[id]
-                        && seen.insert((file.id, id))
-                    {
-                        pending.push((ProgramUnit { file, id: caller }, passed_on));
-                    }
+        for (file, id) in variant.pair.calls_of(procedure.name()) {
+            for arguments in callee.calls_in((file, id), procedure, &dummies) {
+                if let Some(names) = callee.overlaps(file, id, &arguments).into_iter().find(is_affected) {
+                    return Some(obstacle(&location(file, id), names));
+                }
+                let passed_on = arguments
+                    .iter()
+                    .filter(|passed| passed.variable.symbol().is_dummy && passed.actual.parts.len() == 1);
+                let passed_on = Vec::from_iter(passed_on.map(|passed| (passed.variable.name(), passed.dummy)));
+                if !passed_on.is_empty()
+                    && let Some(caller) = file.tree.unit_of[id]
+                    && seen.insert((file.id, id))
+                {
+                    pending.push((ProgramUnit { file, id: caller }, passed_on));
                 }
             }
         }

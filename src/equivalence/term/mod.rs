@@ -12,8 +12,7 @@ use std::fmt;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::rc::Rc;
 
-use camfort_interpreter::program::FileId;
-use camfort_semantics::names::{ExpressionType, SymbolId, TypeCategory, TypeKind};
+use camfort_semantics::names::{ExpressionType, TypeCategory, TypeKind};
 use camfort_syntax::BinaryOperator;
 
 /// The type of a comparison.
@@ -31,15 +30,6 @@ pub(crate) fn fingerprint(value: impl Hash) -> u64 {
 /// The identity of a variable or of another named entity: a hash of its name and its declaration.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Key(pub(crate) u64);
-
-/// The symbol from which a [variable](Operator::Variable) was made. It is not part of the term's identity.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Origin {
-    pub(crate) file: FileId,
-    pub(crate) symbol: SymbolId,
-    /// False for a component that the other version has as a variable, such as `grid%dx` for `dx`.
-    pub(crate) is_whole: bool,
-}
 
 /// The root of a term. A `u64` is the hash of all that matters apart from the operands.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -81,23 +71,12 @@ pub(crate) enum Operator {
     /// Any other intrinsic function without side effects.
     Transformational(u64),
 
-    /// An intrinsic assignment. As a value, it is the whole variable or memory after the assignment.
+    /// An intrinsic assignment.
     Assignment {
         may_allocate: bool,
     },
     /// Anything that may have side effects: a call, a defined operation, or a form for which there are no rules.
     Call(u64),
-
-    /// Whether a DO loop goes on, given its variable, its last value and its step.
-    InRange,
-    /// The value of a local variable before its first assignment. The operands are its bounds.
-    Undefined(u64),
-    /// An unknown value, by its number.
-    Symbol(usize),
-    /// The value of a variable in the memory that is the operand.
-    Load(Key),
-    /// A local variable that a statement may change, by its number in that statement. The operand is its value.
-    Place(usize),
 }
 
 /// An expression or a statement in its normal form. Cloning and comparing take constant time.
@@ -109,7 +88,6 @@ struct Node {
     operands: Vec<Term>,
     /// The intrinsic type, if it is known. A default kind is given as 4 bytes.
     type_: Option<ExpressionType>,
-    origin: Option<Origin>,
     hash: u64,
     is_pure: bool,
     has_variables: bool,
@@ -126,7 +104,6 @@ impl Node {
             is_pure: !matches!(operator, Operator::Call(_)) && operands.iter().all(Term::is_pure),
             has_variables: matches!(operator, Operator::Variable(_)) || operands.iter().any(Term::has_variables),
             truth: rules::truth(&operator, &operands),
-            origin: None,
             operator,
             operands,
             type_,
@@ -149,10 +126,6 @@ impl Term {
         Term::verbatim(operator, Vec::new(), type_)
     }
 
-    pub(crate) fn variable(key: Key, type_: Option<ExpressionType>, origin: Option<Origin>) -> Term {
-        Term(Rc::new(Node { origin, ..Node::new(Operator::Variable(key), Vec::new(), type_) }))
-    }
-
     pub(crate) fn integer(value: i64) -> Term {
         Term::leaf(Operator::Integer(value), Some(INTEGER))
     }
@@ -169,11 +142,6 @@ impl Term {
     /// Returns an intrinsic operation, or `None` if the types of the operands do not show that it is one.
     pub(crate) fn binary(operator: BinaryOperator, left: &Term, right: &Term) -> Option<Term> {
         rules::binary(operator, left, right)
-    }
-
-    /// Returns the opposite of a condition.
-    pub(crate) fn negated(&self) -> Term {
-        rules::not(self)
     }
 
     /// Converts a number or a logical value as an assignment does. The kind must be known.
@@ -209,10 +177,6 @@ impl Term {
         self.type_().filter(|type_| type_.kind != TypeKind::Unknown && type_.category != TypeCategory::Character)
     }
 
-    pub(crate) fn origin(&self) -> Option<Origin> {
-        self.0.origin
-    }
-
     pub(crate) fn fingerprint(&self) -> u64 {
         self.0.hash
     }
@@ -224,11 +188,6 @@ impl Term {
 
     pub(crate) fn has_variables(&self) -> bool {
         self.0.has_variables
-    }
-
-    /// Returns the key, if the term is a whole variable.
-    pub(crate) fn key(&self) -> Option<Key> {
-        if let Operator::Variable(key) = *self.operator() { Some(key) } else { None }
     }
 
     /// Returns the object of which this term is an element or a component.
@@ -243,63 +202,13 @@ impl Term {
 
     /// Returns whether the term denotes storage, and not just a value.
     pub(crate) fn is_designator(&self) -> bool {
-        matches!(self.root().operator(), Operator::Variable(_) | Operator::Place(_))
+        matches!(self.root().operator(), Operator::Variable(_))
     }
 
     /// Returns the value of a scalar condition, if its constants decide it. This is not a rewrite rule, because
     /// `.false. .and. mask` has the shape of the mask.
     pub(crate) fn truth(&self) -> Option<bool> {
         self.0.truth
-    }
-
-    /// Returns the normal form of the same operation on other operands.
-    pub(crate) fn with_operands(&self, mut operands: Vec<Term>) -> Term {
-        if operands.is_empty() {
-            return self.clone();
-        }
-        // `call f(i + k)` must not become `call f(i)` if `k` turns out to be 0.
-        if let Operator::Call(_) | Operator::Inquiry(..) | Operator::Assignment { may_allocate: true } = self.operator()
-        {
-            for (new, _) in operands.iter_mut().zip(self.operands()).filter(|(_, old)| !old.is_designator()) {
-                *new = new.clone().copied();
-            }
-        }
-        Term::new(self.operator().clone(), operands, self.type_())
-    }
-
-    /// Replaces each operand.
-    pub(crate) fn map(&self, replace: impl FnMut(&Term) -> Term) -> Term {
-        self.with_operands(self.operands().iter().map(replace).collect())
-    }
-
-    /// Returns whether the outermost operation may end a program: by a subscript out of bounds, an absent or
-    /// unallocated variable, a division by zero, or a trapped argument outside the domain of a function.
-    pub(crate) fn may_fail(&self) -> bool {
-        use Operator::*;
-        match self.operator() {
-            Index | Component(_) | Load(_) | Inquiry(..) | Transformational(_) | Assignment { .. } => true,
-            Elemental("acos" | "acosh" | "asin" | "atanh" | "exp" | "gamma" | "log" | "log10" | "sqrt", _) => true,
-            Binary(BinaryOperator::Power) => !matches!(self.operands()[1].operator(), Integer(0..)),
-            Binary(BinaryOperator::Divide) | Elemental("mod" | "modulo", _) => {
-                !matches!(self.operands().last().map(Term::operator), Some(Integer(1..) | Real(1..)))
-            }
-            _ => false,
-        }
-    }
-
-    /// Returns whether any operation on the variables in the term [may fail](Term::may_fail).
-    pub(crate) fn has_risk(&self) -> bool {
-        self.has_variables() && (self.may_fail() || self.operands().iter().any(Term::has_risk))
-    }
-
-    /// Calls `visit` with each occurrence of a variable.
-    pub(crate) fn walk_variables(&self, visit: &mut impl FnMut(Key)) {
-        if let Some(key) = self.key() {
-            visit(key);
-        }
-        for operand in self.operands().iter().filter(|operand| operand.has_variables()) {
-            operand.walk_variables(visit);
-        }
     }
 }
 

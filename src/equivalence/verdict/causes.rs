@@ -58,9 +58,11 @@ pub(crate) fn merge_causes(procedures: &[ChangedProcedure<'_>], files: &Files, r
         });
         let (owner, mut finding) = findings.remove(0);
         findings.iter().for_each(|(_, other)| finding.add_change_of(other));
-        let others = BTreeSet::from_iter(findings.iter().map(|&(index, _)| index).filter(|&index| index != owner));
+        // An included procedure has one result for each file that includes it.
+        let mut others = BTreeSet::from_iter(findings.iter().map(|&(index, _)| &results[index].name));
+        others.remove(&results[owner].name);
         if !others.is_empty() {
-            let names = others.iter().map(|&index| format!("'{}'", results[index].name));
+            let names = others.iter().map(|name| format!("'{name}'"));
             finding.add_remark(format!("This also affects {}", join_with_and(names.collect())));
         }
         results[owner].findings.push(finding);

@@ -9,7 +9,7 @@ use camfort_interpreter::program::ProgramUnit;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::digest;
 
-use super::{ProcedureResult, Verdict};
+use super::ProcedureResult;
 use crate::changes::facts::ChangedFact;
 use crate::changes::statements::{called_names, running_units};
 use crate::changes::variant::Variant;
@@ -24,7 +24,7 @@ pub(crate) fn add_changed_code(
     results: &mut [ProcedureResult],
 ) {
     for (procedure, result) in procedures.iter().zip(results) {
-        if result.findings.is_empty() && result.verdict != Verdict::NotCompared {
+        if result.findings.is_empty() {
             continue;
         }
         let code =
@@ -37,7 +37,6 @@ pub(crate) fn add_changed_code(
 
         let hash = digest(&(code, values));
         result.findings.iter_mut().for_each(|finding| finding.add_change(hash));
-        result.change = hash;
     }
 }
 

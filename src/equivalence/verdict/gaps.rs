@@ -95,13 +95,10 @@ pub(crate) fn newly_optional_argument<'p>([old, new]: [ProgramUnit<'p>; 2], id: 
     names.find(|name| contains_word(new.file.source_text(id), name.as_bytes()))
 }
 
-/// Explains why a slip in a statement, or in a quoted operand of it, would not have shown.
+/// Explains why a statement, or a quoted operand of it, has had no effect.
 fn no_influence((file, side, site): (&File, Side, Site), goal: Option<&Goal>, operand: Option<String>) -> Obstacle {
-    let slip = match &operand {
-        Some(operand) => format!("a wrong value in place of {operand}"),
-        None => "leaving out a changed statement".to_owned(),
-    };
-    let reason = format!("{slip} changed no output in any run, so a mistake there would not have shown");
+    let subject = operand.as_deref().unwrap_or("a changed statement");
+    let reason = format!("{subject} had no effect on an output in any run, so a mistake there would not have shown");
     if let Some(&reader) = goal.and_then(|goal| goal.untested_readers.iter().find(|&&reader| reader != site.statement))
     {
         let text = excerpt(file, reader);

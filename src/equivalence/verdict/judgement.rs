@@ -1,7 +1,9 @@
 //! Runs a procedure in each configuration, and draws one verdict from all searches.
 
+use std::cmp::Reverse;
+
 use anyhow::bail;
-use camfort_diagnostics::{Finding, Location};
+use camfort_diagnostics::{Finding, Location, Severity};
 use camfort_interpreter::execution::{Budget, Resource};
 use camfort_interpreter::hash::hash_text;
 use camfort_interpreter::inputs::Assumption;
@@ -39,23 +41,31 @@ fn position(variant: &Variant<'_>, side: Side, site: Site) -> Option<Position> {
 pub(crate) fn judge(
     procedure: &ChangedProcedure<'_>,
     assumptions: &[Assumption],
-    budget: Budget,
+    mut budget: Budget,
 ) -> anyhow::Result<ProcedureResult> {
     let mut result = ProcedureResult::new(procedure, Verdict::Same, None);
     let mut tally = Tally::default();
-    for variant in &procedure.variants {
-        // A change that an earlier configuration has tested is not tested again.
+    let mut variants = Vec::from_iter(&procedure.variants);
+    variants.sort_by_key(|variant| variant.is_malformed());
+    for variant in variants {
+        let mut search = Search::new(*variant, assumptions, budget);
+        // A change that an earlier configuration has tested gets only a few runs, if other code is new here.
+        let has_new_statements = tally.add_statements(variant);
         if result.runs > 0 && !tally.has_open_change(variant) {
+            if has_new_statements {
+                search.run_briefly().0.into_iter().for_each(|search| tally.add_findings(search.findings));
+            }
             continue;
         }
-
-        let mut search =
-            Search::new(*variant, assumptions, Budget { steps: budget.steps.saturating_sub(result.steps), ..budget });
+        search.is_repeated = true;
         for side in [Old, New] {
-            search.runner.coverage[side].goals.retain(|&site, _| tally.is_open(variant, side, site));
+            let goals = &mut search.runner.coverage[side].goals;
+            goals.retain(|&site, _| tally.is_open(variant, side, site));
+            search.is_repeated &=
+                result.runs > 0 && goals.keys().all(|&site| tally.has_tested_text(variant, side, site));
         }
-        let (searches, steps) = if procedure.is_unchanged { search.run_unchanged() } else { search.run() };
-        result.steps += steps;
+        let (searches, steps) = if procedure.is_unchanged { search.run_briefly() } else { search.run() };
+        budget.steps = budget.steps.saturating_sub(steps);
         for mut search in searches {
             if let Some(index) = search.runner.failed_assumption
                 && !search.runner.has_passed_assumptions
@@ -71,14 +81,24 @@ pub(crate) fn judge(
             tally.add_coverage(&search);
             // With more steps, the runs might have closed the gaps.
             if search.runner.is_spent() && !tally.gaps.is_empty() {
-                result.shortage.get_or_insert(Resource::Steps);
+                tally.shortage.get_or_insert(Resource::Steps);
             }
             tally.add_outcome(search);
         }
+        // Further configurations cannot change this verdict.
+        if tally.findings.iter().any(|(_, finding)| finding.rule == &rules::RESULTS_DIFFER) {
+            break;
+        }
     }
 
-    let obstacle = tally.main_obstacle(procedure, result.shortage);
-    Ok(conclude(result, tally.findings, procedure.variants[0], obstacle))
+    let obstacle = tally.main_obstacle(procedure);
+    let mut result = conclude(result, tally.findings, procedure.variants[0], obstacle);
+    if tally.needs_valid_sizes && result.verdict < Verdict::NotCompared {
+        let message = format!("The results of '{}' are the same, unless a size is negative", result.name);
+        let note = Finding::new(&rules::RESULTS_NOT_COMPARED, result.heading.clone(), message);
+        result.findings.push(Finding { severity: Severity::Note, ..note });
+    }
+    Ok(result)
 }
 
 /// A changed statement that the runs in one configuration did not test.
@@ -98,12 +118,33 @@ struct Tally<'p> {
     /// The changed statements that some configuration has tested. No other needs to test them again.
     tested: FxHashSet<Position>,
     gaps: Vec<UntestedStatement<'p>>,
+    needs_valid_sizes: bool,
+    /// The resource of which the runs had too little.
+    shortage: Option<Resource>,
+    /// The texts of the statements of the new version, in all these configurations.
+    statements: FxHashSet<&'p [u8]>,
 }
 
 impl<'p> Tally<'p> {
     /// Returns whether no configuration has tested a statement yet.
     fn is_open(&self, variant: &Variant<'_>, side: Side, site: Site) -> bool {
+        // Without `-DEOS_7T`, a header may not even parse, and its names then have no meaning to compare.
         position(variant, side, site).is_some_and(|position| !self.tested.contains(&position))
+            && !(variant.is_malformed() && self.has_tested_text(variant, side, site))
+    }
+
+    /// Returns whether some configuration has tested a statement, perhaps with another meaning of its names.
+    fn has_tested_text(&self, variant: &Variant<'_>, side: Side, site: Site) -> bool {
+        position(variant, side, site).is_some_and(|(_, path, start, _)| {
+            self.tested.iter().any(|tested| (tested.0, &tested.1, tested.2) == (side, &path, start))
+        })
+    }
+
+    /// Returns whether a configuration has a statement that no earlier one has.
+    fn add_statements(&mut self, variant: &Variant<'p>) -> bool {
+        let (unit, count) = (variant.units[New], self.statements.len());
+        self.statements.extend(unit.statements().iter().map(|&id| unit.file.source_text(id)));
+        self.statements.len() > count
     }
 
     fn has_open_change(&self, variant: &Variant<'_>) -> bool {
@@ -132,12 +173,17 @@ impl<'p> Tally<'p> {
 
     /// Takes the obstacle and the new findings of a finished search.
     fn add_outcome(&mut self, search: Search<'p>) {
-        let Search { runner, mut findings, .. } = search;
+        let Search { runner, findings, needs_valid_sizes, .. } = search;
+        self.needs_valid_sizes |= needs_valid_sizes;
+        self.shortage = self.shortage.or(runner.shortage);
         let rejection = (runner.run_count == 0).then(|| no_valid_inputs(runner.rejection));
         if let Some(obstacle) = runner.obstacle.or(rejection) {
             self.obstacle.get_or_insert((runner.variant, obstacle));
         }
+        self.add_findings(findings);
+    }
 
+    fn add_findings(&mut self, mut findings: Vec<(Evidence, Finding)>) {
         findings.retain(|(_, finding)| !self.findings.iter().any(|(_, known)| is_alike(finding, known)));
         self.findings.append(&mut findings);
     }
@@ -162,25 +208,19 @@ impl<'p> Tally<'p> {
     }
 
     /// Returns the one obstacle to report, with its configuration.
-    fn main_obstacle(
-        &self,
-        procedure: &ChangedProcedure<'p>,
-        shortage: Option<Resource>,
-    ) -> Option<(Variant<'p>, Obstacle)> {
+    fn main_obstacle(&self, procedure: &ChangedProcedure<'p>) -> Option<(Variant<'p>, Obstacle)> {
         let mut obstacle = self.obstacle.clone().or_else(|| self.first_gap());
 
         // A lack of budget may explain any obstacle, except for a difference that a run has shown.
         let shows_difference = obstacle.as_ref().is_some_and(|(_, known)| known.difference.is_some());
-        if let Some(resource) = shortage
+        if let Some(resource) = self.shortage
             && !shows_difference
         {
             let (variant, known) =
                 obstacle.unwrap_or_else(|| (procedure.variants[0], Obstacle::new(Cause::Budget, "")));
             let reason = format!("the runs were cut short, because the budget for {resource} ran out");
-            let help = "the budget is fixed, and all changed procedures share it: run the command again with only this \
-                        file as its path";
             obstacle =
-                Some((variant, Obstacle { cause: Cause::Budget, reason, is_shortage: true, ..known }.with_help(help)));
+                Some((variant, Obstacle { cause: Cause::Budget, reason, is_shortage: true, help: None, ..known }));
         }
 
         match obstacle {
@@ -203,13 +243,19 @@ fn add_runs(result: &mut ProcedureResult, search: &mut Search<'_>) {
     let runner = &search.runner;
     result.runs += runner.run_count;
     result.differing_runs += search.differing_runs;
-    result.shortage = result.shortage.or(runner.shortage);
     result.quotations.append(&mut search.quotations);
     if !search.shortcuts.is_empty() {
         result.has_shortcuts = true;
         result.reason = Some(join_with_and(std::mem::take(&mut search.shortcuts)));
     }
 
+    let effective_statements = runner.coverage[New].effective_statements.iter();
+    let tested_statements = FxHashSet::from_iter(
+        effective_statements.filter_map(|site| Some(location(runner.program(New).file(site.file)?, site.statement))),
+    );
+    for statement in &mut result.plain_statements {
+        statement.is_tested |= tested_statements.contains(&statement.location);
+    }
     result.tested_callees.extend(tested_callees(runner));
     for (side, reached) in Side::enumerate(&mut result.reached) {
         reached
@@ -276,14 +322,12 @@ fn conclude<'p>(
     findings.retain(|(evidence, finding)| finding.rule != &rules::RESULTS_DIFFER || Some(*evidence) == strongest);
     result.findings = findings.into_iter().map(|(_, finding)| finding).collect();
     // Keep the gravest finding of each line. The codes are in that order: results, effects, rounding.
-    result.findings.sort_by_key(|finding| finding.rule.code);
+    result.findings.sort_by_key(|finding| (finding.rule.code, Reverse(finding.severity)));
     let mut lines = FxHashSet::default();
     result.findings.retain(|finding| lines.insert((finding.location.path.clone(), finding.location.start.line)));
 
     if !result.findings.iter().all(is_rounding) {
         result.verdict = Verdict::Differs;
-        // More budget cannot change this verdict, so the procedure need not be run again.
-        result.shortage = None;
     } else if let Some((variant, obstacle)) = obstacle {
         result.cause = Some(obstacle.cause);
         let (reason, finding) = obstacle.report(&variant);

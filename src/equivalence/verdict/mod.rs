@@ -3,8 +3,7 @@
 //! Entry point: [`judgement::judge`]; result: a [`ProcedureResult`]. `gaps` explains the untested statements, and
 //! `not_compared` writes the finding for an obstacle. The functions here and in `unpaired` then reconcile the results
 //! of callers and callees. `changed_code` records the code that each finding stands for, `causes` keeps one finding for
-//! each edit, and `other_changes` adds the changes that no run tests. `stencils` relates the verdicts to the static
-//! comparison.
+//! each edit, and `other_changes` adds the changes that no run tests.
 
 mod causes;
 mod changed_code;
@@ -12,7 +11,6 @@ mod gaps;
 pub(super) mod judgement;
 mod not_compared;
 mod other_changes;
-pub(super) mod stencils;
 pub(super) mod unpaired;
 
 use std::cmp::Reverse;
@@ -20,11 +18,12 @@ use std::path::PathBuf;
 
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Location, Note, paths};
-use camfort_interpreter::execution::Resource;
+use camfort_guard::PlainStatement;
 use camfort_interpreter::program::{Entity, ProgramUnit};
-use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::Side::{self, New};
 use camfort_semantics::identity::UnitPath;
 use camfort_source::LineColumn;
+use camfort_syntax::StatementKind;
 use rustc_hash::FxHashMap;
 use serde::Serialize;
 
@@ -33,22 +32,19 @@ pub(super) use self::changed_code::add_changed_code;
 pub(super) use self::not_compared::OTHER_TEST;
 pub(super) use self::other_changes::OtherChange;
 use super::cause::Cause;
-use super::changes::statements::called_names;
+use super::changes::statements::{called_names, callees_at, running_units};
 use super::obstacle::Obstacle;
 use super::selection::ChangedProcedure;
 use super::wording::{heading, location, spelling};
-use crate::{Claim, rules};
-
-/// The reason why an edited procedure needs no run.
-const NORMAL_FORM: &str = "both versions simplify to the same code";
+use crate::rules;
 
 /// The outcomes of comparing a procedure, the best first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Verdict {
-    /// All outputs had the same bits in every run, and a slip in any change would have shown; or else both versions
-    /// have the same normal form.
+    /// All outputs had the same bits in every run, and each change had an effect; or else the statements of both
+    /// versions have the same normal forms.
     Same,
     /// The same holds in exact arithmetic, but some bits differ.
     SameUpToRounding,
@@ -76,17 +72,12 @@ pub struct ProcedureResult {
     pub(crate) cause: Option<Cause>,
     /// Why the procedure was not compared or was not run itself, or else which shortcuts its runs took.
     pub reason: Option<String>,
-    /// The hash of the changed code, if the procedure has a finding or was not compared.
-    pub change: u128,
     /// The number of valid runs of both versions.
     pub runs: usize,
     /// The number of those runs that differed by more than rounding, credibly or not.
     differing_runs: usize,
     /// Whether the runs took a shortcut.
     has_shortcuts: bool,
-    /// The steps that the runs took, and the resource of which they had too little.
-    pub(crate) steps: u64,
-    pub(crate) shortage: Option<Resource>,
     pub(crate) findings: Vec<Finding>,
     /// The notes of the findings that quote the old version of a marked statement.
     quotations: Vec<Note>,
@@ -94,6 +85,8 @@ pub struct ProcedureResult {
     pub has_changed_directives: bool,
     /// The dummy arguments in lower case.
     pub dummies: Vec<String>,
+    /// The statements on which the verdict "same" may withdraw a static finding.
+    pub plain_statements: Vec<PlainStatement>,
     /// The name as the source spells it, and its location.
     name: String,
     heading: Location,
@@ -130,11 +123,13 @@ pub struct ResultRecord<'r> {
 
 impl ProcedureResult {
     fn new(procedure: &ChangedProcedure<'_>, verdict: Verdict, reason: Option<String>) -> Self {
-        let inlined = |side: Side| procedure.proofs.iter().flat_map(move |proof| proof.inlined[side].iter().cloned());
         ProcedureResult {
             has_changed_directives: procedure.has_changed_directives,
-            reached: [Old, New].map(|side| inlined(side).collect()),
-            tested_callees: inlined(New).map(|path| (path, Vec::new())).collect(),
+            plain_statements: procedure
+                .variants
+                .iter()
+                .flat_map(|variant| plain_statements(variant.units[New]))
+                .collect(),
             ..ProcedureResult::for_units(procedure.variants[0].units, verdict, reason)
         }
     }
@@ -172,16 +167,14 @@ impl ProcedureResult {
             verdict,
             cause: None,
             reason: None,
-            change: 0,
             runs: 0,
             differing_runs: 0,
             has_shortcuts: false,
-            steps: 0,
-            shortage: None,
             findings: Vec::new(),
             quotations: Vec::new(),
             has_changed_directives: false,
             dummies: Vec::new(),
+            plain_statements: Vec::new(),
             name,
             tested_callees: Vec::new(),
             reached: Default::default(),
@@ -189,20 +182,18 @@ impl ProcedureResult {
         }
     }
 
-    /// Returns the result for a procedure that is unchanged or proved equal, if none of its changed callees differs.
+    /// Returns the result for a procedure without changed statements, if none of its changed callees differs.
     /// [`inherit_from_callees`] withdraws it if one is not compared.
     pub(crate) fn without_runs(procedure: &ChangedProcedure<'_>) -> Self {
         if let Some(obstacle) = &procedure.untestable_change {
             return ProcedureResult::untested(procedure, obstacle.clone());
         }
-        let reason = if !procedure.proofs.is_empty() {
-            NORMAL_FORM
-        } else if procedure.has_changed_directives {
+        let reason = if procedure.has_changed_directives {
             "only its directives changed"
         } else if procedure.has_moves {
             "its statements are the same, apart from renamings, moves and new array layouts"
         } else if procedure.is_respelled {
-            NORMAL_FORM
+            "both versions simplify to the same code"
         } else {
             "only procedures that it calls changed, and they give the same results"
         };
@@ -298,6 +289,24 @@ impl ProcedureResult {
     }
 }
 
+/// Returns the statements of a procedure in which only the values of the elements matter, and not their addresses.
+fn plain_statements(procedure: ProgramUnit<'_>) -> Vec<PlainStatement> {
+    let file = procedure.file;
+    let ids = running_units(procedure).into_iter().flat_map(ProgramUnit::statements).copied();
+    let plain_ids = ids.filter(|&id| {
+        let passes_arrays = matches!(
+            file.tree.statements[id].kind.executed_statement(),
+            StatementKind::Call { .. }
+                | StatementKind::InputOutput(_)
+                | StatementKind::PointerAssignment { .. }
+                | StatementKind::Unparsed(_)
+                | StatementKind::MacroStatement(_)
+        );
+        !passes_arrays && callees_at(file, id).is_empty() && !file.has_implicit_call(id)
+    });
+    plain_ids.map(|id| PlainStatement { location: location(file, id), is_tested: false }).collect()
+}
+
 /// Returns the obstacle for a `change` of arguments, given the first caller whose runs reached the procedure.
 fn untested_by_callers(change: &str, caller: Option<&ProcedureResult>) -> Obstacle {
     let (failure, advice) = match caller {
@@ -375,24 +384,12 @@ pub(crate) fn acquit_cleared_procedures(results: &mut [ProcedureResult]) {
 type Position = (Side, PathBuf, LineColumn, u64);
 
 /// Returns the line that sums up the verdicts.
-pub fn closing_text(claim: Claim, results: &[ProcedureResult]) -> String {
+pub fn closing_text(results: &[ProcedureResult]) -> String {
     let (procedures, others): (Vec<_>, Vec<_>) = results.iter().partition(|result| result.unit.is_some());
-    let changed = match (claim, procedures.len()) {
-        (Claim::SameResults, _) => "changed",
-        (Claim::SameStencils, 0 | 1) => "that concerns a stencil changed",
-        (Claim::SameStencils, _) => "that concern a stencil changed",
-    };
     let mut text = match procedures.len() {
-        0 => format!("no procedure {changed}, so none was run"),
-        count => format!("{} {changed}: {}", counted(count, "procedure"), tally_text(&procedures)),
+        0 => "no procedure changed, so none was run".to_owned(),
+        count => format!("{} changed: {}", counted(count, "procedure"), tally_text(&procedures)),
     };
-    // In the gate, a procedure that was not compared may have no finding that names it.
-    if claim == Claim::SameStencils
-        && let Some(ProcedureResult { name, .. }) =
-            procedures.iter().find(|result| result.verdict == Verdict::NotCompared)
-    {
-        text += &format!("; --same-results=algebraic says why '{name}' was not compared");
-    }
     if !others.is_empty() {
         text += &format!("; {}: {}", counted(others.len(), "other change"), tally_text(&others));
     }

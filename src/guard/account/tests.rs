@@ -9,8 +9,8 @@ use camfort_source::SourceText;
 use camfort_source::plain::PlainItem;
 
 use super::*;
+use crate::record::ProgramRecorder;
 use crate::record::affected::Reach;
-use crate::record::{GuardOptions, ProgramRecorder};
 
 /// Records all files in a directory.
 fn record(driver: &Driver, directory: &Path) -> (Versions, RecordedVersions) {
@@ -21,7 +21,7 @@ fn record(driver: &Driver, directory: &Path) -> (Versions, RecordedVersions) {
     versions.old.files.clear();
     let mut recorder = ProgramRecorder {
         driver,
-        options: GuardOptions::default(),
+        rules: Default::default(),
         reach: Reach::Users,
         wanted_words: &BTreeSet::new(),
         word_cache: &Default::default(),

@@ -215,7 +215,7 @@ fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
     phrases.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 
-fn use_counts_text(array: &ArrayReport) -> String {
+pub(super) fn use_counts_text(array: &ArrayReport) -> String {
     let mut text = counts_in_words(|class| array.count(class));
     if array.removed_uses > 0 {
         let verb_phrase = if array.removed_uses == 1 { "was removed" } else { "were removed" };

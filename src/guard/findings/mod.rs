@@ -5,16 +5,16 @@
 pub(crate) mod by_array;
 pub(crate) mod causes;
 pub(crate) mod stencils;
+pub(crate) mod withdrawal;
 
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::fingerprint::without_layout;
-use camfort_diagnostics::{Finding, Severity, Suppressions, sort_findings};
+use camfort_diagnostics::{Finding, Registry, Severity, Suppressions, sort_findings};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Versions;
 use camfort_project::workspace::words::WordCache;
-use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_stencil::CheckOptions;
 use rustc_hash::FxHashMap;
 
@@ -28,7 +28,7 @@ use crate::influence::withhold_shifts;
 use crate::layout::array_report::{UseClass, WRONG_HEADER};
 use crate::record::affected::Reach;
 use crate::record::spelling::Speller;
-use crate::record::{Guard, GuardOptions, ProgramRecorder, RecordedVersions};
+use crate::record::{Guard, ProgramRecorder, RecordedVersions};
 use crate::rewrite::Rewriter;
 use crate::rules;
 
@@ -42,9 +42,6 @@ pub struct GuardOutcome {
     pub causes: Causes,
     /// The findings about changed reads, ranges and formulas.
     pub footprints: Vec<Finding>,
-    /// The findings about stencils without a counterpart, if [`GuardOptions::is_stencil_gate`] is set.
-    /// [`GuardOutcome::merge_differences`] moves them to the `footprints`.
-    pub unpaired_stencils: Vec<Finding>,
     pub(crate) origins: Origins,
     /// The findings on specification comments that are out of date, with their fixes.
     pub comments: Vec<Finding>,
@@ -81,26 +78,13 @@ pub fn compare_versions(
     comments.retain(|finding| !suppressions.suppress(finding, None));
     let mut origins = Origins::default();
     let mut footprints = origins.changed_footprints(&comparison, speller, versions);
-    let unpaired_stencils =
-        if recordings.options.is_stencil_gate { origins.unpaired_stencils(&comparison, speller) } else { Vec::new() };
     footprints.retain(|finding| !suppressions.suppress(finding, None));
-    footprints.extend(recordings.new.assignments.uncompiled_edits(&recordings.old.assignments));
 
     let unused_suppressions = suppressions
         .unused_findings(|rule| rule.is_reported_by(Guard::NAME) && (rule.options.is_empty() || !rule.is_silenceable))
         .collect();
 
-    GuardOutcome {
-        comparison,
-        groups,
-        causes,
-        footprints,
-        unpaired_stencils,
-        origins,
-        comments,
-        syntax_errors,
-        unused_suppressions,
-    }
+    GuardOutcome { comparison, groups, causes, footprints, origins, comments, syntax_errors, unused_suppressions }
 }
 
 /// Adds the uses that a comparison has missed, and withholds the repairs that other edits make unsafe.
@@ -163,13 +147,13 @@ fn add_repairs(
 }
 
 /// Compares only the layouts of two versions. Returns the findings that no comment suppresses, without any fixes.
-pub fn compare_layouts(driver: &Driver, versions: &Versions, options: GuardOptions) -> Vec<ArrayFindings> {
+pub fn compare_layouts(driver: &Driver, versions: &Versions, rules: Registry) -> Vec<ArrayFindings> {
     let word_cache = &WordCache::default();
     let mut words = BTreeSet::new();
     let (mut recordings, mut comparison) = loop {
         let mut recorder = ProgramRecorder {
             driver,
-            options,
+            rules,
             reach: Reach::Users,
             wanted_words: &words,
             word_cache,
@@ -202,39 +186,4 @@ fn new_syntax_errors(old: &[(String, Finding)], new: &[(String, Finding)]) -> Ve
     sort_findings(&mut errors);
     errors.dedup_by(|one, other| one.location == other.location);
     errors
-}
-
-/// A changed procedure that is known to give the same results as before.
-#[derive(Clone, Copy, Debug)]
-pub struct EquivalentProcedure<'p> {
-    /// Its identity in the new version.
-    pub path: &'p UnitPath,
-    /// The lower-case names of its dummy arguments.
-    pub dummies: &'p [String],
-}
-
-impl EquivalentProcedure<'_> {
-    /// Returns whether an array belongs to the procedure, and is not a dummy argument.
-    fn has_local(&self, array: &EntityId) -> bool {
-        let Some(owner) = array.unit() else { return false };
-        let is_dummy = owner == self.path && self.dummies.iter().any(|dummy| dummy == array.name());
-        self.path.encloses(owner) && !is_dummy
-    }
-}
-
-impl GuardOutcome {
-    /// Returns whether the only errors about layouts are uses that could not be compared.
-    pub fn needs_review(&self) -> bool {
-        let uses = self.groups.iter().flat_map(|group| &group.uses);
-        let mut errors = uses.filter(|finding| finding.severity == Severity::Error).peekable();
-        errors.peek().is_some() && errors.all(|finding| finding.rule == &rules::USE_NOT_COMPARED)
-    }
-
-    /// Removes the findings about layouts that cannot matter, given that some procedures keep their results.
-    pub fn remove_refuted_findings(&mut self, procedures: &[EquivalentProcedure<'_>]) {
-        // The layout of a dummy array still matters, because it concerns the callers.
-        let is_local = |array: &EntityId| procedures.iter().any(|procedure| procedure.has_local(array));
-        self.groups.retain(|group| !is_local(&group.array));
-        self.comparison.arrays.retain(|array| !is_local(&array.array));
-    }
 }

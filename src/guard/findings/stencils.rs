@@ -1,6 +1,4 @@
 //! The findings about reads, ranges and formulas, and the units that they concern.
-//!
-//! Such a finding is a suspicion. Runs of its units can refute it, or replace it by a counterexample.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,27 +14,13 @@ use crate::footprint::{ComparedUnit, FootprintChange, UnitDifferences};
 use crate::record::spelling::Speller;
 use crate::rules;
 
-/// The decision of the runs on the findings in one unit.
-#[derive(Clone, Copy, Debug)]
-pub enum Ruling<'r> {
-    /// The findings are refuted, or another finding shows the same fault.
-    Dropped,
-    /// The findings remain.
-    Upheld {
-        /// A clause that says why the runs could not decide.
-        reason: Option<&'r str>,
-        /// The hash of further code that the findings stand for, such as a new callee.
-        change: Option<u128>,
-    },
-}
-
 /// The origins of the findings about footprints, by their codes and locations.
 #[derive(Default)]
 pub(crate) struct Origins(FxHashMap<(&'static str, Location), Origin>);
 
 #[derive(Default)]
 struct Origin {
-    units: BTreeSet<ComparedUnit>,
+    units: Vec<ComparedUnit>,
     /// The indices or arrays that differ.
     difference: Vec<String>,
 }
@@ -82,19 +66,9 @@ impl Origins {
         findings
     }
 
-    /// Returns a finding for each unit that has a stencil without a counterpart.
-    pub(super) fn unpaired_stencils(&mut self, comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<Finding> {
-        let mut findings = Vec::new();
-        for UnitDifferences { unit, text_hash, unpaired, .. } in &comparison.footprints {
-            let Some(change) = unpaired else { continue };
-            let finding = findings.push_mut(change.finding(speller, *text_hash));
-            self.0.entry(key(finding)).or_default().units.insert(unit.clone());
-        }
-        findings
-    }
-
-    fn units(&self, finding: &Finding) -> impl Iterator<Item = &ComparedUnit> + use<'_> {
-        self.0.get(&key(finding)).into_iter().flat_map(|origin| &origin.units)
+    /// Returns the units in which a finding has been made. There are none if it is not about footprints.
+    pub(super) fn units(&self, finding: &Finding) -> &[ComparedUnit] {
+        self.0.get(&key(finding)).map_or(&[], |origin| &origin.units)
     }
 }
 
@@ -103,62 +77,25 @@ fn key(finding: &Finding) -> (&'static str, Location) {
 }
 
 impl GuardOutcome {
-    /// Returns the units with findings about reads, ranges or formulas.
-    pub fn suspects(&self) -> BTreeSet<ComparedUnit> {
-        let findings = self.footprints.iter().chain(&self.unpaired_stencils);
-        findings.flat_map(|finding| self.origins.units(finding)).cloned().collect()
-    }
-
-    /// Removes each finding about reads, ranges or formulas that is dropped in all its [units](Self::suspects).
-    pub fn apply_rulings<'r>(&mut self, ruling: impl Fn(&ComparedUnit) -> Ruling<'r>) {
-        let mut is_upheld = |finding: &mut Finding| {
-            let rulings = Vec::from_iter(self.origins.units(finding).map(&ruling));
-            if !rules::STENCIL_RULES.contains(&finding.rule) || rulings.is_empty() {
-                return true;
-            }
-            let upheld = rulings.into_iter().find(|ruling| matches!(ruling, Ruling::Upheld { .. }));
-            let Some(Ruling::Upheld { reason, change }) = upheld else { return false };
-            if let Some(reason) = reason {
-                finding.add_remark(format!("The runs could not decide: {reason}"));
-            }
-            change.into_iter().for_each(|hash| finding.add_change(hash));
-            true
-        };
-        self.footprints.retain_mut(&mut is_upheld);
-        self.unpaired_stencils.retain_mut(&mut is_upheld);
-    }
-
-    /// Leaves one finding for each difference in a file, with the others as its repeats. The unpaired stencils of a
-    /// file count as one difference, and are omitted in a unit that has another finding.
+    /// Leaves one finding about footprints for each difference in a file, with the others as its repeats.
     pub fn merge_differences(&mut self) {
-        let origins = &self.origins;
-        let reported = BTreeSet::from_iter(self.footprints.iter().flat_map(|finding| origins.units(finding)));
-        let mut unpaired = std::mem::take(&mut self.unpaired_stencils);
-        unpaired.retain(|finding| !origins.units(finding).all(|unit| reported.contains(unit)));
+        let mut groups: Vec<(Finding, Vec<Location>)> = Vec::new();
+        let mut positions = FxHashMap::default();
+        for finding in std::mem::take(&mut self.footprints) {
+            let origin = self.origins.0.get(&key(&finding));
+            let key = origin.map(|origin| (finding.location.path.clone(), &origin.difference));
+            let position = key.map_or(groups.len(), |key| *positions.entry(key).or_insert(groups.len()));
+            match groups.get_mut(position) {
+                Some((_, repeats)) => repeats.push(finding.location),
+                None => groups.push((finding, Vec::new())),
+            }
+        }
 
-        let footprints = std::mem::take(&mut self.footprints);
-        self.footprints = merged(footprints, |finding| Some(&origins.0.get(&key(finding))?.difference[..]));
-        self.footprints.extend(merged(unpaired, |_| Some(&[])));
-    }
-}
-
-/// Replaces the findings that have the same difference in one file by the first of them.
-fn merged<'d>(findings: Vec<Finding>, difference: impl Fn(&Finding) -> Option<&'d [String]>) -> Vec<Finding> {
-    let mut groups: Vec<(Finding, Vec<Location>)> = Vec::new();
-    let mut positions = FxHashMap::default();
-    for finding in findings {
-        let key = difference(&finding).map(|difference| (finding.location.path.clone(), difference));
-        let position = key.map_or(groups.len(), |key| *positions.entry(key).or_insert(groups.len()));
-        match groups.get_mut(position) {
-            Some((_, repeats)) => repeats.push(finding.location),
-            None => groups.push((finding, Vec::new())),
+        for (mut finding, repeats) in groups {
+            if !repeats.is_empty() {
+                finding.add_repeats(repeats);
+            }
+            self.footprints.push(finding);
         }
     }
-    let with_repeats = |(mut finding, repeats): (Finding, Vec<Location>)| {
-        if !repeats.is_empty() {
-            finding.add_repeats(repeats);
-        }
-        finding
-    };
-    groups.into_iter().map(with_repeats).collect()
 }

@@ -17,7 +17,6 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffTag};
 
 use super::FootprintChange;
-use crate::record::changed_files::assigned_names;
 use crate::record::written::Branches;
 
 /// The maximum number of characters in a quotation.
@@ -181,4 +180,17 @@ fn quote_edit(old: Option<&WrittenStatement>, new: &WrittenStatement) -> String 
         lines = [old.lines(), new.lines()];
     }
     format!("The code was {}, and is now {}", old.quotation(&lines[Old]), new.quotation(&lines[New]))
+}
+
+/// Returns the names to which the plain text of a statement or a `#define` gives a value.
+fn assigned_names(statement: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let heads = statement.split_inclusive(|&byte| byte == b'=').filter_map(|part| part.strip_suffix(b"="));
+    let names = heads.filter_map(|head| {
+        // `weights(2)=` is the declaration of a table.
+        let head = if head.ends_with(b")") { &head[..head.iter().rposition(|&byte| byte == b'(')?] } else { head };
+        words(head).last().filter(|name| head.ends_with(name))
+    });
+    let is_macro = statement.starts_with(b"#") && words(statement).next() == Some(b"define");
+    let macro_name = if is_macro { words(statement).nth(1) } else { None };
+    names.chain(macro_name)
 }

@@ -7,8 +7,7 @@
 //! - *region*: the IF and CASE branches around a statement.
 //!
 //! Entry point: [`compare`], which brings both versions of a unit into the same terms and compares each target, in
-//! each configuration of the preprocessor. `unpaired` reports the stencils that remain, and `edit` finds the line that
-//! causes a difference.
+//! each configuration of the preprocessor. `edit` finds the line that causes a difference.
 //!
 //! Reads are followed through scalars but not through temporary arrays, because the union of several stencils hides a
 //! slip in one of them. Indices are sums over names, since two versions share no symbols and a module may be missing.
@@ -20,11 +19,10 @@ mod difference;
 pub(crate) mod edit;
 mod formula;
 mod pairing;
-mod unpaired;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::Side::{New, Old};
 use camfort_project::workspace::digest;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_stencil::computations::RootKind;
@@ -46,46 +44,32 @@ use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, substituted_subscript,
 };
 
-/// A unit in one version of a program.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct ComparedUnit {
-    /// The new version, unless that lacks the unit.
-    pub side: Side,
+/// A unit of the new version.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct ComparedUnit {
     /// The [name](camfort_project::workspace::program::SourceFile::name) of its file.
-    pub file: String,
+    pub(crate) file: String,
     /// Its path in that file.
-    pub path: UnitPath,
+    pub(crate) path: UnitPath,
 }
 
-impl ComparedUnit {
-    fn new(side: Side, unit: &UnitSnapshot) -> Self {
-        ComparedUnit { side, file: unit.file.clone(), path: unit.path.with_file(None) }
-    }
-}
-
-/// The differences in a unit that has changed, or that only one version has.
+/// The differences in a unit that has changed.
 #[derive(Clone, Debug)]
 pub(crate) struct UnitDifferences {
     pub(crate) unit: ComparedUnit,
-    /// Whether both versions have the unit.
-    pub(crate) is_paired: bool,
     /// A hash of its statements in both versions.
     pub(crate) text_hash: u128,
     pub(crate) changes: Vec<FootprintChange>,
-    /// The report on the stencils without a counterpart, if it has any.
-    pub(crate) unpaired: Option<FootprintChange>,
 }
 
-/// Returns the differences between the footprints of each unit whose statements or formulas changed, and the stencils
-/// of the units that only one version has.
+/// Returns the differences between the footprints of each unit whose statements or formulas changed.
 pub(crate) fn compare(
     versions: &AlignedVersions<'_>,
     arrays: &ChangedArrays<'_>,
     calls: &ProceduresByName<'_, '_>,
 ) -> Vec<UnitDifferences> {
     let pairs = versions.units.iter().map(|&(old, new)| [&versions.old.units[old], &versions.new.units[new]]);
-    let changed_units = pairs.filter_map(|units| compare_unit(units, versions.correspondence, arrays, calls));
-    changed_units.chain(unpaired::one_sided_units(versions)).collect()
+    pairs.filter_map(|units| compare_unit(units, versions.correspondence, arrays, calls)).collect()
 }
 
 /// Returns `None` if the unit has not changed.
@@ -113,21 +97,13 @@ fn compare_unit(
         footprint.kind != FootprintKind::Bounds || !reconfigured_arrays.contains(footprint.target.as_str())
     });
 
-    let (mut changes, mut unpaired) =
-        UnitVersions { units, old: &old, new, reshaped_arrays, calls, correspondence }.changes();
+    let mut changes = UnitVersions { units, old: &old, new, reshaped_arrays, calls, correspondence }.changes();
     if has_same_text {
         changes.retain(|change| change.rule == &FORMULA_CHANGED);
-        unpaired = None;
     }
     let text_hash = digest(&[old.texts(), new.texts()]);
-    let unit = ComparedUnit::new(New, units[New]);
-    (!has_same_text || !changes.is_empty()).then_some(UnitDifferences {
-        unit,
-        is_paired: true,
-        text_hash,
-        changes,
-        unpaired,
-    })
+    let unit = ComparedUnit { file: units[New].file.clone(), path: units[New].path.with_file(None) };
+    (!has_same_text || !changes.is_empty()).then_some(UnitDifferences { unit, text_hash, changes })
 }
 
 /// Returns the local name and the identity of each array that a unit declares or uses.
@@ -183,8 +159,8 @@ struct UnitVersions<'a, 's> {
 }
 
 impl UnitVersions<'_, '_> {
-    /// Returns the differences between the paired footprints, and the report on the stencils that have no pair.
-    fn changes(&self) -> (Vec<FootprintChange>, Option<FootprintChange>) {
+    /// Returns the differences between the paired footprints.
+    fn changes(&self) -> Vec<FootprintChange> {
         let inquiries = self.inquiry_values();
         let old = self.comparable_footprints(self.old, self.new, &inquiries);
         let new = self.comparable_footprints(self.new, self.old, &inquiries);
@@ -217,7 +193,6 @@ impl UnitVersions<'_, '_> {
             unpaired.new.append(&mut rest.new);
         }
 
-        let stencils = unpaired::report(self.units[New], [&unpaired.old, &unpaired.new], self.new.heading.as_ref());
         // A temporary that only one version has replaces nothing.
         let is_lasting = |footprint: &Footprint, version: &UnitFootprints, other: &UnitFootprints| {
             !version.temporaries.contains(&footprint.target) || other.bounds.contains_key(&footprint.target)
@@ -225,7 +200,7 @@ impl UnitVersions<'_, '_> {
         unpaired.old.retain(|footprint| is_lasting(footprint, self.old, self.new));
         unpaired.new.retain(|footprint| is_lasting(footprint, self.new, self.old));
         changes.extend(difference::changed_targets(&unpaired));
-        (changes, stencils)
+        changes
     }
 
     /// Adds the differences between the footprints of one target to `changes`, and returns those without a counterpart.

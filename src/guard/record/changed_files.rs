@@ -1,13 +1,11 @@
 //! Finds the files whose statements changed, and decides how much analysis the others need.
 
-use std::collections::BTreeSet;
-
 use camfort_project::workspace::is_long_line;
 use camfort_project::workspace::program::{SourceFile, Versions};
 use camfort_project::workspace::words::{FileWords, WordScanner};
 use camfort_project::workspace::{Driver, Project};
+use camfort_source::SourceForm;
 use camfort_source::form::form_of_extension;
-use camfort_source::{SourceForm, words};
 use camfort_source::{SourceText, is_name_byte};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -21,7 +19,7 @@ pub(super) fn file_relevance(
     recorder: &ProgramRecorder<'_>,
     versions: &Versions,
 ) -> (FxHashMap<String, Relevance>, FileWords, FileWords) {
-    let ProgramRecorder { driver, options, reach, wanted_words, word_cache: cache, .. } = *recorder;
+    let ProgramRecorder { driver, reach, wanted_words, word_cache: cache, .. } = *recorder;
 
     let programs = [&versions.old, &versions.new];
     let projects = programs.map(|program| Project::new(&program.paths(), Vec::new(), program.options.clone()));
@@ -29,22 +27,11 @@ pub(super) fn file_relevance(
     let includes = versions.old.changed_includes(&versions.new);
     let mut unchanged = Vec::from_iter(unchanged_files(driver, versions, &includes, &projects, &scanners[1]));
     unchanged.retain(|(_, words)| !wanted_words.iter().any(|name| words.may_include(name)));
-    let texts_without = |unchanged: &[(String, FileWords)]| {
-        let names = FxHashSet::from_iter(unchanged.iter().map(|(name, _)| name));
-        programs.map(|program| {
-            let files = program.files.iter().filter(|file| !names.contains(&file.name));
-            Vec::from_iter(files.filter_map(|file| program.read(file)))
-        })
-    };
-    let mut changed_texts = texts_without(&unchanged);
-    if options.is_stencil_gate {
-        let names = redefined_names(&changed_texts);
-        if !names.is_empty() {
-            let owners = FileWords::new(changed_texts[1].iter().flat_map(|text| text.plain().statements()));
-            unchanged.retain(|(_, words)| !words.uses(&owners) || !names.iter().any(|name| words.contains(name)));
-            changed_texts = texts_without(&unchanged);
-        }
-    }
+    let unchanged_names = FxHashSet::from_iter(unchanged.iter().map(|(name, _)| name));
+    let changed_texts = programs.map(|program| {
+        let files = program.files.iter().filter(|file| !unchanged_names.contains(&file.name));
+        Vec::from_iter(files.filter_map(|file| program.read(file)))
+    });
     let (names, words): (Vec<String>, Vec<FileWords>) = unchanged.into_iter().unzip();
 
     let mut changed_words = FileWords::default();
@@ -109,38 +96,6 @@ fn unchanged_files(
         is_unchanged.then(|| (file.name.clone(), words))
     };
     driver.map(&new.files, scan).into_iter().flatten()
-}
-
-/// Returns the named constants and the functions that have lost a statement of their old definition.
-fn redefined_names([old_files, new_files]: &[Vec<SourceText>; 2]) -> BTreeSet<String> {
-    let kept = FxHashSet::from_iter(new_files.iter().flat_map(|text| text.plain().statements()));
-    let mut names = BTreeSet::new();
-    let mut function = None;
-    for statement in old_files.iter().flat_map(|text| text.plain().statements()) {
-        let mut rest = words(statement).skip_while(|word| !matches!(*word, b"function" | b"subroutine"));
-        if let Some(keyword) = rest.next() {
-            function = if keyword == b"function" && !statement.starts_with(b"end") { rest.next() } else { None };
-        } else if !kept.contains(statement) {
-            if words(statement).any(|word| word == b"parameter") {
-                names.extend(assigned_names(statement));
-            }
-            names.extend(function);
-        }
-    }
-    names.into_iter().map(|name| String::from_utf8_lossy(name).into_owned()).collect()
-}
-
-/// Returns the names to which the plain text of a statement or a `#define` gives a value.
-pub(crate) fn assigned_names(statement: &[u8]) -> impl Iterator<Item = &[u8]> {
-    let heads = statement.split_inclusive(|&byte| byte == b'=').filter_map(|part| part.strip_suffix(b"="));
-    let names = heads.filter_map(|head| {
-        // `weights(2)=` is the declaration of a table.
-        let head = if head.ends_with(b")") { &head[..head.iter().rposition(|&byte| byte == b'(')?] } else { head };
-        words(head).last().filter(|name| head.ends_with(name))
-    });
-    let is_macro = statement.starts_with(b"#") && words(statement).next() == Some(b"define");
-    let macro_name = if is_macro { words(statement).nth(1) } else { None };
-    names.chain(macro_name)
 }
 
 /// Returns the names of the arrays that two versions of the changed files may allocate in different ways. Their users

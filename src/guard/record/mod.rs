@@ -15,7 +15,6 @@ pub(crate) mod outline;
 pub(crate) mod referents;
 pub(crate) mod spelling;
 pub(crate) mod tokens;
-mod uncompiled;
 pub(crate) mod units;
 pub(crate) mod written;
 
@@ -45,23 +44,12 @@ use self::branches::add_configuration;
 use self::changed_files::file_relevance;
 use self::outline::{add_outlines, record_outlines};
 use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
-use self::uncompiled::WrittenAssignments;
 use self::units::record_units;
 use self::written::{uncompiled_lines, unexpanded_source};
 use crate::rules;
 use crate::snapshot::outline::UnitOutline;
 use crate::snapshot::written::UnexpandedSource;
 use crate::snapshot::{Snapshot, UnitSnapshot};
-
-/// The options of `guard`.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct GuardOptions {
-    /// The rules that `allow` comments can name.
-    pub rules: Registry,
-    /// Whether to compare the unchanged files that use an edited constant or function too, and to report the stencils
-    /// without a counterpart, and the edited assignments and loops that no preprocessor configuration compiles.
-    pub is_stencil_gate: bool,
-}
 
 /// The recorded data of one file.
 #[derive(Debug)]
@@ -76,18 +64,19 @@ pub struct RecordedFile {
 /// Records the units of a file with their arrays and uses.
 #[derive(Debug)]
 pub struct Guard {
-    options: GuardOptions,
+    /// The rules that `allow` comments can name.
+    rules: Registry,
 }
 
 impl Analysis for Guard {
     const NAME: &'static str = "guard";
     const RULES: &'static [&'static Rule] = rules::ALL;
-    type Options = GuardOptions;
+    type Options = Registry;
     type Summary = FileReadSummaries;
     type Outcome = RecordedFile;
 
-    fn new(options: GuardOptions) -> Self {
-        Guard { options }
+    fn new(rules: Registry) -> Self {
+        Guard { rules }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -100,7 +89,7 @@ impl Analysis for Guard {
             units: record_units(tree, view.names(), &paths::text(view.path())),
             source: UnexpandedSource::default(),
             spellings: name_spellings(tree),
-            suppressions: Suppressions::read(&tree.source, self.options.rules),
+            suppressions: Suppressions::read(&tree.source, self.rules),
         }
     }
 
@@ -131,8 +120,6 @@ pub struct RecordedProgram {
     pub(crate) syntax_errors: Vec<(String, Finding)>,
     /// A finding for each changed fixed-form file that is read beyond column 72, although no option says so.
     pub(crate) long_lines: Vec<Finding>,
-    /// The assignments and loops of the changed files, if [`GuardOptions::is_stencil_gate`] is set.
-    pub(crate) assignments: WrittenAssignments,
     /// An error message for each file that is missing from the snapshot.
     pub failures: Vec<String>,
     /// How much of the program was analysed.
@@ -150,30 +137,18 @@ struct FileContribution {
     coverage: Coverage,
     syntax_errors: Vec<(String, Finding)>,
     long_line: Option<Finding>,
-    assignments: WrittenAssignments,
     configurations: Vec<Configuration>,
 }
 
 impl FileContribution {
     /// Completes the recording of a file. `name` is the name by which the comparison knows the file.
-    fn new(
-        recorded_file: RecordedFile,
-        view: &FileView<'_>,
-        name: &str,
-        relevance: Relevance,
-        options: GuardOptions,
-    ) -> Self {
+    fn new(recorded_file: RecordedFile, view: &FileView<'_>, name: &str, relevance: Relevance) -> Self {
         let is_changed = relevance == Relevance::Changed;
         FileContribution {
             recorded_file,
             configurations: further_configurations(view),
             syntax_errors: if is_changed { syntax_errors(view) } else { Vec::new() },
             long_line: if is_changed { first_long_line(view) } else { None },
-            assignments: if is_changed && options.is_stencil_gate {
-                WrittenAssignments::new(view)
-            } else {
-                WrittenAssignments::default()
-            },
             outlines: outlines(view, name, is_changed),
             coverage: Coverage::new(view),
         }
@@ -183,20 +158,12 @@ impl FileContribution {
 impl RecordedProgram {
     /// Adds the recording of a file, except for its spellings, which are sorted once for all files.
     fn add_file(&mut self, name: &str, relevance: Relevance, contribution: FileContribution) {
-        let FileContribution {
-            recorded_file,
-            outlines,
-            coverage,
-            syntax_errors,
-            long_line,
-            assignments,
-            configurations,
-        } = contribution;
+        let FileContribution { recorded_file, outlines, coverage, syntax_errors, long_line, configurations } =
+            contribution;
         let RecordedFile { units, source, suppressions, spellings: _ } = recorded_file;
         self.configurations.insert(name.to_owned(), configurations);
         self.syntax_errors.extend(syntax_errors);
         self.long_lines.extend(long_line);
-        self.assignments.merge(assignments);
         self.coverage.add(&coverage);
         self.suppressions.merge(suppressions);
 
@@ -260,7 +227,6 @@ pub struct RecordedVersions {
     pub(crate) unrecorded_words: FileWords,
     /// The names whose users were all recorded.
     pub(crate) wanted_words: BTreeSet<String>,
-    pub(crate) options: GuardOptions,
 }
 
 impl RecordedVersions {
@@ -284,7 +250,8 @@ impl RecordedVersions {
 pub struct ProgramRecorder<'r> {
     /// The driver that analyses files in parallel.
     pub driver: &'r Driver,
-    pub options: GuardOptions,
+    /// The rules that `allow` comments can name.
+    pub rules: Registry,
     pub reach: Reach,
     /// The lower-case names whose users are recorded, as if a changed file defined them. The includers of a file with
     /// such a name are recorded as if they had changed.
@@ -323,8 +290,7 @@ impl ProgramRecorder<'_> {
             &mut || (),
         );
 
-        let options = self.options;
-        let session: Session<'_, Guard> = Session::new(&project, options);
+        let session: Session<'_, Guard> = Session::new(&project, self.rules);
         let snapshot = new_version.map(|new_version| new_version.shared.clone()).unwrap_or_default();
         let mut recording = RecordedProgram { snapshot, ..RecordedProgram::default() };
         let mut all_spellings = Vec::new();
@@ -334,7 +300,7 @@ impl ProgramRecorder<'_> {
             let mut recorded_file = session.analyse(view);
             recorded_file.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
             session.query_file(view, |_, context| adapt(file, view, &context.summaries, &mut recorded_file.units));
-            FileContribution::new(recorded_file, view, &file.name, relevance(file), options)
+            FileContribution::new(recorded_file, view, &file.name, relevance(file))
         };
         self.driver.for_each_file(
             &project,
@@ -419,7 +385,6 @@ impl ProgramRecorder<'_> {
             unaffected_files: unaffected_count,
             unrecorded_words,
             wanted_words: self.wanted_words.clone(),
-            options: self.options,
         }
     }
 }

@@ -25,8 +25,6 @@ use crate::message::{Message, message, quoted};
 pub(crate) struct UnitFootprints {
     /// A hash of the unit's statements in each configuration of the preprocessor.
     pub(crate) text_hashes: BTreeMap<ConfigurationId, u128>,
-    /// The unit's first statement.
-    pub(crate) heading: Option<Provenance>,
     pub(crate) footprints: Vec<Footprint>,
     /// The values of the named constants in the footprints.
     pub(crate) constants: FxHashMap<String, i64>,
@@ -121,8 +119,6 @@ pub(crate) struct Footprint {
     pub sections: BTreeMap<ElementRead, Provenance>,
     /// The number of array references that make the reads.
     pub reference_count: usize,
-    /// Whether the statement reads a neighbour, or is a boundary rule.
-    pub is_stencil: bool,
     /// The arithmetic of a statement that may read a neighbour.
     pub formula: Option<FootprintFormula>,
     /// The arrays that a specification comment describes for the assignment.

@@ -11,11 +11,11 @@ use camfort_project::workspace::{Project, SourceOptions};
 use super::layout::array_report::UseClass;
 use super::record::affected::retain_affected_uses;
 use super::snapshot::Snapshot;
-use super::{Guard, GuardOptions, ProgramComparison};
+use super::{Guard, ProgramComparison};
 
 fn snapshot(files: &[(&str, &str)]) -> Snapshot {
     let project = Project::load(&[], SourceOptions::default());
-    let session: Session<'_, Guard> = Session::new(&project, GuardOptions::default());
+    let session: Session<'_, Guard> = Session::new(&project, Default::default());
     let mut units: Vec<_> =
         files.iter().flat_map(|(name, text)| session.analyse(&project.view(Path::new(name), *text)).units).collect();
     units.sort_by_key(|unit| (unit.path.clone(), unit.kind, unit.file.clone()));

@@ -26,7 +26,6 @@ use crate::execution::{Element, Execution, Input, Violation};
 use crate::forms::Constraint;
 pub use crate::forms::InputId;
 use crate::hash::{hash_text, mix};
-use crate::trace::{Step, Trace};
 use crate::value::{Number, Type};
 
 /// The maximum number of constants that are remembered for one variable, or for all reals.
@@ -190,17 +189,15 @@ impl Inputs {
         self.scenario.adjustments.apply(variable, element.position, number)
     }
 
-    /// Learns which real scalars only feed comparisons. `sensitive` is the
-    /// [sensitive slice](crate::trace::Traces::sensitive_slice) of a run's outputs.
-    pub fn observe_limits(&mut self, run: &Execution, sensitive: &[Trace]) {
+    /// Learns which real scalars only feed comparisons. `exact_inputs` are the positions of the run's inputs that have
+    /// an [exact effect](crate::trace::Effect::Exact) on an output.
+    pub fn observe_limits(&mut self, run: &Execution, exact_inputs: &[u32]) {
         let is_real_scalar = |input: &&Input| input.id.is_none() && input.element.subscripts.is_empty();
         for input in run.inputs.iter().filter(is_real_scalar) {
             self.limits.entry(input.element.key).or_insert(true);
         }
-        for &trace in sensitive {
-            if let Step::Input(index) = *run.traces.step(trace) {
-                self.limits.entry(run.inputs[index as usize].element.key).and_modify(|is_limit| *is_limit = false);
-            }
+        for &index in exact_inputs {
+            self.limits.entry(run.inputs[index as usize].element.key).and_modify(|is_limit| *is_limit = false);
         }
     }
 

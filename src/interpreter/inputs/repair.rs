@@ -63,10 +63,10 @@ impl Traces {
         while next < queue.len().min(MAX_NODES) && repairs.len() < MAX_CHOICES * MAX_CHOICES {
             match *self.node(queue[next]) {
                 (Step::Comparison(change), operands) => repairs.extend(self.newton_steps(operands, change)),
-                (Step::Join | Step::Selection, operands) => {
+                (Step::Join | Step::Selection | Step::Outweighed | Step::Operand(..), operands) => {
                     queue.extend(operands.into_iter().filter(|&operand| operand != Trace::NONE))
                 }
-                (Step::Statement(_), [value, _]) if value != Trace::NONE => queue.push(value),
+                (Step::Store(..) | Step::Statement(_), [value, _]) if value != Trace::NONE => queue.push(value),
                 _ => {}
             }
             next += 1;
@@ -92,8 +92,13 @@ impl Traces {
                 }
                 Step::Operation(_, _, slopes) => slopes.map(|slope| f64::from(slope.0)),
                 Step::Join => [1.0; 2],
-                Step::RealStore(..) | Step::Selection | Step::Operand(..) | Step::Statement(_) => [1.0, 0.0],
-                Step::Input(_) | Step::Comparison(_) | Step::Call(..) => continue,
+                Step::RealStore(..)
+                | Step::Store(..)
+                | Step::Selection
+                | Step::Outweighed
+                | Step::Operand(..)
+                | Step::Statement(_) => [1.0, 0.0],
+                Step::Input(_) | Step::Comparison(_) | Step::Arguments | Step::Call(..) => continue,
             };
             for (operand, slope) in operands.into_iter().zip(slopes).filter(|&(_, slope)| slope != 0.0) {
                 *pending.entry(operand).or_default() += derivative * slope;

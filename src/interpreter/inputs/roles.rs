@@ -19,6 +19,8 @@ pub(super) struct Role {
     widening: i32,
     is_in_range: bool,
     is_in_loop: bool,
+    /// Whether the variable is in the bounds of an array.
+    is_in_shape: bool,
     /// Whether one range grows at both ends with the variable.
     is_halo: bool,
     /// The variable's position among the scalars that are subscripts.
@@ -250,6 +252,7 @@ impl Inputs {
             }
             role.is_in_range = true;
             role.is_in_loop |= is_loop;
+            role.is_in_shape |= !is_loop;
         }
     }
 
@@ -358,6 +361,16 @@ impl Inputs {
     pub fn variable_sizes(&self) -> Vec<InputId> {
         let is_size = |&id: &InputId| self.table[id].kind == InputKind::Integer && self.class(id) == Class::Upper;
         self.table.indices().filter(is_size).collect()
+    }
+
+    /// Returns the variables that are lower bounds of loops or arrays.
+    pub fn variable_lower_bounds(&self) -> impl Iterator<Item = InputId> {
+        self.table.indices().filter(|&id| self.table[id].kind == InputKind::Integer && self.class(id) == Class::Lower)
+    }
+
+    /// Returns whether a variable gives an array its extent, and so is not negative in a sound program.
+    pub fn is_extent(&self, input: InputId) -> bool {
+        self.roles.get(&self.table[input].variable).is_some_and(|role| role.is_in_shape)
     }
 
     /// Returns the other stresses that would change some input.

@@ -158,7 +158,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<StatementId> {
         let tree = &*self.file.tree;
         match kind {
-            _ if W::omits(self) => Ok(*self.file.extent(id).end()),
             StatementKind::Assignment { target, value } => {
                 let value = self.evaluate(value)?;
                 let target = self.refer(&target.parts)?;
@@ -201,7 +200,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<StatementId> {
         let tree = &*self.file.tree;
         let (header, action) = match kind {
-            _ if W::omits(self) => return Ok(*self.file.extent(id).end()),
             StatementKind::Forall { header, action } => (header, Some(&action.kind)),
             StatementKind::ForallConstruct(header) => (header, None),
             StatementKind::Assignment { target, value } => {

@@ -12,6 +12,7 @@ use super::memory::{Slot, SlotId, Storage, UNKNOWN_LENGTH, View};
 use super::references::Referent;
 use super::{Arguments, Frame, Machine, Result, World};
 use crate::program::{Entity, File, ProgramUnit};
+use crate::trace::Trace;
 use crate::value::{Operand, Type};
 
 /// A procedure, as far as it is known.
@@ -72,6 +73,8 @@ pub(crate) struct Actual<'p> {
     pub(crate) is_definable: bool,
     /// The designator of a part of a variable whose declaration is missing, if the caller may change that variable.
     pub(crate) undeclared_part: Option<&'p [Part]>,
+    /// The origin of the subscripts and pointers that select the argument.
+    pub(crate) selector: Trace,
 }
 
 impl<'p> Actual<'p> {
@@ -80,6 +83,7 @@ impl<'p> Actual<'p> {
             keyword: None,
             name: None,
             undeclared_part: None,
+            selector: Trace::NONE,
             is_definable: matches!(referent, Referent::Whole(_) | Referent::Part(_)),
             referent,
         }
@@ -149,7 +153,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     && symbol.intent != Some(Intent::In)
             });
 
-            let actual = Actual::positional(self.refer_expression(expression)?);
+            let (referent, selector) = self.with_selector(|machine| machine.refer_expression(expression))?;
+            let actual = Actual { selector, ..Actual::positional(referent) };
             let keyword = argument.keyword.map(|keyword| self.file.text(keyword.name));
             let name =
                 reference.and_then(|reference| reference.parts.last()).map(|part| self.file.text(part.name.name));
@@ -166,7 +171,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 ..actual
             });
         }
+        actuals.iter().for_each(|actual| self.note_selector(actual.selector));
         Ok(actuals)
+    }
+
+    /// Ends the dependence of the present statement on the selector of an argument, whose uses take that over.
+    pub(crate) fn take_selector(&mut self, selector: Trace) -> Trace {
+        self.selectors.retain(|&other| other != selector);
+        selector
     }
 
     /// Returns the specific procedure that a name denotes in the present scope.
@@ -375,11 +387,16 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let Some(dummy) = dummy else {
                 return self.fault(format!("the arguments do not match those of '{}'", body.name()));
             };
-            arguments.insert(dummy.id, actual.referent);
+            // These dummy arguments get no association of their own that could hold a selector.
+            let is_shared = dummy.symbol().is_allocatable
+                || dummy.symbol().is_pointer
+                || matches!(actual.referent, Referent::Procedure(_));
+            let selector = if is_shared { Trace::NONE } else { self.take_selector(actual.selector) };
+            arguments.insert(dummy.id, (actual.referent, selector));
         }
 
         // Every value that the callee stores depends on this call, and on the conditions that led to it.
-        let call = self.statement_trace(crate::trace::Trace::NONE);
+        let call = self.statement_trace(Trace::NONE);
         self.nested(|machine| {
             machine.callees.push(body.key());
             machine.control = call;

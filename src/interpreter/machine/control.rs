@@ -236,9 +236,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 // All selectors are evaluated before any name is bound, as `associate (a => b, b => a)` requires.
                 let selectors = associations
                     .iter()
-                    .map(|association| self.refer_expression(&association.selector))
+                    .map(|association| self.with_selector(|machine| machine.refer_expression(&association.selector)))
                     .collect::<Result<Vec<_>>>()?;
-                for (association, selector) in associations.iter().zip(selectors) {
+                for (association, (selector, origin)) in associations.iter().zip(selectors) {
+                    self.selectors.clear();
+                    self.note_selector(origin);
                     self.associate_name(id, association.name.name, &selector)?;
                 }
                 self.open(id, open)?;
@@ -387,7 +389,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let mut is_beyond = |bound: Option<&'p Expression>, side: Ordering| -> Result<bool> {
             let Some(bound) = bound else { return Ok(false) };
             let bound = self.scalar(bound)?;
-            Ok(self.defined_order(selector, &bound)? == side)
+            let order = self.defined_order(selector, &bound)?;
+            if order.is_eq() {
+                self.note_selector(bound.trace);
+            }
+            Ok(order == side)
         };
         let is_below = is_beyond(lower, Ordering::Less)?;
         let is_above = is_beyond(upper, Ordering::Greater)?;

@@ -20,14 +20,19 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     fn compute(&mut self, expression: &'p Expression) -> Result<Operand> {
         match &expression.kind {
             ExpressionKind::Literal(literal) => self.literal(literal).map(Operand::from),
-            ExpressionKind::Reference(reference) => match self.refer(&reference.parts)? {
-                Referent::Value(operand) => Ok(operand),
-                referent => {
-                    let name = reference.parts.last().map_or("", |part| self.file.text(part.name.name));
-                    let view = self.named_view(&referent, name)?;
-                    self.load_all(&view)
-                }
-            },
+            ExpressionKind::Reference(reference) => {
+                let (referent, selector) = self.with_selector(|machine| machine.refer(&reference.parts))?;
+                let mut operand = match referent {
+                    Referent::Value(operand) => operand,
+                    referent => {
+                        let name = reference.parts.last().map_or("", |part| self.file.text(part.name.name));
+                        let view = self.named_view(&referent, name)?;
+                        self.load_all(&view)?
+                    }
+                };
+                self.select_elements(&mut operand, selector);
+                Ok(operand)
+            }
             ExpressionKind::Parenthesised(inner) => {
                 // `(x)` is a value, which a later assignment to `x` must not change.
                 let operand = self.evaluate(inner)?;
@@ -94,7 +99,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 (BinaryOperator::And, Operand::Scalar(Value { data: Data::Logical(false), .. }))
                     | (BinaryOperator::Or, Operand::Scalar(Value { data: Data::Logical(true), .. }))
             );
-            if is_decided && W::skips_operand(self, operand) {
+            if is_decided && W::skips_operand(self, operand, &mut result.elements_mut()[0]) {
                 continue;
             }
             let right = match self.evaluate(operand) {

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use camfort_semantics::names::SymbolId;
+use camfort_syntax::forms::unparenthesised;
 use camfort_syntax::*;
 
 use super::memory::{Slot, SlotId, View};
@@ -10,6 +11,7 @@ use super::references::Referent;
 use super::world::Event;
 use super::{Machine, Result, World};
 use crate::forms::Form;
+use crate::probe::ExpressionId;
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Type, Value};
 
@@ -36,6 +38,8 @@ pub(crate) struct Counter {
     step: i64,
     count: i64,
     done: i64,
+    /// The bounds and the step, each with the number of the iteration through which it has an effect.
+    controls: [Option<(ExpressionId, i64)>; 3],
 }
 
 impl Counter {
@@ -91,7 +95,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return self.fault("a step or stride is 0");
         }
         let (lower, upper) = if step.value > 0 { (first, limit) } else { (limit, first) };
-        self.observe_range(lower, upper, true);
+        // On a small grid, `do k = 5, n-3, n-8` runs backwards, but `n` is still an upper bound.
+        if step.value > 0 || !step.form.has_terms() {
+            self.observe_range(lower, upper, true);
+        }
         let extent = self.forms.difference(upper, lower).plus(1);
         // With fewer than two iterations, `do i = 2, n-1` cannot show a dependence between them.
         if is_stated && extent.value < 2 && extent.form.is_exact {
@@ -119,9 +126,25 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<Counter> {
         let first = self.integer(lower)?;
         let limit = self.integer(upper)?;
-        let step = step.map_or(Ok(Integer::constant(1)), |step| self.integer(step))?;
-        let (count, last) = self.iterations(first, limit, step, true)?;
-        Ok(Counter { first, last, step: step.value, count: count.value, done: 0 })
+        let stride = step.map_or(Ok(Integer::constant(1)), |step| self.integer(step))?;
+        let (count, last) = self.iterations(first, limit, stride, true)?;
+
+        let control = |expression: &Expression, iteration| (ExpressionId::from(unparenthesised(expression)), iteration);
+        let step = step.filter(|_| count.value > 1).map(|step| control(step, count.value));
+        // With `ng = 1`, `do k = 1-ng, 0` is like `do k = 0, 1-ng, -1`, so one iteration does not test the bounds.
+        let is_degenerate = count.value == 1 && count.form.has_terms();
+        let controls =
+            if is_degenerate { [None; 3] } else { [Some(control(lower, 1)), Some(control(upper, count.value)), step] };
+        Ok(Counter { first, last, step: stride.value, count: count.value, done: 0, controls })
+    }
+
+    /// Returns the origin of the iteration with a number from 1, given that of the loop.
+    fn iteration_origin(&mut self, counter: &Counter, number: i64, mut origin: Trace) -> Trace {
+        for (control, _) in counter.controls.into_iter().flatten().filter(|&(_, iteration)| iteration == number) {
+            let control = W::reached_bound(self, control);
+            origin = self.join(origin, control);
+        }
+        origin
     }
 
     /// Records whether the loop of the present statement runs, given the selectors of its bounds.
@@ -173,6 +196,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         match iteration {
             Iteration::Counted(variable, counter) => {
                 let next = counter.next();
+                if next.is_some() {
+                    self.control = self.iteration_origin(counter, counter.done, self.control);
+                }
                 // After `do i = 1, n`, the variable is `n + 1`. The store converts it to its kind.
                 self.store(variable, 0, Data::Integer(next.unwrap_or(counter.end()), 8).into())?;
                 Ok(next.is_some())
@@ -259,10 +285,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let counter = self.counter(&control.lower, &control.upper, control.step.as_ref())?;
                 self.spend((counter.count as usize).saturating_mul(4 * combinations.len()))?;
                 let trace = self.statement_trace(Trace::NONE);
+                let values = &Vec::from_iter(counter.zip(1..).map(|(index, number)| Value {
+                    data: Data::Integer(index, kind),
+                    trace: self.iteration_origin(&counter, number, trace),
+                }));
                 let extend = |indices: Indices| {
-                    counter.map(move |index| {
-                        [&indices[..], &[(address, Value { data: Data::Integer(index, kind), trace })]].concat()
-                    })
+                    values.iter().map(move |value| [&indices[..], &[(address, value.clone())]].concat())
                 };
                 combinations = combinations.into_iter().flat_map(extend).collect();
             }

@@ -13,6 +13,7 @@ use super::world::Event;
 use super::{Machine, Result, World};
 use crate::execution::{HaltKind, Resource};
 use crate::forms::{Form, InputId};
+use crate::hash::mix;
 use crate::trace::{Step, Trace};
 pub(crate) use crate::value::SlotId;
 use crate::value::{Data, Integer, Number, Operand, RecordId, Type, Value};
@@ -354,10 +355,15 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         // The cell only refers to a record. Storing that reference would make `a = b` share the components.
         if let (Type::Derived(key), Data::Record(source, _)) = (view.type_, &value.data) {
             let Data::Record(target, _) = self.load_cell(address, view.type_)?.data else { return Ok(()) };
+            // The components also depend on the expression that gave the record.
+            self.note_selector(value.trace);
             return self.copy_record(key, *source, target);
         }
 
         let value = W::typed(self, value, view.type_)?;
+        if matches!((&value.data, view.type_), (Data::Real(..), Type::Integer(_))) {
+            self.observe_truncation([&value].into_iter());
+        }
         let mut data = self.convert(value.data, view.type_)?;
         // A cell holds a whole string, and `s(2:3) = 'ab'` keeps the rest of it.
         if let (Some((start, whole_length)), Data::Text(part)) = (view.substring, &data) {
@@ -371,20 +377,30 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
         let fingerprint = data.fingerprint();
         W::observe(self, Event::Store(index, fingerprint.exact));
+        let is_new = self.memory.cell(address).is_none_or(|cell| cell.value.data.fingerprint() != fingerprint);
         let step = match data {
             Data::Real(..) | Data::Complex(..) | Data::Undefined(Type::Real(_)) => {
-                let is_new = self.memory.cell(address).is_none_or(|cell| cell.value.data.fingerprint() != fingerprint);
                 Step::RealStore(self.site(), fingerprint, is_new)
             }
-            _ => Step::Statement(self.site()),
+            _ => Step::Store(self.site(), is_new),
         };
         let context = self.context();
         let trace = self.traces.add(step, [value.trace, context]);
         let previous = self.memory.cell_mut(address).replace(Cell { value: Value { data, trace }, is_written: true });
-        if !previous.is_some_and(|cell| cell.is_written) {
-            W::observe(self, Event::FirstStore(address));
+        match previous.filter(|cell| cell.is_written) {
+            Some(cell) => W::observe(self, Event::Overwrite(cell.value.trace)),
+            None => W::observe(self, Event::FirstStore(address)),
         }
         self.reserve(0)
+    }
+
+    /// Reports the arguments of an operation that drops a fraction or a multiple, if one is a variable real.
+    pub(crate) fn observe_truncation<'v>(&mut self, arguments: impl Iterator<Item = &'v Value> + Clone) {
+        let has_fraction = |value: &Value| value.data.to_float().is_some_and(|float| float.fract() != 0.0);
+        if arguments.clone().any(|value| has_fraction(value) && !self.traces.is_constant(value.trace)) {
+            let hash = arguments.fold(0, |hash, value| mix(hash, value.data.fingerprint().exact));
+            W::observe(self, Event::Truncation(hash));
+        }
     }
 
     /// Converts a value as intrinsic assignment does.

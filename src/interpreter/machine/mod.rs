@@ -41,7 +41,7 @@ use crate::execution::{Budget, Halt, HaltKind, Resource};
 use crate::forms::Forms;
 use crate::program::{EntityKey, File, FileId, Program, ProgramUnit, Site, TypeKey, UnitKey};
 use crate::trace::{Step, Trace, Traces};
-use crate::value::{Data, Integer};
+use crate::value::{Data, Integer, Operand};
 
 /// The maximum depth of calls, and of declarations that need other declarations.
 const MAX_DEPTH: usize = 120;
@@ -54,7 +54,8 @@ pub(crate) enum Arguments<'p> {
     Entry(u64),
     /// The procedure is entered midway, so the world supplies its local variables too.
     Midway,
-    Actual(FxHashMap<SymbolId, Referent<'p>>),
+    /// The actual arguments, each with the origin of its selection.
+    Actual(FxHashMap<SymbolId, (Referent<'p>, Trace)>),
 }
 
 pub(crate) struct Frame<'p> {
@@ -241,6 +242,23 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if trace != Trace::NONE && !self.selectors.iter().rev().take(8).any(|&known| known == trace) {
             self.selectors.push(trace);
         }
+    }
+
+    /// Runs `action`, and returns the origin of its selectors, on which the present statement then does not depend.
+    pub(crate) fn with_selector<T>(&mut self, action: impl FnOnce(&mut Self) -> Result<T>) -> Result<(T, Trace)> {
+        let outer_selectors = std::mem::take(&mut self.selectors);
+        let result = action(self);
+        let selectors = std::mem::replace(&mut self.selectors, outer_selectors);
+        Ok((result?, self.join_all(selectors)))
+    }
+
+    /// Lets the elements of an operand depend on a selector. The `k` in `max(a(k), 1.)` then has an effect only if
+    /// `a(k)` has.
+    pub(crate) fn select_elements(&mut self, operand: &mut Operand, selector: Trace) {
+        if operand.elements().iter().all(|value| self.traces.is_constant(value.trace)) {
+            return self.note_selector(selector);
+        }
+        operand.elements_mut().iter_mut().for_each(|value| value.trace = self.traces.select(value.trace, selector));
     }
 
     /// Returns the origin of everything but the operands on which the present statement depends.

@@ -99,7 +99,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.require_conformance(left.shape(), right.shape())?;
         let shaped = if left.shape().is_empty() { right } else { left };
         let combine = |index: usize| match (left.element(index), right.element(index)) {
-            (value @ Value { data: Data::Logical(holds), .. }, _) if holds == deciding => value,
+            (Value { data: data @ Data::Logical(holds), trace }, second) if holds == deciding => {
+                let is_needed = !matches!(second.data, Data::Logical(holds) if holds == deciding);
+                Value { data, trace: if is_needed { trace } else { self.traces.outweigh(trace) } }
+            }
             (_, value @ Value { data: Data::Logical(holds), .. }) if holds == deciding => value,
             (first, second) => Value {
                 trace: self.join(first.trace, second.trace),
@@ -132,14 +135,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             _ => match self.order(left, right)? {
                 // Negating a comparison is a common step, and changes its outcome only for NaN.
                 None if W::IS_NAN_UNDEFINED => Data::Undefined(Type::Logical),
-                order => Data::Logical(match operator {
-                    BinaryOperator::Equal => order == Some(Ordering::Equal),
-                    BinaryOperator::NotEqual => order != Some(Ordering::Equal),
-                    BinaryOperator::Less => order == Some(Ordering::Less),
-                    BinaryOperator::LessEqual => order.is_some_and(Ordering::is_le),
-                    BinaryOperator::Greater => order == Some(Ordering::Greater),
-                    _ => order.is_some_and(Ordering::is_ge),
-                }),
+                order => Data::Logical(holds(operator, order)),
             },
         };
 
@@ -154,18 +150,26 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 BinaryOperator::Less | BinaryOperator::GreaterEqual => -difference,
                 _ => difference * difference,
             };
-            W::observe(self, Event::RealTest(tested));
+            W::observe(self, Event::RealTest(tested, [left.trace, right.trace]));
 
             return Ok(Value { data, trace: self.comparison([left, right], is_equality) });
         }
 
         // An integer that is not linear in the inputs may have been computed from reals.
         let is_computed = |value: &Value| matches!(value.data, Data::Integer(Integer { form: Form::UNKNOWN, .. }, _));
-        let trace = if is_computed(left) || is_computed(right) {
+        let mut trace = if is_computed(left) || is_computed(right) {
             self.comparison([left, right], is_equality)
         } else {
             self.join(left.trace, right.trace)
         };
+        // A run with `n = 9` does not tell `n > 3` from `n > 4`.
+        if let (Data::Integer(first, _), Data::Integer(second, _)) = (&left.data, &right.data) {
+            let outcomes =
+                [-1, 0, 1].map(|step| holds(operator, Some(first.value.saturating_add(step).cmp(&second.value))));
+            if outcomes == [outcomes[1]; 3] {
+                trace = self.traces.outweigh(trace);
+            }
+        }
         Ok(Value { data, trace })
     }
 
@@ -240,12 +244,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Returns the result of an operation with its origin. See [`Step::Operation`] for `slopes`.
     pub(crate) fn computed(&mut self, data: Data, operands: [Trace; 2], slopes: [f64; 2], span: Span) -> Value {
-        let trace = match data {
-            Data::Real(..) | Data::Complex(..) if operands != [Trace::NONE; 2] => {
-                self.traces.add(Step::Operation(span, data.fingerprint(), slopes.map(Slope::new)), operands)
-            }
-            _ => self.join(operands[0], operands[1]),
-        };
+        let trace =
+            match data {
+                Data::Real(..) | Data::Complex(..) if operands != [Trace::NONE; 2] => {
+                    self.traces.add(Step::Operation(span, data.fingerprint(), slopes.map(Slope::new)), operands)
+                }
+                _ => {
+                    let [first, second] = [0, 1].map(|side| {
+                        if slopes[side] == 0.0 { self.traces.outweigh(operands[side]) } else { operands[side] }
+                    });
+                    self.join(first, second)
+                }
+            };
         Value { data, trace }
     }
 
@@ -350,6 +360,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Some(result) => self.value_of(result),
             None => self.not_modelled(name),
         }
+    }
+}
+
+/// Returns the outcome of a relational operator, given the order of its operands.
+fn holds(operator: BinaryOperator, order: Option<Ordering>) -> bool {
+    match operator {
+        BinaryOperator::Equal => order == Some(Ordering::Equal),
+        BinaryOperator::NotEqual => order != Some(Ordering::Equal),
+        BinaryOperator::Less => order == Some(Ordering::Less),
+        BinaryOperator::LessEqual => order.is_some_and(Ordering::is_le),
+        BinaryOperator::Greater => order == Some(Ordering::Greater),
+        _ => order.is_some_and(Ordering::is_ge),
     }
 }
 

@@ -64,6 +64,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     fn local_slot(&mut self, entity: Entity<'p>) -> Result<SlotId> {
         let declaration = entity.declaration();
         self.statement = declaration.statement.unwrap_or(self.statement);
+        // A variable is created on first use, but does not depend on the branches that lead there.
+        self.control = Trace::NONE;
         if let Some(slot) = self.equivalenced_slot(entity, &declaration)? {
             return Ok(slot);
         }
@@ -73,6 +75,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             &Arguments::Entry(call) => return W::entry_argument(self, entity, &declaration, call),
             Arguments::Actual(actuals) => actuals.get(&entity.id).cloned(),
         };
+        let (actual, selector) = actual.unzip();
+        self.note_selector(selector.unwrap_or_default());
         self.bind_argument(entity, &declaration, actual)
     }
 

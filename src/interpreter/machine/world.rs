@@ -14,6 +14,7 @@ use super::references::Referent;
 use super::{Machine, Result};
 use crate::execution::Halt;
 use crate::forms::InputId;
+use crate::probe::ExpressionId;
 use crate::program::{Declaration, Entity, ProgramUnit};
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Number, Operand, RecordId, Type, Value};
@@ -27,6 +28,8 @@ pub(crate) enum Event<'e> {
     Decision(bool, Trace),
     /// An element, by its index in the target, gets a value with this exact hash.
     Store(usize, u64),
+    /// An element is assigned whose value had this origin.
+    Overwrite(Trace),
     /// The cell at this address is assigned for the first time.
     FirstStore(usize),
     /// The lower and the upper bound of an array, or of a loop or section if the flag is set.
@@ -49,8 +52,10 @@ pub(crate) enum Event<'e> {
     Order([&'e Value; 2], &'e (Data, Data)),
     /// A string with this origin is searched for a constant pattern.
     Search(Trace, &'e Rc<[u8]>),
-    /// The sign of this real, or whether it is zero, decides a test.
-    RealTest(Exact),
+    /// The sign of this real, or whether it is zero, decides a test of operands with these origins.
+    RealTest(Exact, [Trace; 2]),
+    /// A real has lost its fraction, or a multiple of another. This is the hash of the exact arguments.
+    Truncation(u64),
     /// SIGN tests the sign of a real.
     SignTest,
     /// An integer is converted to a real of single precision.
@@ -222,11 +227,6 @@ pub(crate) trait World<'p>: Sized {
         machine.not_modelled(format!("the procedure '{}'", callee.name))
     }
 
-    /// Returns whether the present statement is omitted, with the construct that it opens.
-    fn omits(_: &Machine<'p, Self>) -> bool {
-        false
-    }
-
     /// Stands in for the present statement and the construct that it opens, if they are not to be executed.
     fn replace_statement(_: &mut Machine<'p, Self>) -> Result<Option<Flow>> {
         Ok(None)
@@ -253,14 +253,19 @@ pub(crate) trait World<'p>: Sized {
         false
     }
 
-    /// Returns whether an operand of `.and.` or `.or.` is not evaluated, given that the result does not need it.
-    fn skips_operand(_: &mut Machine<'p, Self>, _: &'p Expression) -> bool {
+    /// Returns whether an operand of `.and.` or `.or.` is not evaluated, given that the `result` so far decides.
+    fn skips_operand(_: &mut Machine<'p, Self>, _: &'p Expression, _result: &mut Value) -> bool {
         false
     }
 
     /// Returns the value with which the run continues after an expression has been evaluated.
     fn evaluated(_: &mut Machine<'p, Self>, _: &Expression, operand: Operand) -> Result<Operand> {
         Ok(operand)
+    }
+
+    /// Returns a further origin for the iteration in which a loop reaches a bound, or has made its last step.
+    fn reached_bound(_: &mut Machine<'p, Self>, _: ExpressionId) -> Trace {
+        Trace::NONE
     }
 
     /// Like [`World::evaluated`], for an expression that may be a variable.

@@ -92,6 +92,20 @@ impl Program<'_> {
         self.effects(procedure).may_change(&variable.storage())
     }
 
+    /// Returns whether some statements of a file, or one of their callees, may mention a global variable.
+    pub fn may_mention(&self, file: &File, statements: &[StatementId], variable: Entity<'_>) -> bool {
+        let (effects, storage) = (self.statement_effects(file, statements), variable.storage());
+        self.may_call_unknown(file, statements)
+            || effects.may_read_others
+            || effects.mentioned.iter().any(|other| other.may_overlap(&storage))
+    }
+
+    /// Returns whether some statements may run a procedure that they do not name, or one whose source is missing.
+    pub fn may_call_unknown(&self, file: &File, statements: &[StatementId]) -> bool {
+        statements.iter().any(|&id| file.has_implicit_call(id))
+            || self.statement_effects(file, statements).is_incomplete
+    }
+
     /// Returns whether a main program of the project is known to call a procedure, directly or not.
     pub fn is_called_by_main_program(&self, procedure: ProgramUnit<'_>) -> bool {
         self.definitions.is_called_by_main_program(self.project, &procedure.file.tree.unit_path(procedure.id))

@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
 
+use camfort_project::program::calls::call_site;
 use camfort_semantics::flow::{ImplicitEffect, exited_construct, is_executable, own_statements};
 use camfort_semantics::names::{ExpressionContext, Resolved, ScopeId, SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
@@ -152,6 +153,19 @@ impl File {
             effects.iter().filter(|(_, effect)| *effect == ImplicitEffect::Call).map(|&(id, _)| id).collect()
         });
         calls.binary_search(&id).is_ok()
+    }
+
+    /// Returns whether a statement calls a procedure through a binding that has other procedures too.
+    pub fn may_call_overrider(&self, id: StatementId, procedure: &str) -> bool {
+        let mut has_overrider = false;
+        self.walk_entities(id, |_, reference, _| {
+            let overloads = call_site(self.context(id), reference).into_iter().flat_map(|site| site.overloads);
+            for overload in overloads.filter(|overload| overload.procedures.len() > 1) {
+                let mut specifics = overload.procedures.iter().flatten();
+                has_overrider |= specifics.any(|specific| specific.name.text(&self.tree, &self.names) == procedure);
+            }
+        });
+        has_overrider
     }
 
     pub(crate) fn locals(&self, scope: ScopeId) -> &[SymbolId] {

@@ -1,5 +1,6 @@
 //! The code that a run executes: the files of a project in one preprocessor configuration, parsed on first use.
 
+pub mod accesses;
 mod callees;
 mod derived;
 mod file;

@@ -58,7 +58,7 @@ impl<'p> CallLog<'p> {
     pub(super) fn pair(&mut self, name: &str, arguments: &[Output], side_effects: SideEffects) -> Pairing {
         let has_side_effects = side_effects != SideEffects::None;
         let hash = digest(name, arguments, |_| true);
-        let counterpart = self.counterpart(name, [identity(hash, side_effects), hash.exact], arguments);
+        let counterpart = self.counterpart(name, hash, arguments, side_effects);
         let (salt, label) = match counterpart.zip(self.earlier) {
             Some(((index, agreement), earlier)) => {
                 // A call without side effects may be repeated, so it can be the counterpart of several.
@@ -98,15 +98,25 @@ impl<'p> CallLog<'p> {
         (salt, label)
     }
 
-    /// Returns the earlier call that a call repeats, and how well their arguments agree.
-    fn counterpart(&self, name: &str, [identity, hash]: [u64; 2], arguments: &[Output]) -> Option<(usize, Agreement)> {
+    /// Returns the earlier call that a call repeats, and how well their arguments agree. `hash` is their [`digest`].
+    fn counterpart(
+        &self,
+        name: &str,
+        hash: Fingerprint,
+        arguments: &[Output],
+        side_effects: SideEffects,
+    ) -> Option<(usize, Agreement)> {
         let earlier = self.earlier?;
         let unused =
             |hash: u64| self.candidates.get(&hash).into_iter().flatten().filter(|index| !self.taken.contains(index));
-        if let Some(&index) = unused(identity).next() {
-            return Some((index, Agreement::Same));
+        // Calls with side effects keep their order, even if rounding gives a later one the same bits.
+        let next = unused(hash.exact).next();
+        if let Some(index) = unused(identity(hash, side_effects)).next()
+            && (side_effects == SideEffects::None || next == Some(index))
+        {
+            return Some((*index, Agreement::Same));
         }
-        unused(hash).take(1).chain(unused(hash_text(name)).take(MAX_CANDIDATES)).find_map(|&index| {
+        next.into_iter().chain(unused(hash_text(name)).take(MAX_CANDIDATES)).find_map(|&index| {
             let pairs = OutputPair::all(&earlier[index].arguments, arguments);
             let agreement = pairs.iter().map(OutputPair::agreement).max().unwrap_or(Agreement::Same);
             (agreement <= Agreement::Rounding).then_some((index, agreement))

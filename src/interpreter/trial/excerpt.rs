@@ -93,7 +93,7 @@ impl<'p> Machine<'p> {
 
         let slot = self.add_slot(slot)?;
         if !self.world.excerpt.is_some_and(|excerpt| excerpt.dead_variables.contains(&name)) {
-            self.world.roots.push(Root { source, slot, storage: None, is_global: false });
+            self.world.roots.push(Root { source, slot, storage: None, is_changed_by_calls: false, is_result: true });
         }
         Ok(slot)
     }

@@ -62,13 +62,14 @@ impl<'p> Machine<'p> {
             if let Some(result) = machine.program.result_of(procedure) {
                 let slot = machine.slot_of(result.id)?;
                 machine.world.roots.push(Root {
+                    is_result: true,
                     source: Source {
                         layout: machine.layout_of(result),
                         ..Source::new(result.name(), hash_text("result"))
                     },
                     slot,
                     storage: None,
-                    is_global: false,
+                    is_changed_by_calls: false,
                 });
             }
             machine.observe_roots(call)
@@ -152,15 +153,18 @@ impl<'p> Machine<'p> {
         }
         let slot = self.add_slot(slot)?;
 
-        let is_global = entity.is_global();
+        let is_stressed = self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls);
+        let is_changed_by_calls =
+            is_stressed && entity.is_global() && !self.world.environment.is_safe_from_calls(entity);
         // The variable is created on first use, so a call that may change any variable may have come before it.
-        if is_global
+        if is_changed_by_calls
             && let Some(salt @ (_, unknown_call)) = self.world.unknown_change
             && source.salt.is_none_or(|(_, known_call)| known_call < unknown_call)
         {
             self.change_slot(slot, salt, &source, &mut FxHashSet::default())?;
         }
-        self.world.roots.push(Root { source, slot, storage: Some(storage), is_global });
+        let is_result = self.world.environment.is_result(entity);
+        self.world.roots.push(Root { source, slot, storage: Some(storage), is_changed_by_calls, is_result });
         Ok(slot)
     }
 
@@ -239,7 +243,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Invents an object, whose components are invented on first use.
-    pub(super) fn invent_object(&mut self, key: TypeKey, source: Source) -> Result<Data> {
+    fn invent_object(&mut self, key: TypeKey, source: Source) -> Result<Data> {
         let type_ = self.record_type(key)?;
         let record = self.add_record(type_)?;
         self.world.objects.insert(record, source);

@@ -29,6 +29,10 @@ impl Machine<'_> {
             }
             Event::Decision(outcome, condition) => self.learn_decision(outcome, condition),
             Event::Store(index, value) => self.add_to_digest(mix(index as u64, value)),
+            Event::Overwrite(previous) => {
+                let earlier = self.traces.step(previous).site().filter(|&earlier| earlier != site);
+                self.world.execution.overwrites.extend(earlier.map(|earlier| [earlier, site]));
+            }
             Event::FirstStore(address) => {
                 if let Some(region) = self.region_at(address) {
                     self.world.regions[region].is_written = true;
@@ -58,7 +62,8 @@ impl Machine<'_> {
             Event::WholeAssignment(slot) => self.learn_whole_assignment(slot),
             Event::Order(operands, promoted) => self.learn_order(operands, promoted),
             Event::Search(text, pattern) => self.learn_string(text, pattern),
-            Event::RealTest(difference) => self.record_comparison(difference),
+            Event::RealTest(difference, operands) => self.record_comparison(difference, operands),
+            Event::Truncation(hash) => _ = self.world.execution.truncations.insert(hash),
             Event::SignTest => inputs.observe_threshold(Number::from_float(0.0)),
             Event::DivisionByZero => self.record_hazard(|| "an integer is divided by zero".to_owned()),
             Event::SinglePrecision(integer) => {

@@ -48,7 +48,7 @@ use self::undeclared::Tokens;
 use crate::execution::{Budget, Call, Execution};
 use crate::inputs::{Assumption, InputId, Inputs};
 use crate::machine::{Arguments, Frame, Result};
-use crate::probe::{Probes, Slip};
+use crate::probe::Probes;
 use crate::program::{Component, Entity, File, Program, ProgramUnit, Site, TypeKey};
 use crate::trace::{Trace, Traces};
 use crate::value::{Fingerprint, Operand, RecordId};
@@ -61,6 +61,10 @@ pub trait Environment {
     fn inlines(&self, callee: ProgramUnit<'_>) -> bool;
     /// Returns whether the other version has this module or saved variable too.
     fn shares_variable(&self, variable: Entity<'_>) -> bool;
+    /// Returns whether a later statement may read the value that a call leaves in a module or saved variable.
+    fn is_result(&self, variable: Entity<'_>) -> bool;
+    /// Returns whether no callee can change a module variable, even if its source is missing.
+    fn is_safe_from_calls(&self, variable: Entity<'_>) -> bool;
     /// Returns whether the other version has this component too.
     fn shares_component(&self, component: &Component<'_>) -> bool;
     /// Returns whether the changed statements of only one version have a lower-case name.
@@ -114,8 +118,6 @@ pub struct Trial<'r> {
     pub earlier_calls: Option<&'r [Call]>,
     /// The operands and statements to watch.
     pub probes: &'r Probes,
-    /// The deliberate mistake of this run.
-    pub slip: Option<Slip>,
     /// The resources that the run may use.
     pub budget: Budget,
 }
@@ -125,7 +127,7 @@ pub struct Trial<'r> {
 /// A run depends only on the code and on the trial. So if the earlier calls come from the same code and inputs, the
 /// two runs are the same.
 pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, trial: Trial<'p>) -> Execution {
-    let Trial { environment, excerpt, inputs, assumptions, earlier_calls, probes, slip, budget } = trial;
+    let Trial { environment, excerpt, inputs, assumptions, earlier_calls, probes, budget } = trial;
     let call_count = 1 + u64::from(inputs.scenario.is_called_twice);
     let world = Invention {
         entry: procedure,
@@ -134,7 +136,6 @@ pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, t
         inputs,
         assumptions,
         probes: Some(probes),
-        slip,
         boundary: None,
         regions: Vec::new(),
         objects: FxHashMap::default(),
@@ -176,7 +177,6 @@ struct Invention<'p> {
     assumptions: &'p [Assumption],
     /// The probes, unless an operand is being evaluated only to check it.
     probes: Option<&'p Probes>,
-    slip: Option<Slip>,
     /// The [boundary](crate::execution::Decision::boundary) of the present statement's latest comparison.
     boundary: Option<(InputId, i64)>,
     /// The input variables, in the order of their addresses.

@@ -17,8 +17,10 @@ pub(super) struct Root {
     pub(super) slot: SlotId,
     /// The [storage key](crate::program::storage_key) of a variable that is not an argument.
     pub(super) storage: Option<u64>,
-    /// Whether the variable is in a module or in COMMON, and so is not a saved local variable.
-    pub(super) is_global: bool,
+    /// Whether the callees whose effects are not known change the variable in this run.
+    pub(super) is_changed_by_calls: bool,
+    /// Whether the procedure's final value of the variable may be read.
+    pub(super) is_result: bool,
 }
 
 /// A list of values in the making.
@@ -63,17 +65,17 @@ impl Machine<'_> {
     /// Records the outputs of one call of the tested procedure.
     pub(super) fn observe_roots(&mut self, call: u64) -> Result<()> {
         let mut observation = Observation::default();
-        for Root { source, slot, .. } in self.world.roots.clone() {
+        for Root { source, slot, .. } in self.world.roots.clone().into_iter().filter(|root| root.is_result) {
             self.observe_slot(slot, &source, &mut observation)?;
             if source.is_undefined && self.has_empty_cells(slot) {
                 self.record_hazard(|| format!("'{}' has become INTENT(OUT), but is only partly assigned", source.name));
             }
         }
 
-        // The elements of a new halo or dimension have no counterparts, so only their hash is kept.
+        // The elements of a new halo or dimension have no counterparts, so only their origins are kept.
         for Output { element, value, .. } in observation.surplus {
             let execution = &mut self.world.execution;
-            execution.surplus_digest = mix(execution.surplus_digest, mix(element.key, value.data.fingerprint().exact));
+            execution.surplus.push(value.trace);
             if element.surplus == Some(Surplus::Slice) {
                 execution.sliced_array = Some(element.variable);
             }

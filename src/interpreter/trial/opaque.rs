@@ -4,7 +4,6 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use camfort_project::program::calls::call_site;
 use camfort_project::program::effects::EffectSummary;
 use camfort_semantics::names;
 use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
@@ -21,7 +20,7 @@ use crate::inputs::Stress;
 use crate::machine::calls::{Actual, Callee, Dummy};
 use crate::machine::memory::{Slot, SlotId, Status, Storage, View};
 use crate::machine::references::{Referent, whole_parts};
-use crate::program::{Entity, ProgramUnit, always_aborts, storage_key};
+use crate::program::{Entity, always_aborts, storage_key};
 use crate::trace::{Step, Trace};
 use crate::value::{Data, Fingerprint, Integer, RecordId, Type};
 
@@ -105,26 +104,11 @@ impl<'p> Machine<'p> {
     fn callee_effects(&self, callee: &Callee<'p>) -> Option<Arc<EffectSummary>> {
         let body = callee.body?;
         let effects = self.program.effects(body);
-        if !self.may_call_overrider_of(body) {
+        if !self.file.may_call_overrider(self.statement, body.name()) {
             return Some(effects);
         }
         // The run has chosen the procedure of one dynamic type. That of another may use more arguments and variables.
         Some(Arc::new(EffectSummary { is_incomplete: true, ..EffectSummary::clone(&effects) }))
-    }
-
-    /// Returns whether the present statement calls a procedure through a binding that has other procedures too.
-    fn may_call_overrider_of(&self, procedure: ProgramUnit<'_>) -> bool {
-        let (file, id) = (self.file, self.statement);
-        let mut has_overrider = false;
-        file.walk_entities(id, |_, reference, _| {
-            let overloads = call_site(file.context(id), reference).into_iter().flat_map(|site| site.overloads);
-            for overload in overloads.filter(|overload| overload.procedures.len() > 1) {
-                let mut specifics = overload.procedures.iter().flatten();
-                has_overrider |=
-                    specifics.any(|specific| specific.name.text(&file.tree, &file.names) == procedure.name());
-            }
-        });
-        has_overrider
     }
 
     /// Adds the values that a callee can read through its arguments, and returns the arguments that it may change.
@@ -227,7 +211,8 @@ impl<'p> Machine<'p> {
         }
         for index in 0..self.world.roots.len() {
             let root = &self.world.roots[index];
-            if root.storage.is_some_and(|storage| changed.contains(&storage) || changes_all && root.is_global) {
+            if root.storage.is_some_and(|storage| changed.contains(&storage) || changes_all && root.is_changed_by_calls)
+            {
                 let slot = root.slot;
                 let source = root.source.clone();
                 self.change_slot(slot, call.salt, &source, &mut FxHashSet::default())?;
@@ -299,7 +284,7 @@ impl<'p> Machine<'p> {
             // A variable that only one version has cannot be compared, unless the other has it under another name.
             let may_be_shared = root.source.unshared.is_none() || root.source.trail.is_some();
             let is_observed = is_mentioned(storage) || !is_known && may_be_shared;
-            if !is_observed {
+            if !is_observed || !root.is_result {
                 continue;
             }
             let slot = root.slot;
@@ -341,7 +326,9 @@ impl<'p> Machine<'p> {
     ) -> CallResults {
         let Pairing { counterpart, salt, label } = self.world.calls.pair(name, &arguments, side_effects);
 
-        let operands = self.join_all(arguments.iter().map(|output| output.value.trace));
+        let origins = arguments.iter().map(|output| output.value.trace).filter(|&trace| trace != Trace::NONE);
+        let operands =
+            origins.reduce(|first, second| self.traces.add(Step::Arguments, [first, second])).unwrap_or_default();
         let site = self.site();
         let context_trace = self.context();
         let step = Step::Call(site, self.world.execution.calls.len() as u32);

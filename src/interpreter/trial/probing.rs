@@ -1,23 +1,18 @@
-//! Records the evaluations of watched operands and statements, and makes the slip of a run.
-
-use std::rc::Rc;
+//! Records the evaluations of watched operands and statements.
 
 use camfort_math::exact::Exact;
 use camfort_semantics::names::PartClass;
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Expression, ExpressionKind};
 
-use super::source::Source;
 use super::{Invention, Machine, Result};
 use crate::execution::HaltKind;
-use crate::hash::{hash_text, mix};
+use crate::hash::mix;
 use crate::machine::World;
-use crate::machine::calls::Callee;
-use crate::machine::memory::{Slot, View};
 use crate::machine::references::Referent;
-use crate::probe::{ExpressionId, OperandRole, Probe, Slip};
+use crate::probe::{ExpressionId, OperandRole, Probe};
 use crate::trace::{Step, Trace};
-use crate::value::{Data, Number, Operand, Type};
+use crate::value::{Data, Operand, Type, Value};
 
 impl<'p> Machine<'p> {
     fn probe_at(&self, id: ExpressionId) -> Option<Probe> {
@@ -26,14 +21,6 @@ impl<'p> Machine<'p> {
             return None;
         }
         self.world.probes?.operands.get(&id).copied()
-    }
-
-    /// Returns the step of this run's slip, if the slip is in this case of this operand.
-    fn slip_in(&self, operand: ExpressionId, present_case: bool) -> Option<i64> {
-        match self.world.slip? {
-            Slip::Operand { id, case, step } => ((id, case) == (operand, present_case)).then_some(step),
-            Slip::Omission(_) => None,
-        }
     }
 
     /// Adds a hash to the present statement's digest, if the statement is watched.
@@ -46,17 +33,16 @@ impl<'p> Machine<'p> {
     }
 
     /// Records that a run has tested the sign of a real, or whether it is zero.
-    pub(super) fn record_comparison(&mut self, difference: Exact) {
+    pub(super) fn record_comparison(&mut self, difference: Exact, operands: [Trace; 2]) {
         if self.world.probes.is_some() && difference != Exact::ZERO {
-            self.world.execution.comparisons.insert(difference.residue());
+            self.world.execution.comparisons.push((difference.residue(), operands));
         }
     }
 
     /// Records a hazard if a watched statement skips an operand of `.and.` or `.or.` that could not be evaluated. A
-    /// compiler may evaluate it.
-    pub(super) fn check_skipped_operand(&mut self, operand: &'p Expression) {
-        if self.world.slip.is_some() || self.world.probes.is_none_or(|probes| !probes.statements.contains(&self.site()))
-        {
+    /// compiler may evaluate it. If it would have given the same `result`, the earlier operands have had no effect.
+    pub(super) fn check_skipped_operand(&mut self, operand: &'p Expression, result: &mut Value) {
+        if self.world.probes.is_none_or(|probes| !probes.statements.contains(&self.site())) {
             return;
         }
 
@@ -76,11 +62,14 @@ impl<'p> Machine<'p> {
         let probes = self.world.probes.take();
         let selectors = self.selectors.clone();
         let boundary = self.world.boundary;
-        let forced_outcomes = self.world.execution.forced_outcomes;
         let violation_count = self.world.execution.violations.len();
         let call_count = self.world.execution.calls.len();
 
-        let has_fault = self.evaluate(operand).is_err_and(|halt| matches!(halt.kind, HaltKind::Fault(_)));
+        let value = self.evaluate(operand);
+        if value.as_ref().is_ok_and(|value| value.element(0).data.fingerprint() == result.data.fingerprint()) {
+            result.trace = self.traces.outweigh(result.trace);
+        }
+        let has_fault = value.is_err_and(|halt| matches!(halt.kind, HaltKind::Fault(_)));
         if self.world.execution.violations.len() > violation_count || has_fault {
             self.record_hazard(|| "an operand of .and. or .or. is valid only if another is evaluated first".to_owned());
         }
@@ -89,7 +78,6 @@ impl<'p> Machine<'p> {
         self.world.probes = probes;
         self.selectors = selectors;
         self.world.boundary = boundary;
-        self.world.execution.forced_outcomes = forced_outcomes;
         self.world.execution.violations.truncate(violation_count);
         self.world.execution.calls.truncate(call_count);
     }
@@ -97,12 +85,14 @@ impl<'p> Machine<'p> {
     /// Records the value of an expression if it is watched, and returns the value with which the run continues.
     pub(super) fn probe_value(&mut self, expression: &Expression, mut operand: Operand) -> Result<Operand> {
         let id = ExpressionId::from(expression);
-        let Some(probe) = self.probe_at(id) else { return Ok(operand) };
+        let Some(probe) = self.probe_at(id).filter(|probe| probe.role != OperandRole::Bound) else {
+            return Ok(operand);
+        };
         if probe.role == OperandRole::Clause {
             operand = self.typed_operand(operand, Type::Logical)?;
         }
         for value in operand.elements_mut().iter_mut().filter(|value| is_testable(&value.data, probe)) {
-            // A slip may show for only one truth value or sign, as in `abs(x)` for `x`, so each is a separate case.
+            // A mistake may show for only one truth value or sign, as in `abs(x)` for `x`, so each is a separate case.
             let case = match (probe.role, &value.data) {
                 (OperandRole::Clause, Data::Logical(holds)) => *holds,
                 (OperandRole::Signed, Data::Real(number, _)) => Invention::is_negative(self, *number),
@@ -116,14 +106,24 @@ impl<'p> Machine<'p> {
                 evaluation.cases.trace = value.trace;
                 evaluation.cases.boundary = self.world.boundary;
             }
-            if evaluation.is_real {
+            // A condition without an origin is known to be constant.
+            let is_constant_clause = probe.role == OperandRole::Clause && value.trace == Trace::NONE;
+            if !is_constant_clause {
                 value.trace = self.traces.add(Step::Operand(id, case), [value.trace, Trace::NONE]);
-            }
-            if let Some(step) = self.slip_in(id, case) {
-                value.data = self.changed(&value.data, step)?;
             }
         }
         Ok(operand)
+    }
+
+    /// Records that a loop has reached a bound, and returns a node for it if it is watched. The 5000 in `do i = 1,
+    /// 5000`
+    /// is not tested if every run leaves the loop earlier.
+    pub(super) fn probe_bound(&mut self, id: ExpressionId) -> Trace {
+        if self.probe_at(id).is_none() {
+            return Trace::NONE;
+        }
+        self.world.execution.operands.entry(id).or_default().cases.outcomes[1] = true;
+        self.traces.add(Step::Operand(id, true), [Trace::NONE; 2])
     }
 
     /// Like [`Machine::probe_value`], for an expression that may be a variable.
@@ -149,65 +149,16 @@ impl<'p> Machine<'p> {
             let value = self.value_of(referent)?;
             return self.probe_value(expression, value).map(Referent::Value);
         }
-        let evaluation = self.world.execution.operands.entry(id).or_default();
-        evaluation.cases.outcomes[1] = true;
-        evaluation.is_real = type_.is_some_and(Type::is_floating);
 
-        // The slip goes into a copy, so that the other uses of the variable keep their value.
-        let Some(step) = self.slip_in(id, true) else { return Ok(referent) };
-        Ok(match referent {
-            Referent::Whole(slot) if type_.is_some() => {
-                let slot = self.memory.slots[slot].clone();
-                let view = slot.view.as_ref().map(|view| self.changed_copy(view, probe, step)).transpose()?;
-                Referent::Whole(self.add_slot(Slot { view, input: None, ..slot })?)
-            }
-            // In `call f(a(3))`, the callee may use the rest of the array.
-            Referent::Part(view) if view.parent.is_some() => {
-                let rest = self.rest_of_array(&view);
-                let copy = self.changed_copy(&rest, probe, step)?;
-                Referent::Part(Rc::new(View { parent: Some(Rc::clone(&copy)), ..copy.element(0) }))
-            }
-            Referent::Part(view) => Referent::Part(self.changed_copy(&view, probe, step)?),
-            _ => Referent::Procedure(Box::new(Callee::unknown("another procedure"))),
-        })
-    }
-
-    fn changed_copy(&mut self, view: &View, probe: Probe, step: i64) -> Result<Rc<View>> {
-        let copy = self.new_view(view.type_, &view.bounds())?;
-        self.spend(view.length())?;
-        for index in 0..view.length().min(copy.length()) {
-            let mut value = self.load(view, index)?;
-            if is_testable(&value.data, probe) {
-                value.data = self.changed(&value.data, step)?;
-            }
-            self.initialise(copy.address(index), value);
-        }
-        Ok(copy)
-    }
-
-    /// Returns another value of the same type. See [`Slip::Operand`] for `step`.
-    fn changed(&mut self, data: &Data, step: i64) -> Result<Data> {
-        let salt = hash_text("slip");
-        let real = |number: Number, kind: u8| {
-            // The change is relative, so that rounding cannot absorb it at any magnitude.
-            let unit = if number.float == 0.0 { 1.0 } else { number.float };
-            let exact = number.exact + Exact::from_hash(salt);
-            Number { float: number.float + step as f64 * unit / 4.0, exact }.rounded(kind)
-        };
-        Ok(match *data {
-            Data::Undefined(_) => data.clone(),
-            Data::Integer(integer, kind) => Data::Integer(integer.plus(step), kind),
-            Data::Real(number, kind) => Data::Real(real(number, kind), kind),
-            Data::Complex(parts, kind) => Data::Complex(parts.map(|part| real(part, kind)), kind),
-            Data::Logical(holds) => Data::Logical(!holds),
-            Data::Text(ref text) => Data::Text(text.iter().map(|byte| byte ^ 1).collect()),
-            Data::Record(_, key) => self.invent_object(key, Source::new("", salt))?,
-            Data::Token(hash) => Data::Token(mix(hash, salt)),
-        })
+        // The operand selects a variable as a subscript selects an element, so the uses of that variable depend on it.
+        self.world.execution.operands.entry(id).or_default().cases.outcomes[1] = true;
+        let selector = self.traces.add(Step::Operand(id, true), [Trace::NONE; 2]);
+        self.note_selector(selector);
+        Ok(referent)
     }
 }
 
-/// Returns whether a slip in an operand could show when it has this value.
+/// Returns whether a mistake in an operand could show when it has this value.
 fn is_testable(data: &Data, probe: Probe) -> bool {
     data.is_usable() && (probe.is_constant || !data.type_().is_floating() || !data.is_zero())
 }

@@ -33,9 +33,17 @@ impl Environment for Unchanged<'_> {
     fn inlines(&self, _: ProgramUnit<'_>) -> bool {
         false
     }
+    fn is_result(&self, _: Entity<'_>) -> bool {
+        true
+    }
+
     fn shares_variable(&self, _: Entity<'_>) -> bool {
         true
     }
+    fn is_safe_from_calls(&self, _: Entity<'_>) -> bool {
+        false
+    }
+
     fn shares_component(&self, _: &Component<'_>) -> bool {
         true
     }
@@ -97,7 +105,6 @@ impl Subject<'_> {
                 assumptions: &[],
                 earlier_calls: earlier.map(|run| &run.calls[..]),
                 probes: &Probes::default(),
-                slip: None,
                 budget: BUDGET,
             };
             let run = run_procedure(self.environment.program, self.procedure, trial);

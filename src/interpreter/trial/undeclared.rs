@@ -42,7 +42,7 @@ impl Tokens {
         self.meanings.entry(token).or_insert_with(|| Token::Named(source.clone(), element.clone()));
     }
 
-    /// Returns the variable or element that a token stands for. A slip or an operation has only its hash.
+    /// Returns the variable or element that a token stands for. An operation has only its hash.
     fn designator(&self, token: u64) -> (Source, Element) {
         let (mut source, mut element) = match self.meanings.get(&token) {
             Some(Token::Named(source, element)) => (source.clone(), element.clone()),
@@ -66,7 +66,13 @@ impl<'p> Machine<'p> {
         let slot = self.add_slot(slot)?;
         // The counter may belong to the missing module, so its last value is an output.
         if is_counter {
-            self.world.roots.push(Root { storage: Some(source.key), source, slot, is_global: true });
+            self.world.roots.push(Root {
+                storage: Some(source.key),
+                source,
+                slot,
+                is_changed_by_calls: true,
+                is_result: true,
+            });
         }
         Ok(slot)
     }

@@ -16,7 +16,7 @@ use crate::machine::control::Flow;
 use crate::machine::memory::{Dimension, Slot, SlotId, Storage, View};
 use crate::machine::references::Referent;
 use crate::machine::{Event, World};
-use crate::probe::Slip;
+use crate::probe::ExpressionId;
 use crate::program::{Declaration, Entity, ProgramUnit};
 use crate::trace::Trace;
 use crate::value::{Integer, Number, Operand, RecordId, Type, Value};
@@ -202,14 +202,7 @@ impl<'p> World<'p> for Invention<'p> {
         machine.call_opaque(callee, actuals, result)
     }
 
-    fn omits(machine: &Machine<'p>) -> bool {
-        machine.world.slip == Some(Slip::Omission(machine.site()))
-    }
-
     fn replace_statement(machine: &mut Machine<'p>) -> Result<Option<Flow>> {
-        if Self::omits(machine) {
-            return Ok(Some(Flow::After(*machine.file.extent(machine.statement).end())));
-        }
         if machine.world.environment.skips(machine.site()) { machine.skip_statement() } else { Ok(None) }
     }
 
@@ -245,10 +238,10 @@ impl<'p> World<'p> for Invention<'p> {
     }
 
     /// Code such as `present(x) .and. x > 0` relies on an operand not being evaluated, as the standard allows.
-    fn skips_operand(machine: &mut Machine<'p>, operand: &'p Expression) -> bool {
+    fn skips_operand(machine: &mut Machine<'p>, operand: &'p Expression, result: &mut Value) -> bool {
         let is_scalar = !machine.file.context(machine.statement).is_array(operand);
         if is_scalar {
-            machine.check_skipped_operand(operand);
+            machine.check_skipped_operand(operand, result);
         }
         is_scalar
     }
@@ -256,6 +249,10 @@ impl<'p> World<'p> for Invention<'p> {
     fn evaluated(machine: &mut Machine<'p>, expression: &Expression, mut operand: Operand) -> Result<Operand> {
         machine.identify_with_literal(&mut operand);
         machine.probe_value(expression, operand)
+    }
+
+    fn reached_bound(machine: &mut Machine<'p>, bound: ExpressionId) -> Trace {
+        machine.probe_bound(bound)
     }
 
     fn referred(machine: &mut Machine<'p>, expression: &Expression, referent: Referent<'p>) -> Result<Referent<'p>> {
@@ -281,7 +278,6 @@ impl<'p> World<'p> for Invention<'p> {
             Comparisons::Forced => Ordering::Less,
         };
         machine.world.execution.is_forced |= forced != order;
-        machine.world.execution.forced_outcomes = mix(machine.world.execution.forced_outcomes, forced as u64);
         Some(forced)
     }
 

@@ -7,7 +7,9 @@ use libtest_mimic::Trial;
 
 use crate::common::Folder;
 use crate::common::fixtures::{fixture, folders_in, read_files};
-use crate::common::guarded::{OPENING, checked_output, compiled_output, guard, output_of_build, program_versions};
+use crate::common::guarded::{
+    OPENING, checked_output, compiled_output, guard, is_error_or_review, output_of_build, program_versions, status_of,
+};
 use crate::{has_long_runs, trial, trial_for_each, trial_name};
 
 const COMMAND: [&str; 6] = ["guard", "--base", "old", "new", "--format", "concise"];
@@ -95,17 +97,17 @@ fn assert_lines(case: &str, options: &[&str], is_result: fn(&str) -> bool) {
     assert!(actual.iter().zip(expected.lines()).all(|(line, part)| line.contains(part.trim())), "{report}");
 }
 
-/// Compares the errors of plain `guard` on a whole program with the expected ones.
+/// Compares the errors and reviews of plain `guard` on a whole program with the expected ones.
 fn has_the_expected_errors(case: &str) {
     let folder = program_versions(&lines_with(case, &[' ', '-']), &lines_with(case, &[' ', '+']));
     let outcome = guard(&folder, &["--format", "concise"]);
     let report = format!("{case}\n{}{}", outcome.output, outcome.notes);
 
-    let errors = Vec::from_iter(outcome.output.lines().filter(|line| line.contains(" error: ")));
+    let errors = Vec::from_iter(outcome.output.lines().filter(|line| is_error_or_review(line)));
     let expected = lines_with(case, &['>']);
     assert_eq!(errors.len(), expected.lines().count(), "{report}");
     assert!(errors.iter().zip(expected.lines()).all(|(line, part)| line.contains(part.trim())), "{report}");
-    assert_eq!(outcome.status, i32::from(!errors.is_empty()), "{report}");
+    assert_eq!(outcome.status, status_of(&outcome.output), "{report}");
 }
 
 fn is_shifted_or_explained(case: &str) {
@@ -126,7 +128,7 @@ fn agrees_with_the_compiled_programs(case: &str) {
     let gate = guard(&folder, &["--same-results", "--ignore", "G004"]);
     assert_eq!(gate.status, i32::from(!is_same), "{case}\n{}{}", gate.output, gate.notes);
 
-    let is_repaired = guard(&folder, &[]).status == 1 && guard(&folder, &["--fix", "--fix-code"]).status == 0;
+    let is_repaired = guard(&folder, &[]).status != 0 && guard(&folder, &["--fix", "--fix-code"]).status == 0;
     assert_eq!(is_repaired, lines_with(case, &['>']).trim() == "repaired", "{case}");
     if is_repaired {
         assert_eq!(compiled_output(&folder, "new"), expected, "{case}");
@@ -143,12 +145,9 @@ fn passes_only_if_finished(case: &str) {
 
     match lines_with(case, &['>']).trim() {
         "finished" => assert!(before.status == 0 && is_right(), "{report}"),
-        "review" => {
-            let mut errors = before.output.lines().filter(|line| line.contains(" error: "));
-            assert!(before.status == 1 && errors.all(|line| line.contains(" G004 ")) && is_right(), "{report}");
-        }
+        "review" => assert!(before.status == 3 && is_right(), "{report}"),
         verdict => {
-            assert!(before.status == 1 && (verdict == "repaired" || !is_right()), "{report}");
+            assert!(matches!(before.status, 1 | 3) && (verdict == "repaired" || !is_right()), "{report}");
             let repair = guard(&folder, &["--fix", "--fix-code"]);
             let report = format!("{}{}", repair.output, repair.notes);
             assert_eq!(guard(&folder, &[]).status, repair.status, "{report}");
@@ -177,7 +176,9 @@ fn is_repaired_in_one_run(case: &str) {
     assert_eq!(guard(&folder, &options).status, repair.status, "{report}");
     assert_eq!(folder.text("new/f0.f90"), text, "a second run must change nothing");
     let verdict = guard(&folder, &[]);
-    assert_eq!([repair.status, verdict.status], [i32::from(!obstacles.is_empty()); 2], "{report}{}", verdict.output);
+    let status = status_of(&repair.output);
+    assert_eq!([repair.status, verdict.status], [status; 2], "{report}{}", verdict.output);
+    assert_eq!(status == 0, obstacles.is_empty(), "{report}");
     if obstacles.is_empty() {
         let output = |side| checked_output(&folder, side, "-cpp f*.f90").unwrap_or_else(|| panic!("{side}: {report}"));
         assert_eq!(output("new"), output("old"), "{report}");
@@ -197,9 +198,9 @@ fn passes_only_the_right_version(case: &str) {
 
     let build = format!("{} [0-9]*90", lines_with(case, &['>']).trim());
     let expected = output_of_build(&folder, "old", &build);
-    for (version, status) in [("right", 0), ("wrong", 1)] {
+    for (version, statuses) in [("right", &[0][..]), ("wrong", &[1, 3])] {
         let gate = folder.run_in(version, &["guard", "--same-results", "--base", "../old"]);
-        assert_eq!(gate.status, status, "{version}\n{}{}", gate.output, gate.notes);
-        assert_eq!(output_of_build(&folder, version, &build) == expected, status == 0, "the output of {version}");
+        assert!(statuses.contains(&gate.status), "{version}\n{}{}", gate.output, gate.notes);
+        assert_eq!(output_of_build(&folder, version, &build) == expected, gate.status == 0, "the output of {version}");
     }
 }

@@ -1,5 +1,5 @@
 //! The fixtures of `guard`.
 
 pub mod changes;
-pub mod normal_form;
+pub mod clean_ups;
 pub mod same_results;

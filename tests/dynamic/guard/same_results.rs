@@ -36,14 +36,13 @@ fn has_its_verdict(case: &Path) {
     let result = guard(&versions(&old, &new), &["--same-results", "--format", "json"]);
     let document: Value = serde_json::from_str(&result.output).unwrap_or_else(|_| panic!("{}", result.notes));
     assert_eq!(verdict(&document).replace('-', " "), expected, "{document:#}");
-    assert_eq!(result.status, i32::from(!matches!(expected, "same" | "unchanged")), "{document:#}");
-
-    // These pairs test the runs, which a proof must not keep from being tested.
-    let has_verdict_without_runs = document["results"].as_array().unwrap().iter().any(|result| result["runs"] == 0);
-    if expected == "same" && has_verdict_without_runs {
-        let result = guard(&versions(&old, &new), &["--same-results", "--debug-without-proofs"]);
-        assert_eq!(result.status, 0, "{}", result.output);
-    }
+    let has_error = document["findings"].as_array().unwrap().iter().any(|finding| finding["severity"] == "error");
+    let status = match expected {
+        "same" | "unchanged" => 0,
+        _ if has_error => 1,
+        _ => 3,
+    };
+    assert_eq!(result.status, status, "{document:#}");
 
     if let Some(index) = new.lines().position(|line| line.ends_with("! guilty")) {
         let findings = document["findings"].as_array().unwrap().iter();

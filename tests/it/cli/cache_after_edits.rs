@@ -430,7 +430,7 @@ mod long {
                     &["check", "--require", "--format", "json"],
                     &["infer", "--report", "--why"],
                     &["check", "--since", "HEAD"],
-                    &["guard", "--same-stencils"],
+                    &["guard", "--same-results=algebraic"],
                     &["guard", "--diff", "--fix-code"],
                 ];
                 self.compare(commands[random.below(5) as usize], &history);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::common::Folder;
-use crate::common::guarded::guard;
+use crate::common::guarded::{guard, is_error_or_review, status_of};
 
 /// Returns the old or the new version of a text with choices `{old|new}`.
 fn version(text: &str, side: usize) -> String {
@@ -28,11 +28,12 @@ fn the_marked_lines_are_reported() {
 
         let folder = Folder::with(&Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))));
         let run = guard(&folder, &["--format", "concise", "--verbose"]);
-        let errors = run.output.lines().filter_map(|line| {
-            let (place, code) = line.split_once(" error: ")?.0.split_once(": ")?;
+        let errors = run.output.lines().filter(|line| is_error_or_review(line)).filter_map(|line| {
+            let (place, rest) = line.split_once(": ")?;
+            let code = rest.split(' ').next()?;
             Some(format!("{} {code}", place.trim_start_matches("./").rsplit_once(':')?.0))
         });
-        if BTreeSet::from_iter(errors) != expected || run.status != i32::from(!expected.is_empty()) {
+        if BTreeSet::from_iter(errors) != expected || run.status != status_of(&run.output) {
             failures += &format!("{title}{}{}\n", run.output, run.notes);
         }
     }

@@ -5,7 +5,6 @@ use std::fs;
 use crate::common::{Folder, Ran, git};
 
 const BASELINE: &str = "camfort-baseline.txt";
-const STENCILS: &str = "--same-stencils";
 const RESULTS: &str = "--same-results";
 
 const COOL: &str = "\
@@ -62,7 +61,7 @@ fn guard(folder: &Folder, arguments: &[&str], status: i32) -> Ran {
 fn assert_later_edits(option: &str, text: &str, accepted: (&str, &str), later: &[((&str, &str), i32)]) {
     let folder = repository(&[("a.f90", text)]);
     edit(&folder, "a.f90", accepted);
-    guard(&folder, &[option], 1);
+    assert!(matches!(folder.run(&["guard", option]).status, 1 | 3));
     guard(&folder, &[option, "--write-baseline"], 0);
     guard(&folder, &[option], 0);
 
@@ -73,20 +72,6 @@ fn assert_later_edits(option: &str, text: &str, accepted: (&str, &str), later: &
         assert_eq!(result.status, status, "{replacement:?}: {}{}", result.output, result.notes);
         fs::write(folder.path("a.f90"), &accepted_text).unwrap();
     }
-}
-
-#[test]
-fn an_accepted_stencil_expires_only_if_its_procedure_changes_again() {
-    let later = [
-        (("do i", "! The interior only.\n  DO i"), 0),
-        (("q + 1", "q + 2"), 0),
-        (("2*loss", "3*loss"), 1),
-        (("t(i+1) -", "t(i+1) +"), 1),
-        (("2*dx", "4*dx"), 1),
-        (("0.9", "0.8"), 1),
-        (("n - 1", "n - 2"), 1),
-    ];
-    assert_later_edits(STENCILS, COOL, CENTRED, &later);
 }
 
 #[test]
@@ -117,7 +102,7 @@ fn an_accepted_difference_hides_no_later_edit_of_a_new_helper() {
 fn a_default_and_a_line_that_is_not_a_statement_can_be_accepted() {
     assert_later_edits(RESULTS, COOL, ("floor = 1", "floor = 2"), &[(("floor = 2", "floor = 3"), 1)]);
     let text = "module m\ninclude 'a.inc'\nend\n";
-    assert_later_edits(RESULTS, text, ("a.inc", "b.inc"), &[(("b.inc", "c.inc"), 1)]);
+    assert_later_edits(RESULTS, text, ("a.inc", "b.inc"), &[(("b.inc", "c.inc"), 3)]);
 }
 
 #[test]
@@ -128,35 +113,33 @@ fn a_stale_use_is_accepted_for_one_layout() {
 
 #[test]
 fn an_entry_does_not_hold_for_other_old_code() {
-    for option in [STENCILS, RESULTS] {
-        let folder = repository(&[("a.f90", COOL)]);
-        edit(&folder, "a.f90", CENTRED);
-        guard(&folder, &[option, "--write-baseline"], 0);
-        edit(&folder, "a.f90", (CENTRED.1, "(t(i) + t(i-1))/dx"));
-        commit(&folder);
-        // An entry that no longer applies is no error.
-        guard(&folder, &[option, "--error-on-warning"], 0);
-        edit(&folder, "a.f90", ("(t(i) + t(i-1))/dx", CENTRED.1));
-        guard(&folder, &[option], 1);
-    }
+    let folder = repository(&[("a.f90", COOL)]);
+    edit(&folder, "a.f90", CENTRED);
+    guard(&folder, &[RESULTS, "--write-baseline"], 0);
+    edit(&folder, "a.f90", (CENTRED.1, "(t(i) + t(i-1))/dx"));
+    commit(&folder);
+    // An entry that no longer applies is no error.
+    guard(&folder, &[RESULTS, "--error-on-warning"], 0);
+    edit(&folder, "a.f90", ("(t(i) + t(i-1))/dx", CENTRED.1));
+    guard(&folder, &[RESULTS], 1);
 }
 
 #[test]
 fn a_reviewer_can_read_an_entry_and_it_needs_no_configuration() {
     let folder = repository(&[("src/a.f90", COOL)]);
     edit(&folder, "src/a.f90", CENTRED);
-    let result = folder.run_in("src", &["guard", STENCILS, "--write-baseline"]);
+    let result = folder.run_in("src", &["guard", RESULTS, "--write-baseline"]);
     assert!(result.status == 0 && result.notes.contains("1 finding accepted"), "{}", result.notes);
     let baseline = folder.text(BASELINE);
     let parts = ["G012 error", " cool src/a.f90\t'cool' gives other results", CENTRED.0];
     assert!(parts.iter().all(|part| baseline.contains(part)), "{baseline}");
 
-    assert!(guard(&folder, &[STENCILS], 0).notes.contains("1 finding accepted by the baseline"));
-    guard(&folder, &[STENCILS, "--baseline", "none"], 1);
+    assert!(guard(&folder, &[RESULTS], 0).notes.contains("1 finding accepted by the baseline"));
+    guard(&folder, &[RESULTS, "--baseline", "none"], 1);
     run_git(&folder, "add src");
-    guard(&folder, &[STENCILS, "--staged"], 1);
+    guard(&folder, &[RESULTS, "--staged"], 1);
     run_git(&folder, "add -A");
-    guard(&folder, &[STENCILS, "--staged"], 0);
+    guard(&folder, &[RESULTS, "--staged"], 0);
 }
 
 #[test]
@@ -165,12 +148,12 @@ fn guard_and_lint_keep_the_entries_of_each_other() {
     let folder = repository(&[("a.f90", COOL), ("b.f90", overrun)]);
     edit(&folder, "a.f90", CENTRED);
     assert_eq!(folder.run(&["lint"]).status, 1);
-    for arguments in [&["lint"][..], &["guard", STENCILS], &["lint"]] {
+    for arguments in [&["lint"][..], &["guard", RESULTS], &["lint"]] {
         assert_eq!(folder.run(&[arguments, &["--write-baseline"]].concat()).status, 0);
     }
     let result = folder.run(&["lint"]);
     assert!(result.status == 0 && !result.notes.contains("no longer found"), "{}", result.notes);
-    guard(&folder, &[STENCILS], 0);
+    guard(&folder, &[RESULTS], 0);
 }
 
 #[test]
@@ -179,12 +162,12 @@ fn two_branches_that_both_create_the_baseline_merge() {
     for (branch, file) in [("one", "a.f90"), ("two", "b.f90")] {
         run_git(&folder, &format!("checkout -q -b {branch} main"));
         edit(&folder, file, CENTRED);
-        guard(&folder, &[STENCILS, "--write-baseline"], 0);
+        guard(&folder, &[RESULTS, "--write-baseline"], 0);
         commit(&folder);
     }
     run_git(&folder, "merge -q --no-edit one");
-    guard(&folder, &[STENCILS, "--base", "main"], 0);
-    guard(&folder, &[STENCILS, "--base", "main", "--baseline", "none"], 1);
+    guard(&folder, &[RESULTS, "--base", "main"], 0);
+    guard(&folder, &[RESULTS, "--base", "main", "--baseline", "none"], 1);
 }
 
 #[cfg(unix)]
@@ -194,11 +177,11 @@ fn no_link_redirects_the_baseline_or_the_attributes() {
     let folder = repository(&[("a.f90", COOL)]);
     edit(&folder, "a.f90", CENTRED);
     std::os::unix::fs::symlink(outside.path("attributes"), folder.path(".gitattributes")).unwrap();
-    guard(&folder, &[STENCILS, "--write-baseline"], 0);
+    guard(&folder, &[RESULTS, "--write-baseline"], 0);
 
     fs::remove_file(folder.path(BASELINE)).unwrap();
     std::os::unix::fs::symlink(outside.path("baseline"), folder.path(BASELINE)).unwrap();
-    guard(&folder, &[STENCILS, "--write-baseline"], 2);
+    guard(&folder, &[RESULTS, "--write-baseline"], 2);
     assert_eq!([outside.text("attributes"), outside.text("baseline")], ["", ""]);
 }
 
@@ -206,7 +189,7 @@ fn no_link_redirects_the_baseline_or_the_attributes() {
 fn a_use_that_is_not_compared_fails_until_it_is_accepted() {
     let folder = repository(&[("a.f90", "real :: snow(4,3)\nsnow(1,3) = 0\ncall archive(snow)\nend\n")]);
     edit(&folder, "a.f90", ("snow(4,3)\nsnow(1,3)", "snow(3,4)\nsnow(3,1)"));
-    assert!(guard(&folder, &[], 1).notes.contains("accept them with --write-baseline"));
+    assert!(guard(&folder, &[], 3).notes.contains("accept them with --write-baseline"));
     guard(&folder, &["--write-baseline"], 0);
     guard(&folder, &[], 0);
     edit(&folder, "a.f90", ("snow(3,1)", "snow(1,3)"));

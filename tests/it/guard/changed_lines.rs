@@ -51,7 +51,7 @@ fn each_changed_line_has_a_class_and_a_reason() {
 }
 
 #[test]
-fn changed_text_that_is_not_understood_is_an_error_at_its_line() {
+fn changed_text_that_is_not_understood_needs_a_review_at_its_line() {
     for (name, lines, edit) in [
         ("a.fypp", "#:if LEAKS\nloss = 0\n#:endif", ("if LEAKS", "if not LEAKS")),
         ("a.fypp", "@:STRETCH(heat, 2.0)", ("2.0", "3.0")),
@@ -63,7 +63,7 @@ fn changed_text_that_is_not_understood_is_an_error_at_its_line() {
     ] {
         let text = COOL.replace("heat = 0.9", &format!("{lines}\nheat = 0.9"));
         let files = [(name, text.as_str()), ("main.f90", "end\n")];
-        let output = gate(&edited(&files, &[edit]), &["--format", "concise"], 1).output;
+        let output = gate(&edited(&files, &[edit]), &["--format", "concise"], 3).output;
         assert!(output.lines().any(|line| line.contains(&format!("{name}:3:")) && line.contains("G015")), "{output}");
         gate(&edited(&files, &[("real ::", "! A comment.\n  REAL  ::")]), &[], 0);
     }
@@ -73,8 +73,8 @@ fn changed_text_that_is_not_understood_is_an_error_at_its_line() {
 fn a_name_must_come_from_the_same_entity_of_a_missing_module() {
     let files = [("a.f90", "subroutine fall(v)\nuse planet\nimplicit none\nreal :: v\nv = v + g\nend\n")];
     gate(&edited(&files, &[("planet", "planet, only: g")]), &[], 0);
-    gate(&edited(&files, &[("planet", "planet, only: g => omega")]), &[], 1);
-    gate(&edited(&files, &[("planet", "moon")]), &[], 1);
+    gate(&edited(&files, &[("planet", "planet, only: g => omega")]), &[], 3);
+    gate(&edited(&files, &[("planet", "moon")]), &[], 3);
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn a_program_that_does_not_use_a_library_says_nothing_about_its_defaults() {
         gate(&edited(&files, &[("if (is_rough) u = 2*u\n", "")]), &[], 1);
     }
     let files = [("a.f90", library), ("tool.f90", "program version\nend\n")];
-    gate(&edited(&files, &[("spare = 3", "spare = 4")]), &[], 1);
+    gate(&edited(&files, &[("spare = 3", "spare = 4")]), &[], 3);
 }
 
 #[test]
@@ -176,7 +176,7 @@ fn a_changed_submodule_must_be_checked_out() {
     }
     fs::remove_dir_all(folder.path("lib")).unwrap();
     gate(&folder, &[], 0);
-    assert!(gate(&folder, &["--base", "HEAD~1"], 1).output.contains("not checked out"));
+    assert!(gate(&folder, &["--base", "HEAD~1"], 3).output.contains("not checked out"));
 }
 
 #[test]

@@ -108,7 +108,7 @@ fn a_generic_is_not_resolved_by_guessing_the_memory() {
         subroutine on_device(a)\nreal, device :: a(4)\na = 1\nend subroutine\n\
         subroutine clear(b)\nreal, device :: b(4)\nb = 0\nend subroutine\nend module\n";
     let result = guard(&versions(old, &old.replace("b = 0", "call fill(b)")), &["--same-results"]);
-    assert!(result.output.contains("error[G015]"), "{}", result.output);
+    assert!(result.output.contains("warning[G015]"), "{}", result.output);
 }
 
 #[test]

@@ -615,6 +615,6 @@ fn all_twins_of_a_callee_follow_a_swap() {
 #[test]
 fn a_twin_with_other_bounds_needs_a_review_after_a_swap() {
     for bounds in ["n,m-1", "m,n", "2,6"] {
-        assert_eq!(swap_with_twins(bounds).1.status, 1, "{bounds}");
+        assert_eq!(swap_with_twins(bounds).1.status, 3, "{bounds}");
     }
 }

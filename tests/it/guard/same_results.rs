@@ -18,20 +18,23 @@ fn kernel(body: &str) -> String {
 #[test]
 fn every_verdict_but_same_fails_in_every_format_until_it_is_accepted() {
     let old = kernel("b = a + b");
-    for (code, body) in [
-        ("G012", "b = a - b"),
-        ("G013", "b(2:) = a(2:) + b(2:)"),
-        ("G014", "b = (3*a + 3*b)/3"),
-        ("G015", "b = min(a + b, 1d30)"),
+    for (code, body, status) in [
+        ("G012", "b = a - b", 1),
+        ("G013", "b(2:) = a(2:) + b(2:)", 1),
+        ("G013", "b = a + b\nprint *, n", 3),
+        ("G014", "b = (3*a + 3*b)/3", 1),
+        ("G015", "b = min(a + b, 1d30)", 3),
     ] {
+        let level = if status == 1 { "error" } else { "warning" };
         let folder = versions(&old, &kernel(body));
         let result = guard(&folder, &["--same-results"]);
-        assert!(result.status == 1 && result.output.contains(&format!("error[{code}]")), "{}", result.output);
-        assert!(result.notes.ends_with("repeat the command with --write-baseline\n"), "{}", result.notes);
-        for (format, error) in [("junit", "<failure"), ("sarif", r#""level": "error""#), ("github", "::error")] {
+        assert!(result.status == status && result.output.contains(&format!("{level}[{code}]")), "{}", result.output);
+        assert!(result.notes.ends_with(" with --write-baseline\n"), "{}", result.notes);
+        let marks = ["<failure".to_owned(), format!(r#""level":"{level}""#), format!("::{level}")];
+        for (format, mark) in ["junit", "sarif", "github"].into_iter().zip(marks) {
             let result = guard(&folder, &["--same-results", "--format", format]);
-            let has_error = result.output.replace(": ", ":").contains(&error.replace(": ", ":"));
-            assert!(result.status == 1 && has_error, "{code} {format}: {}", result.output);
+            let has_mark = result.output.replace(": ", ":").contains(&mark);
+            assert!(result.status == status && has_mark, "{code} {format}: {}", result.output);
         }
         assert_eq!(guard(&folder, &["--same-results", "--ignore", code]).status, 0);
         let accepted = versions(&old, &kernel(body));
@@ -39,9 +42,9 @@ fn every_verdict_but_same_fails_in_every_format_until_it_is_accepted() {
             assert_eq!(guard(&accepted, options).status, 0, "{code}");
         }
 
-        std::fs::write(folder.path("new/camfort.toml"), format!("[rules]\n{code} = \"warning\"\n")).unwrap();
+        std::fs::write(folder.path("new/camfort.toml"), format!("[rules]\n{code} = \"note\"\n")).unwrap();
         let result = guard(&folder, &["--same-results"]);
-        assert!(result.status == 0 && !result.notes.contains("to accept"), "{}", result.notes);
+        assert!(result.status == 0 && !result.notes.contains("accept"), "{}", result.notes);
     }
 }
 
@@ -262,14 +265,15 @@ fn a_missing_module_is_named_with_the_step_that_would_decide() {
     ] {
         let result = guard(&versions(&with(old), &with(new)), &["--same-results"]);
         let has_advice = result.output.contains("help: add the source of module 'thermodynamics' to the paths");
-        assert!(result.status == 1 && result.output.contains("error[G015]") && has_advice, "{}", result.output);
+        assert!(result.status == 3 && result.output.contains("warning[G015]") && has_advice, "{}", result.output);
     }
 }
 
 #[test]
 fn a_difference_that_is_not_credible_is_still_shown() {
     let result = guard(&versions(&kernel("b = b + c*a"), &kernel("call daxpy(n, c, a, 1, b, 1)")), &["--same-results"]);
-    for part in ["error[G015]", "calls 'daxpy', whose source is missing", "`b = b + c*a`", "add the source of 'daxpy'"]
+    for part in
+        ["warning[G015]", "calls 'daxpy', whose source is missing", "`b = b + c*a`", "add the source of 'daxpy'"]
     {
         assert!(result.output.contains(part), "{}", result.output);
     }

@@ -74,7 +74,7 @@ fn guard_compares_the_hosts_of_an_edited_fragment() {
     }
     std::fs::write(folder.path("body.f90"), BODY.replace("i+1", "i-1")).expect("the folder is writable");
     for path in [".", "body.f90"] {
-        assert!(folder.run(&["guard", "--same-stencils", path]).output.contains("G012"), "{path}");
+        assert!(folder.run(&["guard", "--same-results", path]).output.contains("G012"), "{path}");
     }
 }
 

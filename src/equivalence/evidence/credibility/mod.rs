@@ -103,6 +103,8 @@ impl<'c> Critic<'c> {
             .or_else(|| self.fatal_call(difference))
             .or_else(|| self.shortened_loop())
             .or_else(|| self.invalid_argument())
+            .or_else(|| self.unpassed_argument(&sources[Old]))
+            .or_else(|| self.new_allocation(difference))
             .or_else(|| self.invented_state(difference))
     }
 

@@ -1,14 +1,18 @@
 //! Objections to runs that start from a state which the program may never have.
 
 use camfort_guard::pairing::variable_of;
-use camfort_interpreter::execution::Element;
+use camfort_interpreter::execution::{Element, Origin};
 use camfort_interpreter::program::{ProgramUnit, Site};
+use camfort_interpreter::value::Data;
 use camfort_project::workspace::Side::{New, Old};
-use camfort_syntax::ConstructKind;
+use camfort_syntax::{ConstructKind, StatementKind, actual_index};
 use rustc_hash::FxHashSet;
 
 use super::Critic;
+use super::sources::Sources;
 use crate::cause::Cause;
+use crate::changes::variant::Variant;
+use crate::changes::versions::units;
 use crate::obstacle::Obstacle;
 use crate::runs::differences::Difference;
 use crate::runs::excerpts::constrained_variables;
@@ -25,7 +29,56 @@ fn is_local(unit: ProgramUnit<'_>, element: &Element) -> bool {
         .is_some_and(|variable| !(variable.is_global() || variable.symbol().is_dummy || variable.symbol().is_result))
 }
 
+/// Returns the values that a private procedure gets for an integer argument, if all its calls pass constants.
+fn passed_constants(variant: &Variant<'_>, dummy: &str) -> Option<Vec<i64>> {
+    let procedure = variant.units[New];
+    let (file, name) = (procedure.file, procedure.name());
+    let module = units(file).find(|unit| unit.is_module() && unit.path().encloses(&procedure.path()))?;
+    if module.exports(name) {
+        return None;
+    }
+
+    let position = procedure.dummies().iter().position(|other| other.is_some_and(|other| other.name() == dummy))?;
+    let mut values = Vec::new();
+    for (file, id) in variant.pair.calls_of(name) {
+        let StatementKind::Call { procedure: call, .. } = file.tree.statements[id].kind.executed_statement() else {
+            return None;
+        };
+        let keywords = call.arguments().map(|actual| actual.keyword.map(|keyword| file.text(keyword.name)));
+        let actual = call.arguments().nth(actual_index(&dummy, Some(position), keywords)?)?.expression()?;
+        values.push(file.names.integer_constant(&file.tree, id, actual)?);
+    }
+    (!values.is_empty()).then_some(values)
+}
+
 impl Critic<'_> {
+    /// Objects to a switch that no caller passes. If the only call is `call work(r, 1)`, the edit may rely on that.
+    pub(super) fn unpassed_argument(&self, sources: &Sources<'_>) -> Option<Obstacle> {
+        if self.is_general() {
+            return None;
+        }
+        sources.inputs.iter().filter(|input| input.element.origin == Origin::Argument).find_map(|input| {
+            let (Data::Integer(integer, _), name) = (&input.data, &input.element.variable) else { return None };
+            let is_switch = input.id.is_some_and(|id| self.runner.inputs.is_switch(id));
+            if !is_switch || passed_constants(&self.runner.variant, name)?.contains(&integer.value) {
+                return None;
+            }
+            let reason = format!("the difference needs {name} = {}, which no call passes", integer.value);
+            Some(Obstacle::new(Cause::UnusualInputs, reason))
+        })
+    }
+
+    /// Objects to the status of an array that only the new version allocates. It matters only if a use comes too early,
+    /// or an allocation is repeated.
+    pub(super) fn new_allocation(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let Difference::Assigned(New, output) = difference else { return None };
+        let (variant, site) = (&self.runner.variant, self.runs[New].traces.step(output.value.trace).site()?);
+        let reason =
+            "an array has become allocatable, and is not known to be allocated exactly once, before all its uses";
+        let is_new = variant.allocates_one_sided_variables(New, variant.unit_at(New, site)?, site.statement);
+        (is_new && output.element.is_property).then(|| Obstacle::new(Cause::Hazard, reason))
+    }
+
     /// Objects to a difference in an excerpt, unless it is one of plain arithmetic on the same inputs. An edit from
     /// `a/dx` to `a*rdx` may rely on an earlier `rdx = 1/dx`.
     pub(super) fn invented_state(&self, difference: Difference<'_>) -> Option<Obstacle> {

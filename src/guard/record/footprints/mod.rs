@@ -6,7 +6,6 @@
 mod calls;
 mod counter_terms;
 mod region;
-pub(crate) mod stencils;
 mod target;
 mod values;
 
@@ -51,7 +50,6 @@ pub(crate) fn record_footprints(view: &FileView<'_>, library: &dyn SummaryLibrar
             add_footprints(&mut unit.footprints, footprints.footprints, configuration);
             extend_with_new(&mut unit.counter_terms, footprints.counter_terms, |term| term.location.location());
             extend_with_new(&mut unit.calls, footprints.calls, |call| call.location.location());
-            unit.heading = unit.heading.take().or(footprints.heading);
             unit.text_hashes.extend(footprints.text_hashes);
             unit.temporaries.extend(footprints.temporaries);
             unit.constants = footprints.constants.into_iter().chain(std::mem::take(&mut unit.constants)).collect();
@@ -116,7 +114,6 @@ fn configuration_footprints(
 
         let footprints = UnitFootprints {
             text_hashes: BTreeMap::from([(configuration, fnv1a(&text))]),
-            heading: Some(file.provenance(file.tree.statements[statements[0]].span)),
             counter_terms: counter_terms(&values),
             ..UnitFootprints::default()
         };
@@ -259,7 +256,6 @@ impl UnitRecorder<'_, '_> {
                 return;
             }
             let mut footprint = root_footprint(values, root, kind, formula, &mut regions);
-            footprint.is_stencil = unit.is_stencil(root, kind);
             let id = values.flow.statements[root.position];
             let attached_specifications = specifications.iter().filter(|(statements, _)| statements.contains(&id));
             footprint.specified_arrays = attached_specifications.map(|(_, array)| array.clone()).collect();

@@ -214,7 +214,6 @@ impl<'v, 't> Target<'v, 't> {
             reads: BTreeMap::new(),
             sections: BTreeMap::new(),
             reference_count: 0,
-            is_stencil: false,
             formula: None,
             specified_arrays: Vec::new(),
             region_hash: self.region.residual_hash,

@@ -11,6 +11,7 @@ use crate::machine::memory::to_integer;
 use crate::machine::operators::{function_value, proportional_slope};
 use crate::machine::world::Event;
 use crate::machine::{Machine, Result, World};
+use crate::trace::Trace;
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
 /// The functions that treat an integer as a set of bits.
@@ -54,21 +55,30 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             };
 
             let others = machine.join_all(values[1..].iter().map(|value| value.trace));
-            let operands = [values[0].trace, others];
+            let mut operands = [values[0].trace, others];
+            if matches!(name, "aint" | "anint" | "mod" | "modulo") || matches!(data, Data::Integer(..)) {
+                machine.observe_truncation(values.iter());
+            }
             Ok(match (name, values[0].data.type_(), data.type_().is_floating()) {
                 (_, Type::Real(_) | Type::Complex(_), false) => {
                     Value { data, trace: machine.traces.discretise(operands) }
                 }
-                // These may hide a change of an argument, as `aint(x)` and `real(z)` do, so their slopes are 0.
-                ("aint" | "anint" | "dim" | "mod" | "modulo", ..) | (_, Type::Complex(_), _) => {
-                    machine.computed(data, operands, [0.0; 2], machine.operation_span)
+                ("dim", ..) => {
+                    let slope = f64::from(u8::from(!data.is_zero()));
+                    machine.computed(data, operands, [slope, -slope], machine.operation_span)
+                }
+                // These may hide a change of an argument, as `aint(x)` and `real(z)` do.
+                ("aint" | "anint" | "mod" | "modulo", ..) | (_, Type::Complex(_), _) => {
+                    let origin = machine.traces.discretise(operands);
+                    machine.computed(data, [origin, Trace::NONE], [1.0, 0.0], machine.operation_span)
                 }
                 _ => {
-                    // `sign(a, b)` uses `b` only in a comparison with zero, so the slope for `b` is 0.
-                    if name == "sign" {
-                        machine.comparison([&values[1], &Data::integer(0).into()], false);
+                    // `sign(a, b)` uses `b` only in a comparison with zero.
+                    if let ("sign", Data::Real(sign, _)) = (name, &values[values.len() - 1].data) {
+                        W::observe(machine, Event::RealTest(-sign.exact, [operands[1], Trace::NONE]));
+                        operands[1] = machine.comparison([&values[1], &Data::integer(0).into()], false);
                     }
-                    let slopes = [proportional_slope(&data, &values[0].data), if name == "sign" { 0.0 } else { 1.0 }];
+                    let slopes = [proportional_slope(&data, &values[0].data), 1.0];
                     machine.computed(data, operands, slopes, machine.operation_span)
                 }
             })
@@ -84,7 +94,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let choose = |index: usize| {
             let Value { data, trace } = mask.element(index);
             let chosen = match data {
-                Data::Logical(holds) => if holds { if_true } else { if_false }.element(index),
+                Data::Logical(holds) => {
+                    let [chosen, other] = if holds { [if_true, if_false] } else { [if_false, if_true] };
+                    self.traces.outweigh(other.element(index).trace);
+                    chosen.element(index)
+                }
                 _ => Data::Undefined(if_true.type_()).into(),
             };
             Value { trace: self.traces.select(chosen.trace, trace), ..chosen }
@@ -115,22 +129,27 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 right.form = right.form.approximate();
             }
             let takes_second = if is_maximum { right.value > left.value } else { right.value < left.value };
-            return Ok(Value {
-                data: if takes_second { other } else { one },
-                trace: self.join(first.trace, second.trace),
-            });
+            let [winner, mut loser] =
+                if takes_second { [second.trace, first.trace] } else { [first.trace, second.trace] };
+            if left.value != right.value {
+                loser = self.traces.outweigh(loser);
+            }
+            return Ok(Value { data: if takes_second { other } else { one }, trace: self.join(winner, loser) });
         }
 
         self.comparison([first, second], false);
         let order = if matches!(one, Data::Undefined(_)) { Some(Ordering::Equal) } else { self.order(first, second)? };
-        Ok(match order {
-            None if W::IS_NAN_UNDEFINED => Data::Undefined(one.type_()).into(),
-            None if !one.is_usable() => Value { data: other, trace: second.trace },
-            Some(order) if order == if is_maximum { Ordering::Less } else { Ordering::Greater } => {
-                Value { data: other, trace: second.trace }
-            }
-            _ => Value { data: one, trace: first.trace },
-        })
+        let takes_second = match order {
+            None if W::IS_NAN_UNDEFINED => return Ok(Data::Undefined(one.type_()).into()),
+            None => !one.is_usable(),
+            Some(order) => order == if is_maximum { Ordering::Less } else { Ordering::Greater },
+        };
+        let (data, winner, loser) = if takes_second { (other, second, first) } else { (one, first, second) };
+        // A search for a maximum starts from `-huge(x)`. No input lets that value win, so losing tests its
+        // assignment.
+        let is_huge = loser.data.to_float().is_some_and(|value| [f32::MAX.into(), f64::MAX].contains(&value.abs()));
+        let start = if is_huge { self.traces.constant_store(loser.trace) } else { Trace::NONE };
+        Ok(Value { data, trace: self.traces.select(winner.trace, start) })
     }
 
     fn magnitude(&mut self, number: Number) -> Number {
@@ -240,7 +259,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             ("isnan", &[x]) => return Some(Data::Logical(x.float.is_nan())),
             ("abs", &[x]) => self.magnitude(x),
             ("sign", &[x, sign]) => {
-                W::observe(self, Event::RealTest(-sign.exact));
                 W::observe(self, Event::SignTest);
                 let magnitude = self.magnitude(x);
                 if W::is_negative(self, sign) { magnitude.negated() } else { magnitude }

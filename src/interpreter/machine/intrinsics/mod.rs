@@ -20,7 +20,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     pub(super) fn call_intrinsic(
         &mut self,
         name: &str,
-        actuals: Vec<Actual<'p>>,
+        mut actuals: Vec<Actual<'p>>,
         is_function: bool,
         span: Span,
     ) -> Result<Option<Referent<'p>>> {
@@ -32,6 +32,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return self.call_impure_intrinsic(name, actuals, is_function);
         };
 
+        if row.class == IntrinsicClass::Elemental {
+            self.load_arguments(&mut actuals)?;
+        }
         let mut arguments = self.intrinsic_arguments(row, actuals);
         if row.arguments.iter().zip(&arguments).any(|(dummy, argument)| !dummy.is_optional && argument.is_none()) {
             return self.fault(format!("an argument of {} is missing", name.to_uppercase()));
@@ -77,6 +80,19 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
         };
         Ok(Some(Referent::Value(value)))
+    }
+
+    /// Replaces the arguments that have selectors by their values, which may be outweighed together with these.
+    fn load_arguments(&mut self, actuals: &mut [Actual<'p>]) -> Result<()> {
+        actuals.iter().for_each(|actual| _ = self.take_selector(actual.selector));
+        for actual in actuals.iter_mut().filter(|actual| actual.selector != Trace::NONE) {
+            if self.is_present(&actual.referent) {
+                let mut value = self.value_of(actual.referent.clone())?;
+                self.select_elements(&mut value, actual.selector);
+                actual.referent = Referent::Value(value);
+            }
+        }
+        Ok(())
     }
 
     /// Returns the actual arguments in the order of the dummy arguments. An absent one is `None`, except for PRESENT.

@@ -80,10 +80,24 @@ impl<'t> Liveness<'t> {
     }
 
     /// Returns the first access to some variable in a call of the unit, given the access of each statement.
-    pub fn first_access_from_entry(&self, mut access: impl FnMut(StatementId) -> FirstAccess) -> FirstAccess {
+    pub fn first_access_from_entry(&self, access: impl FnMut(StatementId) -> FirstAccess) -> FirstAccess {
+        self.first_access_from([FlowPosition::new(0)], access)
+    }
+
+    /// Like [`Liveness::first_access_from_entry`], for the paths that leave a statement.
+    pub fn first_access_after(&self, id: StatementId, access: impl FnMut(StatementId) -> FirstAccess) -> FirstAccess {
+        let starts = self.position(id).into_iter().flat_map(|position| self.control.next_positions(position));
+        self.first_access_from(starts, access)
+    }
+
+    fn first_access_from(
+        &self,
+        starts: impl IntoIterator<Item = FlowPosition>,
+        mut access: impl FnMut(StatementId) -> FirstAccess,
+    ) -> FirstAccess {
         let mut may_return = false;
         let successors = |position| self.control.next_positions(position);
-        let first = first_access([FlowPosition::new(0)], successors, |position| {
+        let first = first_access(starts, successors, |position| {
             let id = self.statements[position];
             let kind = &self.tree.statements[id].kind;
             // In `if (c) x = 0` and `if (c) stop`, one path goes on without the action.

@@ -10,7 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use camfort_guard::{GuardOptions, compare_layouts};
+use camfort_guard::compare_layouts;
 use camfort_project::workspace::discovery::Exclusions;
 use camfort_project::workspace::program::versions_from_directory;
 use camfort_project::workspace::{Driver, SourceOptions, parse};
@@ -548,7 +548,7 @@ fn suspicious(old_source: &str, new_source: &str) -> BTreeMap<usize, (&'static s
     let options = SourceOptions::default();
     let exclusions = Exclusions::new(&[], &Default::default(), None, options.roots.clone()).unwrap();
     let versions = versions_from_directory(&folder.path("old"), &[folder.path("new")], &options, &exclusions).unwrap();
-    let groups = compare_layouts(&Driver::new(Some(1)).unwrap(), &versions, GuardOptions::default());
+    let groups = compare_layouts(&Driver::new(Some(1)).unwrap(), &versions, Default::default());
 
     let starts: Vec<usize> =
         std::iter::once(0).chain(new_source.match_indices('\n').map(|(offset, _)| offset + 1)).collect();

@@ -1,4 +1,4 @@
-//! The oracle for the normal form of `guard --same-results`: whatever it calls equal must print the same bits when
+//! The oracle for clean-ups under `guard --same-results`: whatever it calls the same must print the same bits when
 //! compiled with gfortran.
 //!
 //! Each random procedure is written twice. The second version has clean-ups that are made without regard to their
@@ -11,8 +11,8 @@ use crate::common::{Folder, compiled_output, sample_size};
 
 const PROCEDURES: usize = sample_size(16, 100);
 
-/// The variables. `p` points to `g`, and `bump` changes `g` and `h`.
-const VARIABLES: [&str; 12] = ["x", "y", "s", "t", "u", "m", "n", "g", "h", "p", "a(i)", "a(2)"];
+/// The variables. `bump` changes `g` and `h`.
+const VARIABLES: [&str; 11] = ["x", "y", "s", "t", "u", "m", "n", "g", "h", "a(i)", "a(2)"];
 
 /// Constants, each with another that is or seems equal.
 const CONSTANTS: [[&str; 2]; 7] = [
@@ -26,9 +26,7 @@ const CONSTANTS: [[&str; 2]; 7] = [
 ];
 
 const MODULE: &str = "module state
-real(8), target :: g
-real(8), pointer :: p
-real(8) :: h
+real(8) :: g, h
 contains
 subroutine bump(v)
 real(8) :: v
@@ -207,7 +205,7 @@ fn procedure(number: usize, seed: u64) -> Pair {
 
 /// Returns a program that prints one line for each procedure, with the bits of its results for 20 inputs.
 fn driver() -> String {
-    let mut text = "use state\nreal(8) :: x, y, a(4)\np => g\n".to_owned();
+    let mut text = "use state\nreal(8) :: x, y, a(4)\n".to_owned();
     for number in 0..PROCEDURES {
         writeln!(text, "do j = 1, 20\ncall set\ncall p{number}(x, y, s, m, n, a)\ncall show\nend do\nprint *").unwrap();
     }
@@ -223,7 +221,7 @@ end
 "
 }
 
-/// Checks one program, and returns the numbers of its procedures that were proved equal and that differ.
+/// Checks one program, and returns the numbers of its procedures that are cleared and that differ.
 fn check_program(seed: u64) -> [usize; 2] {
     let pairs = Vec::from_iter((0..PROCEDURES).map(|number| procedure(number, 1000 * seed + number as u64)));
     let [old, new] = both(|side| MODULE.to_owned() + &String::from_iter(pairs.iter().map(|pair| pair[side].as_str())));
@@ -234,21 +232,21 @@ fn check_program(seed: u64) -> [usize; 2] {
 
     let result = folder.run(&["guard", "--same-results", "--base", "old", "--format", "json", "new"]);
     let document: serde_json::Value = serde_json::from_str(&result.output).unwrap();
-    let mut proved = 0;
+    let mut cleared = 0;
     for (number, [old, new]) in pairs.iter().enumerate() {
         let result =
             document["results"].as_array().unwrap().iter().find(|result| result["procedure"] == format!("p{number}"));
-        let is_equal = result.is_none_or(|result| result["verdict"] == "same" && result["runs"] == 0);
+        let is_equal = result.is_none_or(|result| result["verdict"] == "same");
         assert!(!(is_equal && differs[number]), "seed {seed}:\n{old}\n{new}");
-        proved += usize::from(is_equal && old != new);
+        cleared += usize::from(is_equal && old != new);
     }
-    [proved, differs.into_iter().filter(|&differs| differs).count()]
+    [cleared, differs.into_iter().filter(|&differs| differs).count()]
 }
 
 #[test]
-fn procedures_with_one_normal_form_print_the_same_bits() {
+fn cleared_procedures_print_the_same_bits() {
     for seed in 0..sample_size(1, 3) {
-        // The oracle must not pass because nothing is proved, or because nothing differs.
+        // The oracle must not pass because nothing is cleared, or because nothing differs.
         let counts = check_program(seed);
         assert!(counts.iter().all(|&count| count >= PROCEDURES / 8), "seed {seed}: {counts:?}");
     }

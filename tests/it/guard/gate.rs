@@ -1,4 +1,4 @@
-//! `guard --same-stencils`: what it lets pass, and what its findings show.
+//! `guard --same-results` as a gate: its three answers, and the lines that its findings mark.
 
 use crate::common::guarded::{guard, program_versions, versions};
 use crate::common::{Folder, Ran};
@@ -11,32 +11,36 @@ fn kernel(body: &str) -> String {
     )
 }
 
-/// The options with which the gate shows the static findings in place of counterexamples.
-const STATIC: [&str; 2] = ["--ignore", "A,G012"];
-
 /// Runs the gate after one replacement in a text.
 #[track_caller]
 fn gate(text: &str, (old, new): (&str, &str), options: &[&str]) -> Ran {
     assert!(text.contains(old), "{old}");
     let folder = versions(text, &text.replacen(old, new, 1));
-    guard(&folder, &[&["--same-stencils", "--format", "concise"], options].concat())
+    guard(&folder, &[&["--same-results=algebraic", "--format", "concise"], options].concat())
 }
 
-/// Asserts that the first replacement passes, and that each of the others is one error at the edited line.
+/// Asserts that the first replacement passes without a note. Each of the others must be an error of the gate, and a
+/// note of plain `guard` at the edited line.
 #[track_caller]
 fn assert_verdicts(body: &str, harmless: (&str, &str), slips: &[(&str, &str)]) {
     let text = kernel(body);
     let result = gate(&text, harmless, &[]);
-    assert_eq!(result.status, 0, "{harmless:?}: {}", result.output);
+    assert_eq!((result.status, &*result.output), (0, ""), "{harmless:?}");
     for &(old, new) in slips {
-        let result = gate(&text, (old, new), &STATIC);
+        assert_eq!(gate(&text, (old, new), &[]).status, 1, "{old} => {new}");
+
+        let output = notes(&text, (old, new));
         let (index, line) = text.lines().enumerate().find(|(_, line)| line.contains(old)).unwrap();
         let [before, after] = [line, &line.replacen(old, new, 1)].map(|line| line.trim_matches([' ', '&']).to_owned());
-        let is_marked = result.output.starts_with(&format!("./a.F90:{}:", index + 1));
-        let is_quoted = result.output.contains(&format!("The code was `{before}`, and is now `{after}`"));
-        assert!(result.status == 1 && is_marked && is_quoted, "{old} => {new}: {}", result.output);
-        assert_eq!(result.output.lines().count(), 1, "{}", result.output);
+        let is_marked = output.starts_with(&format!("./a.F90:{}:", index + 1));
+        let is_quoted = output.contains(&format!("The code was `{before}`, and is now `{after}`"));
+        assert!(is_marked && is_quoted && output.lines().count() == 1, "{old} => {new}: {output}");
     }
+}
+
+/// Returns the findings of plain `guard` on the stencils after one replacement in a text.
+fn notes(text: &str, (old, new): (&str, &str)) -> String {
+    guard(&versions(text, &text.replacen(old, new, 1)), &["--format", "concise", "--ignore", "A"]).output
 }
 
 #[test]
@@ -44,21 +48,35 @@ fn a_changed_stencil_is_a_note_without_the_option() {
     let folder = versions(&kernel("u(i) = p(i) - p(i-1)"), &kernel("u(i) = p(i) + p(i-1)"));
     let result = guard(&folder, &[]);
     assert!(result.status == 0 && result.output.contains("note[G010]"), "{}", result.output);
-    let result = guard(&folder, &["--same-stencils"]);
+    let result = guard(&folder, &["--same-results"]);
     assert!(result.status == 1 && result.output.contains("error[G012]"), "{}", result.output);
     assert!(result.notes.ends_with("repeat the command with --write-baseline\n"), "{}", result.notes);
 }
 
 #[test]
+fn the_options_for_the_exit_status_apply_to_all_three_answers() {
+    let text = kernel("u(i) = 0.5*(p(i-1) + p(i+1))");
+    let edits = [("p(i-1) + p(i+1)", "p(i+1) + p(i-1)"), ("p(i+1)", "p(i)"), ("do i", "call elsewhere(n)\ndo i")];
+    for (options, statuses) in [
+        (&["--quiet"][..], [0, 1, 3]),
+        (&["--error-on-warning"], [0, 1, 1]),
+        (&["--exit-zero"], [0, 0, 0]),
+        (&["--write-baseline"], [0, 0, 0]),
+        (&["--exit-zero", "missing.f90"], [2, 2, 2]),
+    ] {
+        assert_eq!(edits.map(|edit| gate(&text, edit, options).status), statuses, "{options:?}");
+    }
+    assert!(gate(&text, edits[2], &["--quiet"]).output.contains("G015 warning"));
+}
+
+#[test]
 fn only_an_explicit_option_turns_a_rule_of_the_gate_off() {
-    let text = kernel("! camfort: allow(G010)\nu(i) = p(i) - p(i-1)");
+    let text = kernel("! camfort: allow(G012)\nu(i) = p(i) - p(i-1)");
     let slip = ("- p(", "+ p(");
-    let result = gate(&text, slip, &["--config", "rules.G010 = 'off'"]);
+    let result = gate(&text, slip, &[]);
     assert!(result.status == 1 && result.output.contains("cannot be allowed by a comment"), "{}", result.output);
     assert_eq!(gate(&text, slip, &["--select", "G002"]).status, 2);
-    assert_eq!(gate(&text, slip, &["--ignore", "G010"]).status, 1);
-    assert_eq!(gate(&text, slip, &["--ignore", "G012"]).status, 1);
-    assert_eq!(gate(&text, slip, &["--ignore", "G010,G012"]).status, 0);
+    assert_eq!(gate(&text, slip, &["--ignore", "G012"]).status, 0);
 }
 
 #[test]
@@ -100,21 +118,15 @@ fn each_branch_that_continues_a_statement_is_compared() {
 }
 
 #[test]
-fn a_stencil_may_move_to_another_macro_but_not_to_the_other_branch() {
+fn a_stencil_may_not_move_to_another_branch() {
     let text = kernel("#ifdef UPWIND\nu(i) = p(i) - p(i-1)\n#else\nu(i) = p(i+1) - p(i)\n#endif");
     assert_eq!(gate(&text, ("#ifdef UPWIND", "#ifndef UPWIND"), &[]).status, 1);
-    let text = kernel("#ifdef UPWIND\nu(i) = p(i) - p(i-1)\n#endif");
-    assert_eq!(gate(&text, ("UPWIND", "DONOR"), &[]).status, 0);
-    assert_eq!(gate(&text, ("UPWIND\nu(i) = p(i) -", "DONOR\nu(i) = p(i) +"), &[]).status, 1);
 }
 
 #[test]
-fn an_edit_that_no_configuration_compiles_fails() {
-    let text =
-        kernel("#ifdef SMOOTH\nu(i) = p(i) - p(i-1)\nprint *, 'smooth'\n#endif\n#if 0\nu(i) = m(i) - m(i-1)\n#endif");
-    let result = gate(&text, ("- p(", "+ p("), &["--primary-only"]);
-    assert!(result.status == 1 && result.output.starts_with("./a.F90:6:1: G004 error"), "{}", result.output);
-    assert_eq!(gate(&text, ("'smooth'", "'rough'"), &["--primary-only"]).status, 0);
+fn an_edit_that_no_configuration_compiles_needs_a_review() {
+    let text = kernel("#ifdef SMOOTH\nu(i) = p(i) - p(i-1)\n#endif\n#if 0\nu(i) = m(i) - m(i-1)\n#endif");
+    assert_eq!(gate(&text, ("- p(", "+ p("), &["--primary-only"]).status, 3);
     assert_eq!(gate(&text, ("- m(", "+ m("), &["--primary-only"]).status, 0);
 }
 
@@ -133,11 +145,9 @@ fn a_line_must_not_become_the_first_beyond_column_72() {
     {
         let files = [("old/a.f", &*heat("c")), ("new/a.f", &heat("exchg")), ("old/b.f", other), ("new/b.f", other)];
         let folder = Folder::with(&[&files[..], &[("new/camfort.toml", "")]].concat());
-        for option in ["--same-stencils", "--same-results"] {
-            let result = guard(&folder, &[&[option], options].concat());
-            assert_eq!(result.status, status, "{option} {options:?}: {}", result.output);
-            assert_eq!(result.output.contains("beyond column 72"), status == 1, "{}", result.output);
-        }
+        let result = guard(&folder, &[&["--same-results"], options].concat());
+        assert_eq!(result.status, status, "{options:?}: {}", result.output);
+        assert_eq!(result.output.contains("beyond column 72"), status == 1, "{}", result.output);
     }
 }
 
@@ -151,10 +161,9 @@ fn a_term_that_is_deleted_with_its_branch_is_missed() {
 fn the_edited_table_or_macro_is_marked() {
     let table =
         kernel("u(i) = w(1)*p(i) + w(2)*p(i-1)").replace("integer", "real, parameter :: w(2) = [0.75, 0.25]\ninteger");
-    let output = gate(&table, ("0.25", "0.5"), &STATIC).output;
+    let output = notes(&table, ("0.25", "0.5"));
     assert!(output.starts_with("./a.F90:3:") && output.contains("The code was"), "{output}");
-    let output =
-        gate(&format!("#define D(a) (a(i+1) - a(i))\n{}", kernel("u(i) = D(p)")), ("- a", "+ a"), &STATIC).output;
+    let output = notes(&format!("#define D(a) (a(i+1) - a(i))\n{}", kernel("u(i) = D(p)")), ("- a", "+ a"));
     assert!(output.starts_with("./a.F90:1:") && output.contains("The code was"), "{output}");
 }
 
@@ -165,7 +174,7 @@ fn a_constant_or_a_function_of_another_file_is_compared_where_it_is_used() {
     let user = kernel("u(i) = own*p(i-1)/mean(m(i), m(i+1))").replacen("real", "use means\nreal", 1);
     let old = format!("{module}{user}");
     for (edit, replacement, status) in [("0.75", "0.25", 1), ("a + b", "a - b", 1), ("a + b", "b + a", 0)] {
-        let result = guard(&program_versions(&old, &old.replace(edit, replacement)), &["--same-stencils"]);
+        let result = guard(&program_versions(&old, &old.replace(edit, replacement)), &["--same-results"]);
         assert_eq!(result.status, status, "{replacement}: {}", result.output);
     }
 }
@@ -174,7 +183,7 @@ fn a_constant_or_a_function_of_another_file_is_compared_where_it_is_used() {
 fn an_accepted_edit_does_not_cover_its_twin_in_another_branch() {
     let old = kernel("#ifdef WET\nwest = p(i-1)\n#else\nwest = p(i-1)\n#endif\nu(i) = p(i) - west");
     let folder = versions(&old, &old.replacen("i-1", "i+1", 1));
-    assert_eq!(guard(&folder, &["--same-stencils", "--write-baseline"]).status, 0);
+    assert_eq!(guard(&folder, &["--same-results", "--write-baseline"]).status, 0);
     std::fs::write(folder.path("new/a.F90"), old.replace("i-1", "i+1")).unwrap();
-    assert_eq!(guard(&folder, &["--same-stencils"]).status, 1);
+    assert_eq!(guard(&folder, &["--same-results"]).status, 1);
 }

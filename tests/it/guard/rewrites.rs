@@ -1,8 +1,10 @@
-//! `guard --same-stencils`: how the static comparison and the runs give one verdict.
+//! `guard --same-results=algebraic` on rewritten kernels and their set-up.
 
-use serde_json::Value;
+use std::collections::BTreeSet;
 
-use crate::common::guarded::{guard, program_versions};
+use crate::common::guarded::{guard, is_error_or_review, program_versions, status_of};
+
+const GATE: &str = "--same-results=algebraic";
 
 /// A second difference with a weight.
 const STEP: &str = "module flow\nimplicit none\ncontains\nsubroutine step(n, u, w, v)\ninteger :: n, i\n\
@@ -36,26 +38,24 @@ fn edited(text: &str, edits: &[(&str, &str)]) -> String {
     })
 }
 
-/// Returns the codes of the errors of the gate.
+/// Returns the distinct codes of the errors and reviews of the gate.
 #[track_caller]
-fn errors(old: &str, edits: &[(&str, &str)]) -> Vec<String> {
-    let result = guard(&program_versions(old, &edited(old, edits)), &["--same-stencils", "--format", "json"]);
-    let document: Value = serde_json::from_str(&result.output).unwrap();
-    let findings = document["findings"].as_array().unwrap().iter().filter(|finding| finding["severity"] == "error");
-    let codes = Vec::from_iter(findings.map(|finding| finding["code"].as_str().unwrap().to_owned()));
-    assert_eq!(result.status, i32::from(!codes.is_empty()), "{document:#}");
-    codes
+fn objections(old: &str, edits: &[(&str, &str)]) -> Vec<String> {
+    let result = guard(&program_versions(old, &edited(old, edits)), &[GATE, "--format", "concise"]);
+    assert_eq!(result.status, status_of(&result.output), "{}{}", result.output, result.notes);
+    let lines = result.output.lines().filter(|line| is_error_or_review(line));
+    Vec::from_iter(BTreeSet::from_iter(lines.map(|line| line.split(' ').nth(1).unwrap().to_owned())))
 }
 
 #[track_caller]
 fn assert_passes(old: &str, edits: &[(&str, &str)]) {
-    assert_eq!(errors(old, edits), [""; 0], "{edits:?}");
+    assert_eq!(objections(old, edits), [""; 0], "{edits:?}");
 }
 
 #[test]
 fn the_runs_clear_a_flux_array_and_find_its_slip() {
     assert_passes(STEP, &[(LOOP, FLUXES)]);
-    assert_eq!(errors(STEP, &[(LOOP, FLUXES), ("f(i) = u(i+1) -", "f(i) = u(i+1) +")]), ["G012"]);
+    assert_eq!(objections(STEP, &[(LOOP, FLUXES), ("f(i) = u(i+1) -", "f(i) = u(i+1) +")]), ["G012"]);
 }
 
 #[test]
@@ -70,7 +70,7 @@ fn the_runs_clear_carried_scalars_tiles_and_merge() {
     let upwind = "if (w(i) > 0) then\nv(i) = u(i) - u(i-1)\nelse\nv(i) = u(i+1) - u(i)\nend if";
     let old = edited(STEP, &[("v(i) = w(i)*((u(i+1) - u(i)) - (u(i) - u(i-1)))", upwind)]);
     assert_passes(&old, &[(upwind, "v(i) = merge(u(i) - u(i-1), u(i+1) - u(i), w(i) > 0)")]);
-    assert_eq!(errors(&old, &[("> 0", "< 0")]), ["G012"]);
+    assert_eq!(objections(&old, &[("> 0", "< 0")]), ["G012"]);
 }
 
 #[test]
@@ -82,74 +82,55 @@ fn a_kernel_may_be_extracted_or_inlined() {
     let extracted = edited(STEP, &[(LOOP, &kernel)]);
     assert_passes(STEP, &[(LOOP, &kernel)]);
     assert_passes(&extracted, &[(&kernel, LOOP)]);
-    assert_eq!(errors(STEP, &[(LOOP, &kernel), ("u(i-1)", "u(i)")]), ["G012"]);
-    assert_eq!(errors(&extracted, &[(&kernel, LOOP), ("u(i-1)", "u(i)")]), ["G012"]);
-    assert_eq!(errors(STEP, &[(LOOP, &format!("{OBSTACLE}{kernel}"))]), ["G008"]);
+    assert_eq!(objections(STEP, &[(LOOP, &kernel), ("u(i-1)", "u(i)")]), ["G012"]);
+    assert_eq!(objections(&extracted, &[(&kernel, LOOP), ("u(i-1)", "u(i)")]), ["G012"]);
+    assert_eq!(objections(STEP, &[(LOOP, &format!("{OBSTACLE}{kernel}"))]), ["G015"]);
 }
 
 #[test]
 fn a_wrong_fusion_has_no_static_finding_but_other_values() {
     let old = edited(STEP, &[("end do\n", "end do\ndo i = 1, n\nu(i) = u(i) + v(i)\nend do\n")]);
-    assert_eq!(errors(&old, &[("end do\ndo i = 1, n\n", "")]), ["G012"]);
+    assert_eq!(objections(&old, &[("end do\ndo i = 1, n\n", "")]), ["G012"]);
 }
 
 #[test]
-fn without_a_verdict_of_the_runs_the_static_comparison_decides() {
-    let blocked = format!("{OBSTACLE}do i");
-    assert_eq!(errors(STEP, &[(LOOP, FLUXES), ("do i", &blocked)]), ["G008"]);
-    for addition in [&blocked, "print *, n\ndo i"] {
-        let result = guard(&program_versions(STEP, &edited(STEP, &[("do i", addition)])), &["--same-stencils"]);
-        assert!(result.status == 0 && result.notes.contains("1 was not compared"), "{}{}", result.output, result.notes);
+fn the_notes_on_stencils_remain_only_without_a_verdict() {
+    let notes = |edits: &[(&str, &str)]| guard(&program_versions(STEP, &edited(STEP, edits)), &[GATE]);
+    assert_eq!(notes(&[(LOOP, FLUXES)]).output, "");
+    let result = notes(&[(LOOP, FLUXES), ("do i", &format!("{OBSTACLE}do i"))]);
+    assert!(result.status == 3 && result.output.contains("note[G008]"), "{}", result.output);
+}
+
+#[test]
+fn a_boundary_value_that_is_added_or_lost_is_an_error() {
+    let with_edge = edited(STEP, &[("end do\n", "end do\nu(0) = u(1)\n")]);
+    for (old, new) in [(STEP, &*with_edge), (&with_edge, STEP)] {
+        assert_eq!(guard(&program_versions(old, new), &[GATE]).status, 1, "{new}");
     }
 }
 
 #[test]
-fn a_stencil_that_is_added_or_removed_is_a_finding() {
-    let with_edge = edited(STEP, &[("end do\n", "end do\nu(0) = u(1)\n")]);
-    assert_eq!(errors(&with_edge, &[("u(0) = u(1)\n", "")]), ["G008"]);
-    assert_eq!(errors(STEP, &[("end do\n", "end do\nu(0) = u(1)\n")]), ["G008"]);
-
-    let other = "subroutine other(a)\nreal :: a(5)\na(2:5) = a(1:4)\nend subroutine\nend module";
-    let with_other = edited(STEP, &[("end module", other)]);
-    assert_eq!(errors(STEP, &[("end module", other)]), ["G008"]);
-    assert_eq!(errors(&with_other, &[(other, "end module")]), ["G008"]);
-    // Nothing can call a private procedure that no statement names.
-    assert_passes(&edited(&with_other, &[("contains", "private\npublic step\ncontains")]), &[(other, "end module")]);
-}
-
-#[test]
-fn the_status_of_a_library_is_not_a_formula() {
-    let old = "subroutine save(file, ids, n, t)\nuse netcdf\ninteger :: file, ids(9), status\nreal :: t(0:n+1,9)\n\
-               do k = 1, 8\nstatus = nf90_put_var(file, ids(k+1), t(1:n,k))\nif (status /= 0) stop\nend do\nend\n";
-    assert_passes(old, &[("t(1:n,k))", "t(1:n,k), start=[1, k])")]);
-    assert_passes(old, &[("end do", "call check(nf90_put_var(file, ids(k+1), t(2:n+1,k)))\nend do")]);
-    assert_passes(old, &[("end do", "status = nf90_put_att(file, ids(k+1), 'max', t(n+1,k))\nend do")]);
-}
-
-#[test]
-fn an_edited_argument_of_a_stencil_is_compared_and_other_edits_are_not() {
+fn an_edited_argument_of_a_stencil_is_compared() {
     let old = format!(
         "{STEP}! next file\nsubroutine outer(n, u, w, z, v)\nuse flow\nreal :: u(0:n+1), w(n), z(n), v(n)\n\
          m = n\ncall step(m, u, w, v)\nend\nsubroutine relax(n, u)\nreal :: u(0:n+1)\nu = 0.5*u\nend\n\
          program main\nreal :: u(0:4), w(3), z(3), v(3)\nread *, u, w, z\ncall relax(3, u)\n\
          call outer(3, u, w, z, v)\nend\n"
     );
-    assert_eq!(errors(&old, &[("(m, u, w, v)", "(m, u, z, v)")]), ["G012"]);
-    assert_eq!(errors(&old, &[("m = n\n", "m = n\nw = 2*w\n")]), ["G012"]);
-    assert_passes(&old, &[("0.5*u", "0.25*u")]);
+    assert_eq!(objections(&old, &[("(m, u, w, v)", "(m, u, z, v)")]), ["G012"]);
+    assert_eq!(objections(&old, &[("m = n\n", "m = n\nw = 2*w\n")]), ["G012"]);
 }
 
 #[test]
 fn a_weight_from_the_set_up_is_part_of_its_stencil() {
     let slips = ["w2/dx", "2/dx\n", "3/dx", "5/dx", "6/dx", "7/dx", "make(dx"];
     for slip in slips {
-        assert_eq!(errors(WEIGHTS, &[(slip, &slip.replace("dx", "dy"))]), ["G012"], "{slip}");
+        assert_eq!(objections(WEIGHTS, &[(slip, &slip.replace("dx", "dy"))]), ["G012"], "{slip}");
     }
     for slip in [("1./24", "1./42"), ("9/h", "8/h"), ("base/2", "base/4"), ("half = 0.5", "half = 0.25")] {
-        assert_eq!(errors(WEIGHTS, &[slip]), ["G012"], "{slip:?}");
+        assert_eq!(objections(WEIGHTS, &[slip]), ["G012"], "{slip:?}");
     }
     assert_passes(WEIGHTS, &[("w2/dx", "w2*(1/dx)")]);
-    assert_passes(WEIGHTS, &[("8/dx", "8/dy")]);
 }
 
 /// Returns a module with some declarations, a set-up routine, further procedures, and a stencil with a weight.
@@ -184,35 +165,20 @@ fn a_weight_may_be_set_in_any_way() {
         ("real :: c", "c = 1/dx", "real function twice()\ntwice = 2*c\nend function", "twice()", spacing),
     ];
     for (declarations, set_up, procedures, weight, slip) in cases {
-        assert_eq!(errors(&with_weight(declarations, set_up, procedures, weight), &[slip]), ["G012"], "{set_up}");
+        assert_eq!(objections(&with_weight(declarations, set_up, procedures, weight), &[slip]), ["G012"], "{set_up}");
     }
     let common = "subroutine prepare(dx, dy)\ncommon /w/ c\nc = 1/dx\nend\n! next file\n\
                   subroutine slope(p, q)\ncommon /w/ z\nreal :: p(9), q(9)\nq(2:9) = z*(p(2:9) - p(1:8))\nend\n";
-    assert_eq!(errors(common, &[spacing]), ["G012"]);
+    assert_eq!(objections(common, &[spacing]), ["G012"]);
 }
 
 #[test]
-fn a_namesake_of_a_weight_is_not_one() {
-    let other =
-        "! next file\nmodule shop\nreal :: c = 5.\ncontains\nsubroutine price\nc = 2.\nend subroutine\nend module\n";
-    let old = with_weight("real :: c", "c = 1/dx", "", "c") + other;
-    assert_passes(&old, &[("c = 2.", "c = 3.")]);
-    assert_passes(&old, &[("c = 5.", "c = 6.")]);
-}
-
-#[test]
-fn a_reciprocal_may_move_into_the_set_up() {
+fn a_reciprocal_that_moves_into_the_set_up_is_tested_by_its_reader() {
     let old = with_weight("real :: c", "dx = 2*c", "", "1/dx");
     let hoist = |definition| [(":: c", ":: c, r"), ("dx = 2*c", definition), ("1/dx*", "r*")];
-    assert_passes(&old, &hoist("dx = 2*c\nr = 1/dx"));
-    assert!(!errors(&old, &hoist("dx = 2*c\nr = 1/dy")).is_empty());
-}
-
-#[test]
-fn an_edited_weight_fails_if_its_set_up_cannot_be_run() {
-    let blocked = format!("{OBSTACLE}read *");
-    assert_eq!(errors(WEIGHTS, &[("read *", &blocked), ("w2/dx", "w2/dy")]), ["G010"]);
-    assert_passes(WEIGHTS, &[("read *", &blocked), ("8/dx", "8/dy")]);
+    let closing_lines = |definition| guard(&program_versions(&old, &edited(&old, &hoist(definition))), &[GATE]).notes;
+    assert!(closing_lines("dx = 2*c\nr = 1/dx").contains("1 gave the same results"));
+    assert!(!closing_lines("dx = 2*c\nr = 1/dy").contains("gave the same results"));
 }
 
 #[test]
@@ -232,10 +198,10 @@ fn an_entry_of_the_baseline_accepts_one_occurrence() {
     for (accepted, later) in cases {
         let accepted = edited(&blocked, &accepted);
         let folder = program_versions(&twice, &accepted);
-        assert_eq!(guard(&folder, &["--same-stencils", "--write-baseline"]).status, 0);
-        assert_eq!(guard(&folder, &["--same-stencils"]).status, 0);
+        assert_eq!(guard(&folder, &[GATE, "--write-baseline"]).status, 0);
+        assert_eq!(guard(&folder, &[GATE]).status, 0);
         std::fs::write(folder.path("new/f0.f90"), edited(&accepted, &[later])).unwrap();
-        assert_eq!(guard(&folder, &["--same-stencils"]).status, 1);
+        assert_eq!(guard(&folder, &[GATE]).status, 3);
     }
 }
 
@@ -245,14 +211,9 @@ fn other_values_fail_although_only_a_call_or_an_output_statement_shows_them() {
     let fusion = ("end do\ndo i = 1, n\n", "");
     for consumer in ["call halo(u)\ncall halo(v)\n", "print *, u\nu = 0\nv = 0\n", "print *, sum(v)\nu = 0\nv = 0\n"] {
         let old = edited(STEP, &[(LOOP, &format!("{update}{consumer}"))]);
-        assert_eq!(errors(&old, &[fusion]), ["G012"], "{consumer}");
+        assert_eq!(objections(&old, &[fusion]), ["G012"], "{consumer}");
         assert_passes(&old, &[(LOOP, FLUXES)]);
     }
-    // The callee may overwrite an element that only one version sets.
-    let zeroed = edited(STEP, &[("end do\n", "end do\nu(0) = 0\ncall halo(u)\n")]);
-    assert_passes(&zeroed, &[("u(0) = 0\n", "")]);
-    // An edited statement may be meant to print something else.
-    assert_passes(&edited(STEP, &[("end do\n", "end do\nprint *, v(1)\n")]), &[("v(1)", "2*v(1)")]);
 }
 
 #[test]
@@ -262,8 +223,8 @@ fn an_edited_argument_is_followed_into_a_long_kernel() {
          subroutine step(n, u, v, w, dx, dy)\nreal :: u(n), v(n), w(n)\ncall slope(n, u, v, dx)\nend\n",
         "b(1) = b(1) + 1\n".repeat(60)
     );
-    assert_eq!(errors(&old, &[("v, dx)", "v, dy)")]), ["G012"]);
-    assert_eq!(errors(&old, &[("u, v, dx)", "w, v, dx)")]), ["G012"]);
+    assert_eq!(objections(&old, &[("v, dx)", "v, dy)")]), ["G012"]);
+    assert_eq!(objections(&old, &[("u, v, dx)", "w, v, dx)")]), ["G012"]);
     assert_passes(&old, &[("v, dx)", "v, (dx + dx)/2)")]);
 }
 
@@ -272,7 +233,5 @@ fn an_associate_name_does_not_hide_a_longer_array() {
     let old = "subroutine mean(n, r)\nreal :: u(n)\nu = 0\nu(1) = 1\n\
                associate (z => u)\nr = sum(z)/size(z)\nend associate\nend\n";
     let folder = program_versions(old, &edited(old, &[("u(n)", "u(n+1)")]));
-    for option in ["--same-stencils", "--same-results"] {
-        assert_eq!(guard(&folder, &[option]).status, 1, "{option}");
-    }
+    assert_eq!(guard(&folder, &[GATE]).status, 1);
 }
