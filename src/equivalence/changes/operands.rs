@@ -125,7 +125,8 @@ impl<'t> Operands<'_, 't> {
         for child in self.children(node).iter().filter(|child| this.exceeds(other, child.key)) {
             self.add_changed(child, counts, list);
         }
-        if (list.len() == known_count || node.role != OperandRole::Value) && !self.is_huge(node.expression) {
+        let has_own_effect = !self.is_huge(node.expression) && !self.is_constructor(node.expression);
+        if (list.len() == known_count || node.role != OperandRole::Value) && has_own_effect {
             let keys = self.comparison_keys(node.expression);
             list.push(ChangedOperand {
                 id: node.expression.into(),
@@ -347,6 +348,13 @@ impl<'t> Operands<'_, 't> {
             return matches!(&expression.kind, ExpressionKind::Unary(_, operand) if self.is_huge(operand));
         };
         self.context().intrinsic(reference).is_some_and(|(function, _)| function.name == "huge")
+    }
+
+    /// Returns whether an expression is a structure constructor. Only its components flow to an output.
+    fn is_constructor(&self, expression: &Expression) -> bool {
+        let ExpressionContext { tree, resolved, statement } = self.context();
+        matches!(&expression.kind, ExpressionKind::Reference(reference)
+            if resolved.classify(tree, statement, reference).contains(&PartClass::StructureConstructor))
     }
 
     /// Returns the hash of a test such as `a > b`, and that of `a >= b`, or the reverse.

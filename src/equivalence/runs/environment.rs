@@ -135,7 +135,9 @@ impl<'p> OtherVersion<'p> {
         if self.copied_integers.may_change_in(&self.variant.pair.programs[self.side], callee) {
             return Inlining::Optional;
         }
-        if may_replace_code && self.edited_calls.contains(callee.name()) && !changes.has_moves {
+        // A callee with a state stays a call, so that its order with other calls is compared.
+        let has_state = || self.variant.pair.programs[self.side].may_change_globals(callee);
+        if may_replace_code && self.edited_calls.contains(callee.name()) && !changes.has_moves && !has_state() {
             return Inlining::Optional;
         }
 

@@ -92,6 +92,11 @@ impl Program<'_> {
         self.effects(procedure).may_change(&variable.storage())
     }
 
+    /// Returns whether a procedure or one of its known callees may change a module or COMMON variable.
+    pub fn may_change_globals(&self, procedure: ProgramUnit<'_>) -> bool {
+        self.effects(procedure).changes_globals()
+    }
+
     /// Returns whether some statements of a file, or one of their callees, may mention a global variable.
     pub fn may_mention(&self, file: &File, statements: &[StatementId], variable: Entity<'_>) -> bool {
         let (effects, storage) = (self.statement_effects(file, statements), variable.storage());

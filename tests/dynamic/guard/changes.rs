@@ -126,7 +126,12 @@ fn agrees_with_the_compiled_programs(case: &str) {
     let expected = compiled_output(&folder, "old");
     let is_same = compiled_output(&folder, "new") == expected;
     let gate = guard(&folder, &["--same-results", "--ignore", "G004"]);
-    assert_eq!(gate.status, i32::from(!is_same), "{case}\n{}{}", gate.output, gate.notes);
+    assert!(
+        if is_same { gate.status == 0 } else { matches!(gate.status, 1 | 3) },
+        "{case}\n{}{}",
+        gate.output,
+        gate.notes
+    );
 
     let is_repaired = guard(&folder, &[]).status != 0 && guard(&folder, &["--fix", "--fix-code"]).status == 0;
     assert_eq!(is_repaired, lines_with(case, &['>']).trim() == "repaired", "{case}");

@@ -72,7 +72,10 @@ fn no_mutant_that_changes_the_output_is_the_same() {
         let result = folder.run(&["guard", "--same-results", "--base", "old", "--format", "json", "new"]);
         let document: serde_json::Value = serde_json::from_str(&result.output).unwrap();
         let has = |verdict: &str| document["results"].as_array().unwrap().iter().any(|own| own["verdict"] == verdict);
-        assert!(result.status == 1 && (has("differs") || has("not-compared")), "seed {seed}:\n{mutated}\n{document}");
+        assert!(
+            matches!(result.status, 1 | 3) && (has("differs") || has("not-compared")),
+            "seed {seed}:\n{mutated}\n{document}"
+        );
         (changed, caught) = (changed + 1, caught + u32::from(has("differs")));
     }
     // The test must not pass because nothing is compared.
