@@ -316,7 +316,9 @@ impl<C: FindingCommand> Task for CheckTask<C> {
                 Ok((edit, result)) => {
                     outcome.edits.push(edit);
                     // With `--diff`, the findings are still in the file.
-                    fixed_file = result.filter(|_| *destination != Destination::Diff);
+                    if *destination != Destination::Diff {
+                        fixed_file = result;
+                    }
                 }
                 Err(error) => outcome.failures.push(format!("{error:#}")),
             }

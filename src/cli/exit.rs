@@ -11,7 +11,7 @@ pub enum Exit {
     Findings = 1,
     /// The run is incomplete because of bad usage, an unreadable path or an internal error.
     Failure = 2,
-    /// `guard` has found no error, but something that a person must review.
+    /// `guard` has found no errors, but some warnings need a review.
     Review = 3,
 }
 

@@ -115,8 +115,7 @@ pub struct Rule {
     /// Whether the fix preserves the meaning of the comments, or only adds to them. An unsafe fix needs review, because
     /// the code may be at fault.
     pub is_fix_safe: bool,
-    /// Whether a warning of the rule means that a person must look. It then gives the exit status 3, and is shown even
-    /// with `--quiet`.
+    /// Whether a warning of the rule needs a review. It then gives exit status 3, and is shown even with `--quiet`.
     pub asks_for_review: bool,
     /// Whether an `allow` comment can suppress the rule's findings.
     pub is_silenceable: bool,

@@ -230,16 +230,11 @@ fn is_wanted(finding: &Finding) -> bool {
         || [&ELEMENTS_NOT_DEFINED, &NOT_ALLOCATED].contains(&finding.rule)
 }
 
-/// Returns whether a finding only asks for a review of a use, so that it may be accepted.
-fn is_review(finding: &Finding) -> bool {
-    finding.rule.asks_for_review
-}
-
 /// Removes the reviews of the uses that an error proves wrong. The error gets the reason and the evidence of the first.
 fn absorb_reviews(error: &mut Finding, uses: &mut Vec<Finding>) {
     let places = Vec::from_iter([&error.location].into_iter().chain(&error.repeats));
     let is_proved = |doubt: &Location| places.iter().any(|place| place.encloses(doubt) || doubt.encloses(place));
-    let reviews = Vec::from_iter(uses.extract_if(.., |doubt| is_review(doubt) && is_proved(&doubt.location)));
+    let reviews = Vec::from_iter(uses.extract_if(.., |doubt| doubt.rule.asks_for_review && is_proved(&doubt.location)));
     let Some(review) = reviews.into_iter().next() else { return };
     error.add_remark(review.message);
     error.marks.extend(review.marks.into_iter().filter(|mark| !mark.is_primary));
@@ -263,7 +258,8 @@ fn has_layout_error(PlacedFinding { finding, unit, statement }: &PlacedFinding, 
         let owner = procedure.or(group.array.unit().filter(|owner| owner.file().is_none())).map(UnitPath::name);
         let is_local = owner.is_some_and(|owner| unit.as_deref() == Some(owner) || mentions(owner));
 
-        let mut errors = group.uses.iter().filter(|known| known.severity == Severity::Error && !is_review(known));
+        let mut errors =
+            group.uses.iter().filter(|known| known.severity == Severity::Error && !known.rule.asks_for_review);
         errors.any(|error| is_visible && is_named || is_local || finding.location.encloses(&error.location))
     })
 }

@@ -294,11 +294,17 @@ impl Task for InferTask {
         plan: &mut EditPlan<InferenceCounts>,
         has_failed: bool,
     ) -> anyhow::Result<()> {
-        // An included file may have only deletions, and a fragment without any change is copied all the same.
-        let has_copies = self.output_settings.destination.folder_of_copies().is_some();
-        let fragments = project.fragments().paths().filter(|_| has_copies);
-        // After a failure, the deletions may belong to comments that were not written again.
-        for path in self.revisions.paths().filter(|_| !has_failed).chain(fragments) {
+        let mut paths = Vec::new();
+        // An included file may have only deletions. After a failure, they may belong to comments that were not written
+        // again.
+        if !has_failed {
+            paths.extend(self.revisions.paths());
+        }
+        // A fragment is copied even if it has no change.
+        if self.output_settings.destination.folder_of_copies().is_some() {
+            paths.extend(project.fragments().paths());
+        }
+        for path in paths {
             if !plan.contains(path) && self.may_edit_included(path) {
                 let file = project.read(path)?;
                 plan.add(self.revised_edit(&file, file.bytes().to_vec()));

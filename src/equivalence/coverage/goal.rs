@@ -112,7 +112,7 @@ fn has_acted(run: &Execution, site: Site) -> bool {
 }
 
 /// Returns a statement, with the statements of the construct that it opens.
-fn controlled(file: &File, id: StatementId) -> impl Iterator<Item = StatementId> {
+pub(super) fn controlled(file: &File, id: StatementId) -> impl Iterator<Item = StatementId> {
     (id.index()..=file.extent(id).end().index()).map(StatementId::new)
 }
 

@@ -8,6 +8,7 @@ use camfort_interpreter::program::{File, Site};
 use camfort_syntax::{StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::goal::controlled;
 use crate::changes::operands::is_constant;
 use crate::changes::statements::{is_jump, is_stop};
 
@@ -49,42 +50,41 @@ impl Overwrites {
     /// Returns whether an assignment is bound to repeat a value. That value is from the same text, from another
     /// constant, or from a loop that has just ended. All conditions since then must have gone both ways.
     pub(super) fn is_repetition(&self, file: &File, id: StatementId) -> bool {
-        let assigns_constant = |id: StatementId| matches!(&file.tree.statements[id].kind, StatementKind::Assignment { value, .. } if is_constant(file.context(id), value));
         self.pairs.iter().filter(|[_, later]| *later == file.site(id)).any(|&[earlier, _]| {
             // In `x = 0; if (c) x = 1; x = 0`, the last statement matters only if `c` holds.
             let may_intervene = |site: Site| {
-                let is_own = site.file == file.id && file.tree.unit_of[site.statement] == file.tree.unit_of[id];
                 let is_between = id < earlier.statement || (earlier.statement..id).contains(&site.statement);
-                !is_own || is_between && !is_loop(file, site.statement)
+                !is_in_same_unit(file, id, site) || is_between && !is_loop(file, site.statement)
             };
             self.one_way_conditions(file, id, earlier).is_some_and(|conditions| conditions.is_empty())
-                && !self.outcomes.iter().any(|(&site, &outcomes)| outcomes != [true; 2] && may_intervene(site))
+                && !self.one_way_sites().any(may_intervene)
                 && earlier.file == file.id
                 && (file.source_text(earlier.statement) == file.source_text(id)
-                    || assigns_constant(earlier.statement) && assigns_constant(id)
+                    || assigns_constant(file, earlier.statement) && assigns_constant(file, id)
                     || is_loop(file, earlier.statement))
         })
+    }
+
+    /// Returns all conditions that have gone only one way.
+    fn one_way_sites(&self) -> impl Iterator<Item = Site> {
+        self.outcomes.iter().filter(|(_, outcomes)| **outcomes != [true; 2]).map(|(&site, _)| site)
     }
 
     /// Returns the conditions that have gone only one way, and that may keep an `other` statement from running although
     /// the statement `id` runs. Returns `None` if `other` is in a callee, and some callee has such a condition.
     fn one_way_conditions(&self, file: &File, id: StatementId, other: Site) -> Option<Vec<StatementId>> {
         let tree = &file.tree;
-        let one_way = self.outcomes.iter().filter(|(_, outcomes)| **outcomes != [true; 2]).map(|(&site, _)| site);
-        let is_own = |site: &Site| site.file == file.id && tree.unit_of[site.statement] == tree.unit_of[id];
+        let is_own = |&site: &Site| is_in_same_unit(file, id, site);
         if !is_own(&other) {
             // The call is not known, so each condition of the caller counts.
             let is_open = |&condition: &StatementId| !is_loop(file, condition) && !file.extent(condition).contains(&id);
-            let conditions = one_way.clone().map(|site| site.statement).filter(is_open);
-            return one_way.clone().all(|site| is_own(&site)).then(|| conditions.collect());
+            let conditions = self.one_way_sites().map(|site| site.statement).filter(is_open);
+            return self.one_way_sites().all(|site| is_own(&site)).then(|| conditions.collect());
         }
         let headers = tree.constructs_around(other.statement).flat_map(|construct| &construct.headers);
         let conditions = FxHashSet::from_iter(headers.copied().chain([other.statement]));
-        let may_skip = |condition: StatementId| {
-            let extent = file.extent(condition);
-            let mut statements = (extent.start().index()..=extent.end().index()).map(StatementId::new);
-            statements.any(|inner| is_jump(file, inner) && !is_stop(file, inner))
-        };
+        let may_skip =
+            |condition| controlled(file, condition).any(|inner| is_jump(file, inner) && !is_stop(file, inner));
         let is_around = |condition: StatementId| {
             tree.constructs_around(id).any(|construct| {
                 construct.headers.contains(&condition)
@@ -92,7 +92,7 @@ impl Overwrites {
             })
         };
 
-        let one_way = one_way.filter(is_own).map(|site| site.statement).filter(|&condition| {
+        let one_way = self.one_way_sites().filter(is_own).map(|site| site.statement).filter(|&condition| {
             // If the other statement comes first in the text, a jump anywhere in a loop may pass over it.
             let is_between = other.statement < id || (id..other.statement).contains(&condition);
             // Other runs test the loops without any iteration.
@@ -106,6 +106,15 @@ impl Overwrites {
 
 pub(super) fn is_assignment(file: &File, id: StatementId) -> bool {
     matches!(file.tree.statements[id].kind.executed_statement(), StatementKind::Assignment { .. })
+}
+
+fn assigns_constant(file: &File, id: StatementId) -> bool {
+    let StatementKind::Assignment { value, .. } = &file.tree.statements[id].kind else { return false };
+    is_constant(file.context(id), value)
+}
+
+fn is_in_same_unit(file: &File, id: StatementId, other: Site) -> bool {
+    other.file == file.id && file.tree.unit_of[other.statement] == file.tree.unit_of[id]
 }
 
 fn is_loop(file: &File, id: StatementId) -> bool {

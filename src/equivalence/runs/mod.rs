@@ -204,9 +204,11 @@ impl<'p> Runner<'p> {
             budget: Budget { steps: limit.min(rest), ..self.budget },
         };
         let mut run = run_procedure(program, self.variant.units[side], trial);
+        let mut replacements = FxHashMap::default();
+        let mut replaces =
+            |site| *replacements.entry(site).or_insert_with(|| replaces_declaration(&self.variant, side, site));
         run.outputs.retain(|output| {
-            let site = || run.traces.step(output.value.trace).site();
-            !(output.element.is_property && site().is_some_and(|site| replaces_declaration(&self.variant, side, site)))
+            !(output.element.is_property && run.traces.step(output.value.trace).site().is_some_and(&mut replaces))
         });
 
         self.steps += run.steps.min(limit) + SET_UP_STEPS;

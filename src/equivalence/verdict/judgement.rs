@@ -48,15 +48,16 @@ pub(crate) fn judge(
     let mut variants = Vec::from_iter(&procedure.variants);
     variants.sort_by_key(|variant| variant.is_malformed());
     for variant in variants {
-        let mut search = Search::new(*variant, assumptions, budget);
         // A change that an earlier configuration has tested gets only a few runs, if other code is new here.
         let has_new_statements = tally.add_statements(variant);
         if result.runs > 0 && !tally.has_open_change(variant) {
             if has_new_statements {
-                search.run_briefly().0.into_iter().for_each(|search| tally.add_findings(search.findings));
+                let (searches, _) = Search::new(*variant, assumptions, budget).run_briefly();
+                searches.into_iter().for_each(|search| tally.add_findings(search.findings));
             }
             continue;
         }
+        let mut search = Search::new(*variant, assumptions, budget);
         search.is_repeated = true;
         for side in [Old, New] {
             let goals = &mut search.runner.coverage[side].goals;

@@ -130,7 +130,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let (count, last) = self.iterations(first, limit, stride, true)?;
 
         let control = |expression: &Expression, iteration| (ExpressionId::from(unparenthesised(expression)), iteration);
-        let step = step.filter(|_| count.value > 1).map(|step| control(step, count.value));
+        let step = if count.value > 1 { step.map(|step| control(step, count.value)) } else { None };
         // With `ng = 1`, `do k = 1-ng, 0` is like `do k = 0, 1-ng, -1`, so one iteration does not test the bounds.
         let is_degenerate = count.value == 1 && count.form.has_terms();
         let controls =

@@ -115,13 +115,17 @@ impl<'p> Machine<'p> {
         Ok(operand)
     }
 
-    /// Records that a loop has reached a bound, and returns a node for it if it is watched. The 5000 in `do i = 1,
-    /// 5000`
-    /// is not tested if every run leaves the loop earlier.
+    /// Records that a loop has reached a bound, and returns a node for it if it is watched. The 5000 in
+    /// `do i = 1, 5000` is not tested if every run leaves the loop earlier.
     pub(super) fn probe_bound(&mut self, id: ExpressionId) -> Trace {
         if self.probe_at(id).is_none() {
             return Trace::NONE;
         }
+        self.record_use(id)
+    }
+
+    /// Records the use of a watched operand whose value is not examined, and returns a node for it.
+    fn record_use(&mut self, id: ExpressionId) -> Trace {
         self.world.execution.operands.entry(id).or_default().cases.outcomes[1] = true;
         self.traces.add(Step::Operand(id, true), [Trace::NONE; 2])
     }
@@ -151,8 +155,7 @@ impl<'p> Machine<'p> {
         }
 
         // The operand selects a variable as a subscript selects an element, so the uses of that variable depend on it.
-        self.world.execution.operands.entry(id).or_default().cases.outcomes[1] = true;
-        let selector = self.traces.add(Step::Operand(id, true), [Trace::NONE; 2]);
+        let selector = self.record_use(id);
         self.note_selector(selector);
         Ok(referent)
     }
