@@ -11,6 +11,8 @@ use std::hash::{Hash, Hasher};
 use std::ops::Range;
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 /// A destination for printed Fortran.
 pub trait CodeWriter: Write {
     /// Writes one name of the program.
@@ -77,7 +79,7 @@ pub(crate) fn write_joined(
 }
 
 /// A text with the places of its names. Only the text is compared.
-#[derive(Clone, Default, Debug)]
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct Code {
     text: String,
     names: Vec<Range<usize>>,

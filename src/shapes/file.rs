@@ -13,6 +13,7 @@ use camfort_project::program::calls::{CallSite, FileCalls, PublicProcedures};
 use camfort_project::program::effects::CallChanges;
 use camfort_project::workspace::{FileView, SummaryLookup};
 use camfort_semantics::flow::unit_flow;
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_semantics::values::ArrayKey;
@@ -359,7 +360,7 @@ impl Callees for UnitAnalysis<'_> {
         self.request.facts.effects.call_changes(&self.calls.procedures, site)
     }
 
-    fn may_change_implicitly(&self, variable: &str) -> bool {
+    fn may_change_implicitly(&self, variable: &EntityId) -> bool {
         self.request.facts.effects.may_change_implicitly(variable)
     }
 

@@ -5,8 +5,10 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use camfort_project::program::definitions::{Definitions, Place, Relation, Variable};
+use camfort_project::program::definitions::{Definitions, Place, Relation};
 use camfort_project::workspace::{FileView, Memo, Project, SummaryLookup};
+use camfort_semantics::identity::EntityId;
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::ImportOrigin;
 use camfort_source::dependencies::Traced;
 
@@ -30,7 +32,7 @@ type ConstantKey = (PathBuf, String, String, Vec<i64>);
 #[derive(Debug, Default)]
 pub(crate) struct ForeignValues {
     constants: Memo<ConstantKey, Traced<Option<Formula>>>,
-    elements: Memo<(RelationKey, Variable, Vec<i64>), Traced<Option<Formula>>>,
+    elements: Memo<(RelationKey, EntityId, Vec<i64>), Traced<Option<Formula>>>,
     arrays: Memo<RelationKey, Traced<Option<ArrayDefinition>>>,
 }
 
@@ -59,7 +61,7 @@ impl SummaryLibrary for ProgramLibrary<'_> {
         })
     }
 
-    fn relation(&self, variable: &Variable, indices: &[i64], reader: &str) -> Option<Arc<Relation>> {
+    fn relation(&self, variable: &EntityId, indices: &[i64], reader: &UnitPath) -> Option<Arc<Relation>> {
         let answer = self.definitions.value_for_file(self.project, variable, indices, reader, self.file);
         if let Err(Some(obstacle)) = &answer {
             self.obstacles.borrow_mut().insert(variable.name().to_owned(), obstacle.to_string());
@@ -67,7 +69,7 @@ impl SummaryLibrary for ProgramLibrary<'_> {
         answer.ok()
     }
 
-    fn related_value(&self, relation: &Relation, variable: &Variable, indices: &[i64]) -> Option<Formula> {
+    fn related_value(&self, relation: &Relation, variable: &EntityId, indices: &[i64]) -> Option<Formula> {
         self.values.elements.get_or_trace(&(relation.sequences.clone(), variable.clone(), indices.to_vec()), || {
             let view = self.file_of(relation)?;
             value_in_file(view.tree(), view.names(), relation, variable, indices)

@@ -10,7 +10,7 @@ use camfort_lint_rules::Family;
 use camfort_lint_rules::context::FileContext;
 use camfort_lint_rules::undefined::NOT_ALLOCATED;
 use camfort_project::program::ProgramModel;
-use camfort_project::program::data::{DataClass, data_class};
+use camfort_project::program::definitions::{DataClass, data_class};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess};
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::walk_references;
@@ -58,8 +58,8 @@ impl MissingAllocations<'_> {
         let key = &access.variable;
         let mut prefixes = (0..=key.components.len()).map(|length| &key.components[..length]);
         let components = prefixes.find(|prefix| match data_class(file.tree(), file.names(), key.symbol, prefix) {
-            DataClass::Allocatable(array) | DataClass::Pointer(array) => self.0.data.is_never_allocated(&array),
-            DataClass::Size(_) | DataClass::Unresolved | DataClass::Untracked => false,
+            Some(DataClass::Allocatable(array) | DataClass::Pointer(array)) => self.0.data.is_never_allocated(&array),
+            Some(DataClass::Size(_)) | None => false,
         })?;
         Some(components.last().copied().unwrap_or(file.names().symbol(key.symbol).name))
     }

@@ -4,8 +4,9 @@
 //! that they had there.
 
 use camfort_diagnostics::Location;
-use camfort_project::program::definitions::Variable;
+use camfort_project::program::definitions::shared_variable;
 use camfort_semantics::identity::EntityId;
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::accesses::DataAccess;
 use camfort_syntax::{StatementId, UnitId, UnitKind};
@@ -32,7 +33,7 @@ impl FileWriter<'_> {
         if owner.is_none() && origin.is_allocation {
             let array = self.shared_array(edited, &edited.edit.array)?;
             let allocation = self.rewriter.definitions.bounds(self.rewriter.project, &array).ok()?;
-            are_names_fixed = !allocation.is_known.as_flattened().contains(&false);
+            are_names_fixed = !allocation.known_bounds().as_flattened().contains(&false);
         }
 
         let keeps_value = |name: &str| {
@@ -61,12 +62,12 @@ impl FileWriter<'_> {
         (edited.position == 0 && is_procedure && !array.use_associated && !array.in_common).then_some(unit)
     }
 
-    fn shared_array(&self, edited: EditedUse<'_>, array: &EntityId) -> Option<Variable> {
+    fn shared_array(&self, edited: EditedUse<'_>, array: &EntityId) -> Option<EntityId> {
         let (tree, resolved) = (self.recorder.tree, self.recorder.resolved);
-        match array.owning_type() {
-            Some(type_) => Some(Variable::component(type_.unit.as_ref()?.name(), array.owner_name(), array.name())),
-            None => Variable::of(tree, resolved, resolved.symbol_at(edited.id, edited.reference.parts[0].name.name)?),
+        if array.is_component() {
+            return Some(array.with_file(None));
         }
+        shared_variable(tree, resolved, resolved.symbol_at(edited.id, edited.reference.parts[0].name.name)?)
     }
 
     /// Returns whether a variable keeps its value from the origin of a local array's bounds to the end of the unit.
@@ -102,9 +103,9 @@ impl FileWriter<'_> {
         if is_hidden || changes.any(may_follow) {
             return Some(false);
         }
-        Some(match Variable::of(tree, resolved, symbol) {
+        Some(match shared_variable(tree, resolved, symbol) {
             Some(shared) => {
-                !self.rewriter.definitions.may_change_during(self.rewriter.project, &shared, &tree.unit_path(unit))
+                !self.rewriter.definitions.may_change_during(self.rewriter.project, &shared, &UnitPath::new(tree, unit))
             }
             None => file.procedures.is_local(unit, variable) && !variable.in_common || variable.is_input(),
         })

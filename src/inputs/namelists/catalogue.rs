@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use camfort_project::program::{Collector, FailureOptions};
+use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use super::collect::{FileNamelists, GroupReadSite};
@@ -25,8 +26,8 @@ pub struct Catalogue {
     pub(super) conditions: StartupConditions,
 }
 
-/// The declarations of a project, keyed by the file and the qualified name in their `EntityKey`.
-type DeclarationIndex<'f> = FxHashMap<(&'f Path, &'f str), &'f MemberDeclaration>;
+/// The declarations of a project, keyed by the file and the identity in their `EntityKey`.
+type DeclarationIndex<'f> = FxHashMap<(&'f Path, &'f EntityId), &'f MemberDeclaration>;
 
 impl Catalogue {
     /// Collects the groups of all files of a project, and the conditions on their values.
@@ -124,7 +125,7 @@ impl Catalogue {
 /// Copies the details of the declarations, such as comments and initial values, into a group member and its components.
 fn add_declaration_details(member: &mut GroupMember, declarations: &DeclarationIndex<'_>) {
     let key = member.key.as_ref();
-    if let Some(&declaration) = key.and_then(|key| declarations.get(&(key.file.as_path(), key.name.as_str()))) {
+    if let Some(&declaration) = key.and_then(|key| declarations.get(&(key.file.as_path(), &key.id))) {
         declaration.copy_details_to(member);
     }
     member.components.iter_mut().for_each(|component| add_declaration_details(component, declarations));

@@ -2,12 +2,12 @@
 
 use camfort_project::program::InitialValues;
 use camfort_project::workspace::FileView;
-use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::identity::{DerivedTypeId, EntityId};
+use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
 use camfort_source::Span;
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::{
-    Attribute, Entity, Expression, Initializer, KindSelector, StatementId, StatementKind, Tree, TypeDeclaration,
-    TypeSpecKind,
+    Attribute, Entity, Expression, Initializer, KindSelector, StatementKind, Tree, TypeDeclaration, TypeSpecKind,
 };
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
@@ -20,8 +20,7 @@ use crate::expression::DataType;
 /// The declaration of a variable or a component.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct MemberDeclaration {
-    /// The qualified name in the variable's or component's [`EntityKey`].
-    pub key: String,
+    pub key: EntityId,
     range: CodeRange,
     spelling: String,
     comment: String,
@@ -75,14 +74,17 @@ pub(super) fn declarations(
     let mut declarations = Vec::new();
     for (id, statement) in tree.statements.iter_enumerated() {
         let StatementKind::TypeDeclaration(declaration) = &statement.kind else { continue };
-        let structure = structure_name(view, id);
+        let structure = match resolved.scope_kind(resolved.scope_of(id)) {
+            ScopeKind::Type(construct) => Some(DerivedTypeId::new(tree, construct)),
+            _ => None,
+        };
         for entity in &declaration.entities {
             let name = tree.names.text(entity.name.name);
             let (key, value) = match (&structure, resolved.symbol_at(id, entity.name.name)) {
-                (Some(structure), _) => (format!("{structure}%{name}"), initializer(entity)),
+                (Some(structure), _) => (structure.component(name), initializer(entity)),
                 (None, Some(symbol)) if members.contains(&symbol) || is_module_variable(view, symbol) => {
                     let Some(key) = EntityKey::for_symbol(view, symbol) else { continue };
-                    (key.name, initial_values.variable_value(symbol).map(|(_, value)| value))
+                    (key.id, initial_values.variable_value(symbol).map(|(_, value)| value))
                 }
                 (None, _) => continue,
             };
@@ -126,14 +128,6 @@ fn includes_replaceable_header(view: &FileView<'_>) -> bool {
 /// Returns the Fortran text of a variable's default value.
 pub(super) fn value_text(tree: &Tree, value: &Expression) -> String {
     expression_text(value, &tree.names, Style::Fortran)
-}
-
-/// Returns `module::type` for a statement in the definition of a derived type.
-fn structure_name(view: &FileView<'_>, id: StatementId) -> Option<String> {
-    let (tree, resolved) = (view.tree(), view.names());
-    let module = tree.module_name(tree.unit_of[id]?).map_or("", |module| tree.names.text(module));
-
-    Some(format!("{module}::{}", tree.names.text(resolved.enclosing_type(tree, id)?)))
 }
 
 fn is_module_variable(view: &FileView<'_>, symbol: SymbolId) -> bool {

@@ -3,15 +3,15 @@
 use std::path::PathBuf;
 
 use camfort_project::workspace::FileView;
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::{DerivedTypeTable, ScopeKind, SymbolId};
 use serde::{Deserialize, Serialize};
 
-/// The declaring file and the qualified name of a namelist group, variable or component.
+/// The declaring file and the identity of a namelist group, variable or component.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(super) struct EntityKey {
     pub file: PathBuf,
-    /// The qualified name: `module::name`, `module::procedure::name` or `module::type%component`.
-    pub name: String,
+    pub id: EntityId,
 }
 
 impl EntityKey {
@@ -20,7 +20,7 @@ impl EntityKey {
         let (tree, resolved) = (view.tree(), view.names());
         let is_of_unit = matches!(resolved.scope_kind(resolved.symbol(symbol).scope), ScopeKind::Unit(_));
         let file = resolved.origin(tree, symbol).map(|origin| origin.file).or(is_of_unit.then(|| view.path()))?;
-        Some(EntityKey { file: file.into(), name: resolved.qualified_name(tree, symbol) })
+        Some(EntityKey { file: file.into(), id: resolved.identity(tree, symbol) })
     }
 
     /// Returns the key of a component of a derived type. A type that is not defined in a module can be used only in its
@@ -28,12 +28,12 @@ impl EntityKey {
     pub(super) fn for_component(view: &FileView<'_>, structure: &DerivedTypeTable, component: &str) -> Self {
         let module = structure.module.as_deref().unwrap_or_default();
         let file = view.names().file_of_module(module).unwrap_or(view.path());
-        EntityKey { file: file.into(), name: format!("{module}::{}%{component}", structure.name) }
+        EntityKey { file: file.into(), id: structure.identity().component(component) }
     }
 
-    /// Returns the last part of the qualified name. For a variable that USE renames, gfortran expects this name in the
+    /// Returns the name in the declaration. For a variable that USE renames, gfortran expects this name in the
     /// namelist file.
     pub(super) fn last_name(&self) -> &str {
-        self.name.rsplit([':', '%']).next().unwrap_or_default()
+        self.id.name()
     }
 }

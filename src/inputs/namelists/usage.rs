@@ -4,6 +4,7 @@
 //! matter. It is enough that some use is certainly reached, after the READ or from the start of a main program.
 
 use camfort_project::workspace::FileView;
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use camfort_syntax::visit::{Access, walk_expressions, walk_references};
@@ -16,14 +17,14 @@ use super::key::EntityKey;
 use super::order::certainly_executed_from;
 
 /// A use that is certainly executed: the name in the variable's [`EntityKey`], and the location of the use.
-pub(super) type CertainUse = (String, CodeRange);
+pub(super) type CertainUse = (EntityId, CodeRange);
 
 /// The variables that one file may define, and the uses of variables that its procedures certainly execute.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct FileUsage {
-    /// The module variables and group members that the file may define, by their qualified names. A name is unqualified
-    /// if its declaration is unknown.
-    pub defined_variables: FxHashSet<String>,
+    /// The module variables and group members that the file may define. Those whose declarations are unknown have
+    /// no owner.
+    pub defined_variables: FxHashSet<EntityId>,
     procedures: Vec<ProcedureUsage>,
 }
 
@@ -47,16 +48,16 @@ impl FileUsage {
             if let StatementKind::Unparsed(_) = statement.kind {
                 let text = String::from_utf8_lossy(tree.source.texts.bytes(statement.span)).to_ascii_lowercase();
                 let words = text.split(|character: char| !character.is_alphanumeric() && character != '_');
-                usage.defined_variables.extend(words.map(str::to_owned));
+                usage.defined_variables.extend(words.map(|word| EntityId::unresolved(word, false)));
             }
             add_definitions(view, id, &mut symbols);
         }
         for &id in &symbols {
             let symbol = resolved.symbol(id);
             if symbol.may_be_undeclared() {
-                usage.defined_variables.insert(tree.names.text(symbol.name).to_owned());
+                usage.defined_variables.insert(EntityId::unresolved(tree.names.text(symbol.name), false));
             } else if symbol.use_associated || members.contains(&id) {
-                usage.defined_variables.extend(EntityKey::for_symbol(view, id).map(|key| key.name));
+                usage.defined_variables.extend(EntityKey::for_symbol(view, id).map(|key| key.id));
             }
         }
         // Code in another preprocessor branch is not certainly executed.
@@ -77,8 +78,8 @@ impl FileUsage {
 
 /// The variables that a project may define, and the uses of variables that it certainly executes.
 pub(super) struct ProgramUsage<'f> {
-    defined_variables: FxHashSet<&'f str>,
-    first_uses: FxHashMap<&'f str, &'f CodeRange>,
+    defined_variables: FxHashSet<&'f EntityId>,
+    first_uses: FxHashMap<&'f EntityId, &'f CodeRange>,
 }
 
 impl<'f> ProgramUsage<'f> {
@@ -96,22 +97,24 @@ impl<'f> ProgramUsage<'f> {
         let mut first_uses = FxHashMap::default();
         while let Some(procedure) = pending.pop() {
             for (name, range) in &procedure.uses {
-                first_uses.entry(name.as_str()).or_insert(range);
+                first_uses.entry(name).or_insert(range);
             }
             pending.extend(procedure.calls.iter().rev().filter_map(|callee| by_name.remove(callee.as_str())?));
         }
-        let defined_variables = files.iter().flat_map(|file| &file.defined_variables).map(String::as_str).collect();
+        let defined_variables = files.iter().flat_map(|file| &file.defined_variables).collect();
         ProgramUsage { defined_variables, first_uses }
     }
 
     /// Returns a use of `variable` that is certainly executed, provided that only a namelist READ may define the
     /// variable. `after_read` lists the uses that certainly follow that READ.
     pub(super) fn undefined_use(&self, variable: &EntityKey, after_read: &[CertainUse]) -> Option<CodeRange> {
-        if [variable.name.as_str(), variable.last_name()].iter().any(|name| self.defined_variables.contains(name)) {
+        if self.defined_variables.contains(&variable.id)
+            || self.defined_variables.contains(&variable.id.without_owner())
+        {
             return None;
         }
-        let nearest_use = after_read.iter().find(|(name, _)| *name == variable.name).map(|(_, range)| range);
-        nearest_use.or(self.first_uses.get(variable.name.as_str()).copied()).cloned()
+        let nearest_use = after_read.iter().find(|(used, _)| *used == variable.id).map(|(_, range)| range);
+        nearest_use.or(self.first_uses.get(&variable.id).copied()).cloned()
     }
 }
 
@@ -136,7 +139,7 @@ pub(super) fn first_uses(
             let Some(symbol) = resolved.symbol_at(id, name.name).filter(|&symbol| is_wanted(symbol)) else { return };
             if matches!(resolved.symbol(symbol).kind, SymbolKind::Variable) && seen.insert(symbol) {
                 let range = CodeRange::new(view.texts(), name.span);
-                uses.extend(EntityKey::for_symbol(view, symbol).map(|key| (key.name, range)));
+                uses.extend(EntityKey::for_symbol(view, symbol).map(|key| (key.id, range)));
             }
         });
     }

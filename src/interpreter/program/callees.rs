@@ -5,12 +5,13 @@ use std::sync::Arc;
 use camfort_project::program::Termination;
 use camfort_project::program::effects::{CodeEffects, EffectSummary, summarise};
 use camfort_semantics::flow::{ends_program, may_jump};
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{ProcedureInterface, ScopeId, Storage, SymbolKind};
 use camfort_source::contains_word;
 use camfort_syntax::{Intent, Reference, StatementId, StatementKind};
 
 use super::{Entity, File, Program, ProgramUnit};
-use crate::hash::hash_text;
+use crate::hash::{hash_entity, hash_text};
 
 /// The maximum number of calls between a procedure and the statement with which it ends the program.
 const MAX_STOP_DEPTH: usize = 2;
@@ -29,11 +30,11 @@ impl Entity<'_> {
 /// Returns the hash of the name of a storage, by which a run knows it.
 pub(crate) fn storage_key(storage: &Storage) -> u64 {
     match storage {
-        Storage::Module(name)
-        | Storage::Equivalenced(name)
-        | Storage::Common(Some(name))
-        | Storage::Local(name)
-        | Storage::Undeclared(name) => hash_text(name),
+        Storage::Module(variable) | Storage::Local(variable) | Storage::Undeclared(variable) => {
+            hash_entity(variable.clone())
+        }
+        Storage::Equivalenced(module) => hash_text(module.name()),
+        Storage::Common(Some(block)) => hash_text(block),
         Storage::Common(None) => hash_text("/"),
     }
 }
@@ -60,9 +61,10 @@ impl Program<'_> {
 
     fn with_callees<'a>(&'a self, file: &'a File, code: Arc<CodeEffects>) -> EffectSummary {
         summarise((file, code), |caller, path| {
-            let callee = self.unit_at(caller, path.split("::")).or_else(|| {
+            let callee = self.unit_at(caller, path.names()).or_else(|| {
                 // A main program without a name cannot be looked up.
-                let id = caller.tree.executable_units().into_iter().find(|&id| caller.tree.unit_path(id) == path)?;
+                let id =
+                    caller.tree.executable_units().into_iter().find(|&id| UnitPath::new(&caller.tree, id) == *path)?;
                 Some(ProgramUnit { file: caller, id })
             })?;
             callee.file.tree.subprogram(callee.id)?;
@@ -113,7 +115,7 @@ impl Program<'_> {
 
     /// Returns whether a main program of the project is known to call a procedure, directly or not.
     pub fn is_called_by_main_program(&self, procedure: ProgramUnit<'_>) -> bool {
-        self.definitions.is_called_by_main_program(self.project, &procedure.file.tree.unit_path(procedure.id))
+        self.definitions.is_called_by_main_program(self.project, &procedure.path())
     }
 
     /// Returns whether a procedure certainly changes nothing but its result and its local variables.

@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use camfort_math::exact::Exact;
-use camfort_project::program::definitions::Variable;
 use camfort_semantics::identity::EntityPath;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::intrinsics::wrap_to_kind;
@@ -232,14 +231,14 @@ impl<'p> Machine<'p> {
             return Ok(None);
         };
         let Some(slot) = slot else { return Ok(Some(self.invent_procedure(&source))) };
-        let Component { owner, name, declaration } = type_.components[position];
-        let module = owner.file.tree.module_name(owner.owner().id).map(|module| owner.file.text(module));
-        let shared = module.map(|module| Shared {
-            variable: Variable::component(module, owner.name(), name),
+        let component @ Component { owner, declaration, .. } = &type_.components[position];
+        let is_in_module = owner.file.tree.module_name(owner.owner().id).is_some();
+        let shared = is_in_module.then(|| Shared {
+            variable: component.identity(),
             object: Some((record, type_.ancestry[0].key())),
             is_in_both_versions: source.unshared.is_none(),
         });
-        self.invent_variable(slot.clone(), &declaration, shared, source).map(Some)
+        self.invent_variable(slot.clone(), declaration, shared, source).map(Some)
     }
 
     /// Invents an object, whose components are invented on first use.

@@ -4,8 +4,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use camfort_project::program::definitions::{
-    AllocatingCall, AllocationSite, Answer, Definitions, Place, Relation, RelationKind, Variable,
+    AllocatingCall, AllocationSite, Answer, Definitions, Place, Relation, RelationKind, shared_variable,
 };
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::forms::as_name;
 use camfort_syntax::*;
@@ -21,7 +22,7 @@ use crate::value::{Data, Integer, Operand, RecordId, Type, Value};
 /// A module variable, a COMMON variable or a component of an invented object.
 #[derive(Clone, Debug)]
 pub(super) struct Shared {
-    pub(super) variable: Variable,
+    pub(super) variable: EntityId,
     /// The object of a component.
     pub(super) object: Option<(RecordId, TypeKey)>,
     /// Whether the other version has the variable too.
@@ -33,7 +34,7 @@ type Located<'p> = (&'p File, StatementId);
 
 impl<'p> Machine<'p> {
     pub(super) fn shared(&self, entity: Entity<'p>) -> Option<Shared> {
-        let variable = Variable::of(&entity.file.tree, &entity.file.names, entity.id)?;
+        let variable = shared_variable(&entity.file.tree, &entity.file.names, entity.id)?;
         let is_in_both_versions = self.world.environment.shares_variable(entity);
         Some(Shared { variable, object: None, is_in_both_versions })
     }
@@ -73,7 +74,7 @@ impl<'p> Machine<'p> {
         if self.world.excerpt.is_some() {
             return None;
         }
-        let reader = self.world.entry.path().to_string();
+        let reader = self.world.entry.path();
         let value = if self.is_one_sided(shared) { Definitions::value_for_new_reader } else { Definitions::value };
         let look_up =
             |program: &Program<'_>| value(&program.definitions, program.project, &shared.variable, element, &reader);
@@ -238,7 +239,7 @@ impl<'p> Machine<'p> {
     pub(super) fn add_allocated_bounds(&mut self, shared: &Shared, source: &Source, bounds: &mut [DeclaredBounds]) {
         let answer = self.program.definitions.bounds(self.program.project, &shared.variable);
         let Some(allocation) =
-            self.answered(shared, answer).filter(|allocation| allocation.is_known.len() == bounds.len())
+            self.answered(shared, answer).filter(|allocation| allocation.known_bounds().len() == bounds.len())
         else {
             return;
         };
@@ -248,10 +249,10 @@ impl<'p> Machine<'p> {
             return;
         };
 
-        for (dimension, bounds) in bounds.iter_mut().enumerate() {
+        for (dimension, (bounds, is_known)) in bounds.iter_mut().zip(allocation.known_bounds()).enumerate() {
             let [lower, upper] = [0, 1].map(|side| {
                 let evaluate = |machine: &mut Self| machine.allocated_bound(shared, site, statement, (dimension, side));
-                if allocation.is_known[dimension][side] { self.as_definition(source, evaluate).flatten() } else { None }
+                if is_known[side] { self.as_definition(source, evaluate).flatten() } else { None }
             });
             *bounds = (lower, upper);
             if let (Some(lower), Some(upper)) = *bounds {

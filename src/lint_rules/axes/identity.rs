@@ -143,6 +143,6 @@ impl<'t> Identities<'t> {
         if symbol.kind.interface().is_none_or(|interface| interface.is_external) {
             return Some(name.to_owned());
         }
-        Some(self.resolved.qualified_name(self.tree, id))
+        Some(self.resolved.identity(self.tree, id).to_string())
     }
 }

@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 use std::hash::{BuildHasher, Hash};
 
-use camfort_project::program::{InitialValues, variable_name};
+use camfort_project::program::InitialValues;
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
@@ -66,7 +66,7 @@ impl<'t> Keys<'t> {
                 let unit = names.scope_kind(symbol.scope);
                 let unit = if let ScopeKind::Unit(unit_id) = unit { tree.unit_name(unit_id) } else { None };
                 let local_key = || key((self.view.path().as_os_str(), unit.map(|name| tree.names.text(name)), text));
-                symbol.use_associated.then(|| variable_name(tree, names, id)).flatten().map_or_else(local_key, key)
+                names.module_entity(tree, id).map_or_else(local_key, key)
             }
         })
     }

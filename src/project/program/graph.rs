@@ -2,8 +2,9 @@
 //!
 //! The edges come from the resolution of [calls](super::calls). An unresolved call, such as one in an inactive `#if`
 //! branch, may reach every procedure with the called name or with a name that it is an alias for. Procedures with the
-//! same qualified name are not distinguished. The graph therefore over-approximates the calls.
+//! same path are not distinguished. The graph therefore over-approximates the calls.
 
+use camfort_semantics::identity::UnitPath;
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use camfort_syntax::intrinsics::{self, library_procedure};
 use fixedbitset::FixedBitSet;
@@ -27,18 +28,17 @@ pub(super) struct FileGraph {
 }
 
 /// A procedure with its distinct callees.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 struct ProcedureCallees {
-    /// The procedure's qualified name, such as `grid::refine`. It is empty for the placeholder that holds the code that
-    /// may run at any time.
-    path: String,
+    /// The name is empty for the placeholder that holds the code that may run at any time.
+    path: UnitPath,
     callees: Vec<CalleeId>,
 }
 
 impl FileGraph {
     /// Lists the callees of each procedure of a file.
     pub(super) fn collect(scan: &FileScan<'_>) -> Self {
-        let paths = scan.units.iter().map(|&unit| scan.tree.unit_path(unit)).chain([String::new()]);
+        let paths = scan.units.iter().map(|&unit| UnitPath::new(scan.tree, unit)).chain([UnitPath::top_level("")]);
         let mut procedures: Vec<_> = paths.map(|path| ProcedureCallees { path, callees: Vec::new() }).collect();
         let (text, untimed_index) = (scan.text, scan.units.len());
         let calls = text.mentions.iter().map(|mention| {
@@ -57,16 +57,16 @@ impl FileGraph {
     /// Returns the name of each procedure with the names under which its callees may be defined, all without modules
     /// and hosts. The code that may run at any time is left out.
     pub(super) fn called_names(&self) -> impl Iterator<Item = (&str, impl Iterator<Item = &str>)> {
-        self.procedures.iter().filter(|procedure| !procedure.path.is_empty()).map(|procedure| {
+        self.procedures.iter().filter(|procedure| !procedure.path.name().is_empty()).map(|procedure| {
             let callees = procedure.callees.iter().map(|id| &self.callees[id.index()]);
-            let names = callees.flat_map(|callee| callee.resolved.iter().chain([&callee.name]));
-            (simple_name(&procedure.path), names.map(|name| simple_name(name)))
+            let names = callees.flat_map(|callee| callee.resolved.iter().map(UnitPath::name).chain([&*callee.name]));
+            (procedure.path.name(), names)
         })
     }
 
-    /// Returns whether the file has a procedure with a qualified name.
-    pub(super) fn defines(&self, path: &str) -> bool {
-        self.procedures.iter().any(|procedure| procedure.path == path)
+    /// Returns whether the file has a procedure with a path.
+    pub(super) fn defines(&self, path: &UnitPath) -> bool {
+        self.procedures.iter().any(|procedure| procedure.path == *path)
     }
 }
 
@@ -100,9 +100,7 @@ impl CallTargets {
 /// A procedure in the graph.
 #[derive(Debug)]
 struct ProcedureNode {
-    /// The procedure's name without its module and hosts. It is empty for the placeholder that holds the code that may
-    /// run at any time.
-    name: String,
+    path: UnitPath,
     /// The index of the procedure's file.
     file: usize,
     /// Whether the procedure may directly call code outside the project.
@@ -120,7 +118,7 @@ pub(super) struct CallGraph {
     edges: DiGraph<(), ()>,
     components: Vec<Vec<usize>>,
     by_name: FxHashMap<String, Vec<usize>>,
-    by_path: FxHashMap<String, Vec<usize>>,
+    by_path: FxHashMap<UnitPath, Vec<usize>>,
     aliases: FxHashMap<String, Vec<String>>,
     /// For each distinct called name in the program, the procedures that it may invoke.
     targets: Vec<CallTargets>,
@@ -162,12 +160,12 @@ impl CallGraph {
 
     fn add_procedures(&mut self, index: usize, file: &FileGraph) {
         for ProcedureCallees { path, .. } in &file.procedures {
-            let name = simple_name(path);
+            let name = path.name();
             let node = self.edges.add_node(()).index();
             self.by_name.entry(name.to_owned()).or_default().push(node);
             self.by_path.entry(path.clone()).or_default().push(node);
             self.nodes.push(ProcedureNode {
-                name: name.to_owned(),
+                path: path.clone(),
                 file: index,
                 leaves_project: false,
                 has_incomplete_call: false,
@@ -185,7 +183,7 @@ impl CallGraph {
         let mut targets =
             CallTargets { name, form, procedures: Vec::new(), missing_names: Vec::new(), is_incomplete: false };
         // A separate module procedure is not found by its qualified name, because its host is a submodule.
-        callee.resolved.iter().for_each(|path| procedure_key(simple_name(path)).record());
+        callee.resolved.iter().for_each(|path| procedure_key(path.name()).record());
         if !callee.resolved.is_empty() && callee.resolved.iter().all(|path| self.by_path.contains_key(path)) {
             targets.procedures.extend(callee.resolved.iter().flat_map(|path| &self.by_path[path]));
         } else if form != CalleeForm::Indirect {
@@ -200,9 +198,9 @@ impl CallGraph {
         }
         // A procedure that was found only by its name is a guess, because missing code may have the true callee. The
         // exception is a separate module procedure, whose interface the project has.
-        let is_defined = |path: &String| path.contains("::") || self.by_path.contains_key(path);
+        let is_defined = |path: &UnitPath| path.host().is_some() || self.by_path.contains_key(path);
         let is_certain = match callee.resolved[..] {
-            [] => form == CalleeForm::Direct && is_defined(&callee.name),
+            [] => form == CalleeForm::Direct && is_defined(&UnitPath::top_level(&callee.name)),
             _ => callee.resolved.iter().all(is_defined),
         };
         let is_guess = !is_certain && (form == CalleeForm::Bound || !targets.procedures.is_empty());
@@ -229,7 +227,11 @@ impl CallGraph {
 
     /// Returns the name of a procedure, without its module and hosts.
     pub(super) fn name(&self, procedure: usize) -> &str {
-        &self.nodes[procedure].name
+        self.nodes[procedure].path.name()
+    }
+
+    pub(super) fn path(&self, procedure: usize) -> &UnitPath {
+        &self.nodes[procedure].path
     }
 
     /// Returns the index of a procedure's file.
@@ -239,9 +241,8 @@ impl CallGraph {
 
     /// Returns whether a procedure is external, and another external procedure has its name.
     pub(super) fn has_external_namesake(&self, procedure: usize) -> bool {
-        self.by_path
-            .get(self.name(procedure))
-            .is_some_and(|nodes| nodes.len() > 1 && nodes.binary_search(&procedure).is_ok())
+        let path = &self.nodes[procedure].path;
+        path.host().is_none() && self.by_path[path].len() > 1
     }
 
     pub(super) fn procedures_named(&self, name: &str) -> &[usize] {
@@ -252,8 +253,8 @@ impl CallGraph {
     /// Adds a hash of the meanings of each name. `digest_effects` returns a hash of the effects of a procedure.
     pub(super) fn add_digests(&self, digests: &mut FactDigests, digest_effects: &dyn Fn(usize) -> u128) {
         // The effects of the untimed procedures are facts about the variables that they change.
-        for (path, nodes) in self.by_path.iter().filter(|(path, _)| !path.is_empty()) {
-            nodes.iter().for_each(|&node| digests.add(procedure_key(simple_name(path)), &(path, digest_effects(node))));
+        for (path, nodes) in self.by_path.iter().filter(|(path, _)| !path.name().is_empty()) {
+            nodes.iter().for_each(|&node| digests.add(procedure_key(path.name()), &(path, digest_effects(node))));
         }
         for (alias, targets) in &self.aliases {
             targets.iter().for_each(|target| digests.add(procedure_key(alias), target));
@@ -273,12 +274,6 @@ impl CallGraph {
     /// Returns the procedures that `callee` may invoke. The id `callee` belongs to the file that contains `procedure`.
     pub(super) fn targets(&self, procedure: usize, callee: CalleeId) -> &CallTargets {
         &self.targets[self.callees[self.nodes[procedure].file][callee.index()]]
-    }
-
-    /// Returns all called names as they are written, except for the names of procedure pointers and dummy procedures.
-    pub(super) fn called_names(&self) -> FxHashSet<&str> {
-        let named_targets = self.targets.iter().filter(|targets| targets.form != CalleeForm::Indirect);
-        named_targets.map(|targets| targets.name.as_str()).collect()
     }
 
     /// Returns whether a procedure may directly call code outside the project.
@@ -329,11 +324,6 @@ pub(super) fn transitive_closure(
         }
     }
     reachable_nodes
-}
-
-/// Returns the name of a procedure without its module and hosts.
-pub(super) fn simple_name(path: &str) -> &str {
-    path.rsplit(':').next().unwrap_or_default()
 }
 
 fn procedure_key(name: &str) -> FactKey {

@@ -9,7 +9,7 @@
 //!
 //! Each part builds on those before it: the resolution of [`calls`], one `scan` of each file for writes and calls, the
 //! call `graph`, the side [`effects`] of procedures, the facts about [`data`], and `reachability`.
-//! [`definitions`] answers questions about single variables from the same scan, without the whole model.
+//! [`definitions`] derives the facts about shared variables. It can also answer for one variable, without the model.
 
 pub mod calls;
 mod collector;
@@ -33,4 +33,4 @@ pub use failures::{
 pub use file_variables::FileVariables;
 pub use initial_values::InitialValues;
 pub use model::{FileModel, ProgramModel};
-pub use scan::{data_values, variable_name};
+pub use scan::data_values;

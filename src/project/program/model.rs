@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::calls::{DesignatedCalls, FileCalls, FileLinkage, ProgramCalls};
 use super::collector::{CollectedFiles, Collector};
-use super::data::{self, DataFacts, FileData};
+use super::data::{DataFacts, FileData};
 use super::effects::{FileEffects, ProgramEffects};
 use super::graph::{CallGraph, FileGraph};
 use super::reachability::{FileEntries, Reachability};
@@ -44,7 +44,7 @@ impl FileModel {
             calls: FileLinkage::collect(&calls),
             graph: FileGraph::collect(&scan),
             effects: FileEffects::collect(&scan, &calls.procedures),
-            data: data::collect(&scan, view.configuration().is_primary()),
+            data: FileData::collect(view, &scan),
             entries: FileEntries::collect(&scan),
         }
     }
@@ -91,8 +91,7 @@ impl ProgramModel {
     /// Combines the facts of all files of a project.
     pub fn solve(files: &[(&Path, &FileModel)], project: &Project) -> Self {
         let (calls, effects) = solve_calls(files, project);
-        let data: Vec<_> = files.iter().map(|&(path, model)| (path, &model.data)).collect();
-        let data = data::solve(&data, &effects);
+        let data = DataFacts::solve(&Vec::from_iter(files.iter().map(|(_, model)| &model.data)), &effects);
 
         let entries: Vec<_> = files.iter().map(|&(path, model)| (path, &model.entries)).collect();
         let reachability = Reachability::solve(&effects.graph, &entries, project);

@@ -55,10 +55,19 @@ impl WordSearch {
         WordSearch { paths, options, index: OnceLock::new() }
     }
 
-    /// Returns the source files and the included files that mention a lower-case word in one way. The word for a
-    /// component or a binding begins with `%`.
+    /// Returns the source files and the included files that mention a lower-case word in one way, other than after `%`.
     pub(crate) fn texts<'w>(&'w self, word: &str, mention: Mention) -> impl Iterator<Item = &'w Text> + use<'w> {
-        let hash = FxBuildHasher.hash_one((word.trim_start_matches('%').as_bytes(), word.starts_with('%')));
+        self.texts_with_part(word, false, mention)
+    }
+
+    /// Like [`WordSearch::texts`], but for a word after `%` if `is_component` is set.
+    pub(crate) fn texts_with_part<'w>(
+        &'w self,
+        word: &str,
+        is_component: bool,
+        mention: Mention,
+    ) -> impl Iterator<Item = &'w Text> + use<'w> {
+        let hash = FxBuildHasher.hash_one((word.as_bytes(), is_component));
         record_word((hash, mention as u8));
         self.find((hash, mention as u8))
     }

@@ -9,6 +9,7 @@ use camfort_project::program::effects::ProgramEffects;
 use camfort_project::program::{FailureOptions, FileVariables, ProgramModel};
 use camfort_project::workspace::{FileView, StoredSummary, SummaryLookup};
 use camfort_semantics::flow::{FlowPosition, unit_flow};
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::SharedAnswers;
@@ -200,7 +201,7 @@ impl CalleeLookup for FileConditions<'_> {
         sites.map(|site| self.callee_with_contract(site)).collect()
     }
 
-    fn may_change_implicitly(&self, variable: &str) -> bool {
+    fn may_change_implicitly(&self, variable: &EntityId) -> bool {
         self.effects.may_change_implicitly(variable)
     }
 

@@ -4,6 +4,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::GlobalName;
 use rustc_hash::FxHasher;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -143,8 +144,8 @@ impl VariableRoot {
         matches!(self, VariableRoot::Global(_) | VariableRoot::Host(..))
     }
 
-    /// Returns the name `module::name` of a variable of a module.
-    pub fn module_variable(&self) -> Option<&str> {
+    /// Returns the variable, if it belongs to a module.
+    pub fn module_variable(&self) -> Option<&EntityId> {
         let VariableRoot::Global(global) = self else { return None };
         if let GlobalName::Module(name) = &**global { Some(name) } else { None }
     }

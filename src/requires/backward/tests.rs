@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use camfort_project::program::{Collector, FailureOptions, ProgramModel};
 use camfort_project::workspace::{FileSummaries, FileView, Project, SourceOptions, SummaryLookup};
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::GlobalName;
 use camfort_solve::DecisionProcedure;
 use camfort_syntax::{StatementKind, UnitId};
@@ -167,7 +168,7 @@ fn a_contract_has_the_side_effects_of_callees() {
     let known_callee_contract = calling("advance");
     assert_eq!(
         Vec::from_iter(&known_callee_contract.changed_variables),
-        [&VariableRoot::Global(GlobalName::Module("state::steps".to_owned()).into())]
+        [&VariableRoot::Global(GlobalName::Module(UnitPath::top_level("state").entity("steps")).into())]
     );
     assert!(!known_callee_contract.may_change_anything && calling("elsewhere").may_change_anything);
 }

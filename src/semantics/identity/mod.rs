@@ -4,7 +4,7 @@
 //! names instead. Cloning and hashing a [`UnitPath`] or an [`EntityId`] take constant time.
 //!
 //! - *owner*: the unit, COMMON block or derived type that has an entity;
-//! - *twins*: units of the same name in several files. They have one identity, until a caller adds the file to it.
+//! - *namesakes*: units of the same name in several files. They have one identity, until a caller adds the file to it.
 //!
 //! An identity is printed only for people, and two of them may be printed alike. They are ordered as they are printed,
 //! so that a sorted list looks sorted.
@@ -16,6 +16,7 @@ use std::sync::{Arc, OnceLock};
 
 use camfort_syntax::{Attribute, ConstructId, StatementKind, Tree, UnitId};
 use rustc_hash::FxBuildHasher;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::code::Code;
 use crate::names::module_identifier;
@@ -28,8 +29,26 @@ struct Hashed<T> {
     sort_key: OnceLock<String>,
 }
 
+impl<T: Hash> Hashed<T> {
+    fn new(value: T) -> Self {
+        Hashed { hash: FxBuildHasher.hash_one(&value), value, sort_key: OnceLock::new() }
+    }
+}
+
 fn shared<T: Hash>(value: T) -> Arc<Hashed<T>> {
-    Arc::new(Hashed { hash: FxBuildHasher.hash_one(&value), value, sort_key: OnceLock::new() })
+    Arc::new(Hashed::new(value))
+}
+
+impl<T: Serialize> Serialize for Hashed<T> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.value.serialize(serializer)
+    }
+}
+
+impl<'de, T: Deserialize<'de> + Hash> Deserialize<'de> for Hashed<T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        T::deserialize(deserializer).map(Hashed::new)
+    }
 }
 
 impl<T: PartialEq> PartialEq for Hashed<T> {
@@ -47,14 +66,14 @@ impl<T> Hash for Hashed<T> {
 }
 
 /// A unit or a BLOCK construct with its hosts. It is printed as `module::procedure`, or `module (file)::procedure`.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct UnitPath(Arc<Hashed<UnitNode>>);
 
-#[derive(PartialEq, Eq, Hash)]
+#[derive(PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct UnitNode {
     host: Option<UnitPath>,
     name: Box<str>,
-    /// The file of a twin. Only a unit without a host has one.
+    /// The file of a namesake. Only a unit without a host has one.
     file: Option<Arc<str>>,
 }
 
@@ -110,12 +129,12 @@ impl UnitPath {
         inner.ancestors().any(|unit| unit == self)
     }
 
-    /// Returns the file that distinguishes the unit from its twins.
+    /// Returns the file that distinguishes the unit from its namesakes.
     pub fn file(&self) -> Option<&str> {
         self.root().0.value.file.as_deref()
     }
 
-    /// Returns the twin in a file, or the path that all twins share.
+    /// Returns the namesake in a file, or the path that all namesakes share.
     pub fn with_file(&self, file: Option<&str>) -> Self {
         match self.host() {
             _ if self.file() == file => self.clone(),
@@ -126,13 +145,13 @@ impl UnitPath {
 }
 
 /// A derived type. It is printed without its unit.
-#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct DerivedTypeId {
     /// The name, which is empty if the type has none or is unknown.
     pub name: Arc<str>,
     /// The unit that defines the type. It is `None` if the definition is missing, or if several units may repeat it.
     pub unit: Option<UnitPath>,
-    /// The file of the definition, if that is in a twin.
+    /// The file of the definition, if that is in a namesake.
     pub file: Option<Arc<str>>,
 }
 
@@ -174,16 +193,17 @@ pub(crate) fn is_repeatable(tree: &Tree, construct: ConstructId) -> bool {
 }
 
 /// A COMMON block. It is printed as `/data/`, or `/data (4,n)/`.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct CommonBlockId {
     /// The name, which is empty for blank COMMON.
     pub name: Arc<str>,
-    /// The bounds of a member, if they distinguish the block from others of the same name.
+    /// A part of the declaration, such as the bounds of a member, that distinguishes the block from others of the same
+    /// name.
     pub variant: Option<Arc<Code>>,
 }
 
 /// The unit, COMMON block or derived type to which an entity belongs.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub enum Owner {
     /// The unit or the BLOCK construct that declares it.
     Unit(UnitPath),
@@ -196,7 +216,7 @@ pub enum Owner {
 }
 
 /// A variable, a named constant or a component. It is printed as `unit::name`, `/block/name` or `type%component`.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct EntityId(Arc<Hashed<(Owner, Box<str>)>>);
 
 impl EntityId {
@@ -208,6 +228,16 @@ impl EntityId {
     /// Returns a member of a COMMON block.
     pub fn in_common(block: &str, name: &str) -> Self {
         EntityId::new(Owner::Common(CommonBlockId { name: block.into(), variant: None }), name)
+    }
+
+    /// Returns the identity of a variable or a component whose declaration is missing.
+    pub fn unresolved(name: &str, is_component: bool) -> Self {
+        EntityId::new(if is_component { Owner::Type(DerivedTypeId::default()) } else { Owner::Unknown }, name)
+    }
+
+    /// Returns the identity that the entity has where its declaration is missing.
+    pub fn without_owner(&self) -> Self {
+        EntityId::unresolved(self.name(), self.is_component())
     }
 
     /// Returns the entity's own name.
@@ -255,7 +285,7 @@ impl EntityId {
         }
     }
 
-    /// Returns the file that distinguishes the owner from its twins.
+    /// Returns the file that distinguishes the owner from its namesakes.
     pub fn file(&self) -> Option<&str> {
         match self.owner() {
             Owner::Unit(unit) => unit.file(),
@@ -264,7 +294,7 @@ impl EntityId {
         }
     }
 
-    /// Returns the entity of the twin in a file, or the identity that all twins share.
+    /// Returns the entity of the namesake in a file, or the identity that all namesakes share.
     pub fn with_file(&self, file: Option<&str>) -> Self {
         match self.owner() {
             _ if self.file() == file => self.clone(),
@@ -276,7 +306,7 @@ impl EntityId {
 }
 
 /// A part of an entity: `module::grid%cell%area`, or `grid_type%cell%area` for that part of every object of a type.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct EntityPath {
     /// The variable or the component at which the path starts.
     pub root: EntityId,
@@ -290,6 +320,11 @@ impl EntityPath {
         let mut path = self.clone();
         path.components.push(name.into());
         path
+    }
+
+    /// Returns the names of the variable and of the components, from left to right.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        [self.root.name()].into_iter().chain(self.components.iter().map(|name| &**name))
     }
 
     /// Returns the paths of the structures that contain this part, outermost first.

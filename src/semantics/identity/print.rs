@@ -8,14 +8,14 @@ use crate::code::{CodeWriter, Fortran};
 
 impl Fortran for UnitPath {
     fn write_to(&self, out: &mut dyn CodeWriter) -> Result {
-        let Some(host) = self.host() else { return write_twin(self.name(), self.file(), out) };
+        let Some(host) = self.host() else { return write_with_file(self.name(), self.file(), out) };
         host.write_to(out)?;
         out.write_str("::")?;
         out.write_name(self.name())
     }
 }
 
-fn write_twin(name: &str, file: Option<&str>, out: &mut dyn CodeWriter) -> Result {
+fn write_with_file(name: &str, file: Option<&str>, out: &mut dyn CodeWriter) -> Result {
     out.write_name(name)?;
     file.map_or(Ok(()), |file| write!(out, " ({file})"))
 }
@@ -33,7 +33,7 @@ impl Fortran for Owner {
                 }
                 out.write_str("/")
             }
-            Owner::Type(type_) => write_twin(&type_.name, type_.file.as_deref(), out),
+            Owner::Type(type_) => write_with_file(&type_.name, type_.file.as_deref(), out),
             Owner::Unknown => Ok(()),
         }
     }

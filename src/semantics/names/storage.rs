@@ -1,4 +1,4 @@
-//! The identities of variables that hold across files.
+//! The identities of variables across files, and the memory that the variables occupy.
 
 use camfort_syntax::Tree;
 use serde::{Deserialize, Serialize};
@@ -6,24 +6,24 @@ use serde::{Deserialize, Serialize};
 use super::resolved::Resolved;
 use super::scopes::ScopeKind;
 use super::summary::module_identifier;
-use super::symbol::{Symbol, SymbolId, SymbolType};
+use super::symbol::{DerivedTypeTable, Symbol, SymbolId, SymbolType, TypeComponent};
 use crate::identity::{EntityId, Owner, UnitPath};
 
 /// The memory that a variable occupies, with all its components. All names are in lower case, and units of the same
 /// name count as one.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub enum Storage {
-    /// A module variable, as `module::name`.
-    Module(String),
-    /// All variables of the module with this name that are in EQUIVALENCE statements.
-    Equivalenced(String),
+    /// A variable of a module.
+    Module(EntityId),
+    /// All variables of this module that are in EQUIVALENCE statements.
+    Equivalenced(UnitPath),
     /// A whole COMMON block, because each unit may divide it differently. The name of blank COMMON is empty. It is
     /// `None` for the block of a variable that is imported from a module, which may be any block.
     Common(Option<String>),
-    /// A variable or a dummy argument of a procedure or a main program, as `module::procedure::name`.
-    Local(String),
-    /// A variable with this name that a missing module or include file may declare.
-    Undeclared(String),
+    /// A variable or a dummy argument of a procedure or a main program.
+    Local(EntityId),
+    /// A variable that a missing module or include file may declare.
+    Undeclared(EntityId),
 }
 
 impl Storage {
@@ -49,25 +49,24 @@ pub enum GlobalName {
         /// The number of bytes before the scalar.
         offset: i64,
     },
-    /// An entity of a module, as `module::name`.
-    Module(String),
+    /// An entity of a module.
+    Module(EntityId),
 }
 
 impl Resolved {
     /// Returns the storage of a variable.
     pub fn storage(&self, tree: &Tree, id: SymbolId) -> Storage {
         let symbol = self.symbol(id);
-        let name = tree.names.text(symbol.name);
         if symbol.may_be_undeclared() {
-            return Storage::Undeclared(name.to_owned());
+            return Storage::Undeclared(EntityId::unresolved(tree.names.text(symbol.name), false));
         }
         if symbol.in_common {
             return Storage::Common(self.common_block(id).map(|(block, _)| block.text(&tree.names).to_owned()));
         }
         match self.module_entity(tree, id) {
-            Some((module, _)) if symbol.is_equivalenced => Storage::Equivalenced(module),
-            Some((module, name)) => Storage::Module(format!("{module}::{name}")),
-            None => Storage::Local(self.qualified_name(tree, id)),
+            Some(entity) if symbol.is_equivalenced => Storage::Equivalenced(UnitPath::top_level(entity.owner_name())),
+            Some(entity) => Storage::Module(entity),
+            None => Storage::Local(self.identity(tree, id)),
         }
     }
 
@@ -85,21 +84,11 @@ impl Resolved {
         EntityId::new(unit.map_or(Owner::Unknown, Owner::Unit), name)
     }
 
-    /// Returns the name of an entity in the unit that declares it, after the path of that unit: `grid::refine::n`.
-    pub fn qualified_name(&self, tree: &Tree, id: SymbolId) -> String {
-        if let Some(origin) = self.origin(tree, id) {
-            return format!("{}::{}", origin.module, origin.name);
-        }
-        let symbol = self.symbol(id);
-        let unit = self.unit_of_scope(symbol.scope).map_or(String::new(), |unit| tree.unit_path(unit));
-        format!("{unit}::{}", tree.names.text(symbol.name))
-    }
-
     /// Returns the name by which all units know an entity of a module or a scalar in COMMON. Such a scalar has none
     /// unless it and all earlier members are scalars of a default size.
     pub fn global_name(&self, tree: &Tree, id: SymbolId) -> Option<GlobalName> {
         if !self.symbol(id).in_common {
-            return self.module_entity(tree, id).map(|(module, name)| GlobalName::Module(format!("{module}::{name}")));
+            return self.module_entity(tree, id).map(GlobalName::Module);
         }
 
         let (block, index) = self.common_block(id)?;
@@ -113,13 +102,31 @@ impl Resolved {
         is_named.then(|| GlobalName::Common { block: block.text(&tree.names).to_owned(), offset })
     }
 
-    /// Returns the module that declares an entity, and the entity's name there. Returns `None` for any other symbol.
-    pub fn module_entity<'a>(&'a self, tree: &'a Tree, id: SymbolId) -> Option<(String, &'a str)> {
+    /// Returns the identity of an entity that a module or a submodule declares, and `None` for any other symbol.
+    pub fn module_entity(&self, tree: &Tree, id: SymbolId) -> Option<EntityId> {
         if let Some(origin) = self.origin(tree, id) {
-            return Some((origin.module.to_owned(), origin.name));
+            return Some(UnitPath::top_level(origin.module).entity(origin.name));
         }
         let symbol = self.symbol(id);
         let ScopeKind::Unit(unit) = self.scope_kind(symbol.scope) else { return None };
-        symbol.use_associated.then(|| (module_identifier(tree, unit).unwrap_or_default(), tree.names.text(symbol.name)))
+        if !symbol.use_associated {
+            return None;
+        }
+        let module = module_identifier(tree, unit).unwrap_or_default();
+        Some(UnitPath::top_level(&module).entity(tree.names.text(symbol.name)))
+    }
+
+    /// Returns the components that some lower-case names select in turn from an object, each with the type that
+    /// declares it. The sequence ends before the first component whose declaration is missing.
+    pub fn selected_components<'n>(
+        &self,
+        mut object_type: Option<SymbolType>,
+        names: impl IntoIterator<Item = &'n str>,
+    ) -> impl Iterator<Item = (&TypeComponent, &DerivedTypeTable)> {
+        names.into_iter().map_while(move |name| {
+            let (component, owner) = self.component_with_owner(object_type?.derived()?, name)?;
+            object_type = component.type_;
+            Some((component, owner))
+        })
     }
 }

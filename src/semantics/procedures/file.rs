@@ -13,6 +13,7 @@ use super::heading::ProcedureHeading;
 use super::known::{KnownProcedures, NonlocalArrays, NonlocalScalars};
 use super::summaries::Summaries;
 use crate::flow::{Effects, FlowPosition, ImplicitEffect, own_statements};
+use crate::identity::UnitPath;
 use crate::names::{BoundProcedure, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
 
 /// The location of a procedure.
@@ -32,6 +33,15 @@ pub enum ProcedureLocation<'a> {
 }
 
 impl ProcedureLocation<'_> {
+    /// Returns the path of the procedure, given the tree of this file.
+    pub fn unit_path(self, tree: &Tree) -> UnitPath {
+        match self {
+            ProcedureLocation::ThisFile(unit) => UnitPath::new(tree, unit),
+            ProcedureLocation::OtherFile { module: Some(module), name, .. } => UnitPath::top_level(module).child(name),
+            ProcedureLocation::OtherFile { module: None, name, .. } => UnitPath::top_level(name),
+        }
+    }
+
     /// Returns the procedure's unit, if it is in this file.
     pub fn unit_in_this_file(self) -> Option<UnitId> {
         match self {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use camfort_math::symbolic::{Condition, Term, constant, variable_term};
-use camfort_project::program::data::SizeOperand;
+use camfort_project::program::definitions::SizeOperand;
 use camfort_semantics::names::{ScopeKind, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{ArraySpec, DimensionSpec, Expression, Reference, StatementId};
@@ -143,7 +143,9 @@ impl SymbolicUnit<'_> {
         let sums = self.entry_values.allocation_sums(key)?;
         let mut value = |operand: &SizeOperand| match (operand, state) {
             (SizeOperand::Variable(name), Some(_)) => self.entry_values.fixed_value(&mut self.store.variables, name),
-            (SizeOperand::Sibling(name), Some(state)) => self.value(state, &self.code.sibling_component(key, name)?),
+            (SizeOperand::Sibling(name), Some(state)) => {
+                self.value(state, &self.code.sibling_component(key, name.name())?)
+            }
             _ => self.entry_values.operand(&mut self.store.variables, operand, Some(key)),
         };
         Some(sums.iter().map(|sum| sum_term(sum.as_ref()?, &mut value)).collect())

@@ -4,8 +4,9 @@
 //! constants. A plain name that is not declared in the unit stands for one unknown integer in all facts.
 
 use camfort_math::symbolic::{Condition, constant};
-use camfort_project::program::data::{SizeOperand, StatedFact};
+use camfort_project::program::data::StatedFact;
 use camfort_semantics::flow::canonical_symbol;
+use camfort_semantics::identity::EntityPath;
 use camfort_semantics::names::{SymbolKind, SymbolType};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::Name;
@@ -57,19 +58,18 @@ impl<'t> SymbolicUnit<'t> {
     /// Returns a fact as a condition on the values in a state, or `None` if it does not apply to the unit.
     fn stated_condition(&mut self, fact: &'t StatedFact, state: &SymbolicState) -> Option<Condition> {
         let mut term = constant(fact.sum.constant_term());
-        for (operand, factor) in fact.sum.terms() {
-            let SizeOperand::Local(name, _) = operand else { return None };
-            let value = match self.stated_variable(name) {
+        for (path, factor) in fact.sum.terms() {
+            let value = match self.stated_variable(path) {
                 Some(key) if let SymbolKind::Parameter(Some(value)) = self.code.resolved.symbol(key.symbol).kind => {
                     constant(value)
                 }
                 Some(key) => self.value(state, &key)?,
-                None if name.contains('%') => return None,
+                None if !path.components.is_empty() => return None,
                 None => {
                     let new = || {
-                        self.store.variables.fresh_term(name.as_str(), LoopRegionId::new(0), VariableOrigin::Element)
+                        self.store.variables.fresh_term(path.root.name(), LoopRegionId::new(0), VariableOrigin::Element)
                     };
-                    self.stated_facts.undeclared_values.entry(name).or_insert_with(new).clone()
+                    self.stated_facts.undeclared_values.entry(path).or_insert_with(new).clone()
                 }
             };
             term = term.checked_add_multiple(&value, factor)?;
@@ -78,9 +78,8 @@ impl<'t> SymbolicUnit<'t> {
     }
 
     /// Returns the integer scalar that a designator in a stated fact refers to, or `None` if it is a local variable.
-    fn stated_variable(&self, designator: &str) -> Option<ArrayKey> {
-        let names: Vec<Name> =
-            designator.split('%').map(|name| self.code.tree.names.get(name)).collect::<Option<_>>()?;
+    fn stated_variable(&self, designator: &EntityPath) -> Option<ArrayKey> {
+        let names: Vec<Name> = designator.names().map(|name| self.code.tree.names.get(name)).collect::<Option<_>>()?;
         let (&first, components) = names.split_first()?;
         let last = *self.code.flow.statements.last()?;
         let symbol = canonical_symbol(self.code.resolved, self.code.resolved.symbol_at(last, first)?);

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, any_variable};
 use camfort_project::program::calls::CallSite;
 use camfort_project::program::effects::CallChanges;
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::SymbolType;
 use camfort_source::limits;
 use camfort_syntax::StatementId;
@@ -156,7 +157,7 @@ pub trait Callees {
     fn changes(&self, site: &CallSite<'_>) -> CallChanges<'_>;
 
     /// Returns whether an implicit call, such as that of a final procedure, may change the variable `module::name`.
-    fn may_change_implicitly(&self, variable: &str) -> bool;
+    fn may_change_implicitly(&self, variable: &EntityId) -> bool;
 
     /// Records which provisos of the callee hold at a call. A proviso is a condition on the arguments that makes a
     /// finding in the callee harmless.

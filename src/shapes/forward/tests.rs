@@ -11,6 +11,7 @@ use camfort_project::program::effects::CallChanges;
 use camfort_project::program::{FileVariables, ProgramModel};
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_semantics::flow::unit_flow;
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::procedures::FileProcedures;
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::ConditionSolver;
@@ -64,7 +65,7 @@ impl Callees for NoCallees {
         unreachable!("there are no call sites")
     }
 
-    fn may_change_implicitly(&self, _: &str) -> bool {
+    fn may_change_implicitly(&self, _: &EntityId) -> bool {
         true
     }
 

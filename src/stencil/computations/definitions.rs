@@ -8,8 +8,9 @@
 
 use std::cell::OnceCell;
 
-use camfort_project::program::definitions::{Relation, Variable};
+use camfort_project::program::definitions::{Relation, shared_variable};
 use camfort_semantics::flow::{assignment_of, is_statement_function};
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::{Bounds, ExpressionContext, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
 use camfort_semantics::procedures::HiddenText;
 use camfort_syntax::forms::as_reference;
@@ -176,7 +177,7 @@ impl<'t> FileDefinitions<'t> {
     pub(super) fn by_relation(
         &self,
         relation: &Relation,
-        (variable, indices): (&Variable, &[i64]),
+        (variable, indices): (&EntityId, &[i64]),
         preferred: Option<UnitId>,
     ) -> Option<Vec<ElementDefinition<'t>>> {
         let sequences = relation.sequences.iter().filter_map(|sequence| {
@@ -184,7 +185,7 @@ impl<'t> FileDefinitions<'t> {
         });
         let statements =
             sequences.min_by_key(|sequence| sequence.first().map(|&id| self.tree.unit_of[id] != preferred))?;
-        let is_variable = |symbol| Variable::of(self.tree, self.resolved, symbol).as_ref() == Some(variable);
+        let is_variable = |symbol| shared_variable(self.tree, self.resolved, symbol).as_ref() == Some(variable);
         Some(self.by_statements(statements, &is_variable, indices))
     }
 

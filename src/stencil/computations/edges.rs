@@ -7,8 +7,10 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use camfort_project::program::definitions::Variable;
+use camfort_project::program::definitions::shared_variable;
 use camfort_semantics::flow::{DefinitionKind, UnitFlow, canonical_symbol};
+use camfort_semantics::identity::EntityId;
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{PartClass, SymbolId};
 use camfort_syntax::StatementId;
 use camfort_syntax::forms::ShiftedExpression;
@@ -30,7 +32,7 @@ pub(super) struct NamedEdges<'t> {
     /// The shared variables in the subscripts of each statement, with their dimensions.
     subscripts: Cache<StatementId, Rc<BTreeSet<(usize, SymbolId)>>>,
     /// The first variable in the chain of definitions of each subscript, and the constant that is added to it.
-    sources: Cache<SymbolId, Option<(Variable, i64)>>,
+    sources: Cache<SymbolId, Option<(EntityId, i64)>>,
 }
 
 impl<'t> NamedEdges<'t> {
@@ -100,16 +102,16 @@ impl<'t> NamedEdges<'t> {
         subscripts
     }
 
-    fn source(&self, symbol: SymbolId) -> Option<(Variable, i64)> {
+    fn source(&self, symbol: SymbolId) -> Option<(EntityId, i64)> {
         self.sources.get_or_compute(symbol, || {
             let (tree, resolved) = (self.functions.procedures.tree, self.functions.procedures.resolved);
-            let reader = tree.unit_path(self.flow.unit);
-            let step = |(variable, offset): &(Variable, i64)| {
+            let reader = UnitPath::new(tree, self.flow.unit);
+            let step = |(variable, offset): &(EntityId, i64)| {
                 let relation = self.functions.library.relation(variable, &[], &reader)?;
                 let (operand, constant) = relation.as_shift()?;
                 Some((operand.clone(), offset.checked_add(constant)?))
             };
-            let start = Variable::of(tree, resolved, symbol).map(|variable| (variable, 0));
+            let start = shared_variable(tree, resolved, symbol).map(|variable| (variable, 0));
             std::iter::successors(start, step).take(MAX_CHAIN_LENGTH).last()
         })
     }

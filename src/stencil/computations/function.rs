@@ -14,7 +14,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_math::symbolic::Affine;
-use camfort_project::program::definitions::{Relation, Variable};
+use camfort_project::program::definitions::Relation;
+use camfort_semantics::identity::EntityId;
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{BoundProcedure, ImportOrigin, PassedObject, Resolved, ScopeKind, Shape, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation, Summaries};
 use camfort_source::Span;
@@ -182,12 +184,12 @@ pub trait SummaryLibrary {
 
     /// Returns the statements that define a shared variable, or one of its elements, as the procedure with
     /// the path `reader` sees it.
-    fn relation(&self, _variable: &Variable, _indices: &[i64], _reader: &str) -> Option<Arc<Relation>> {
+    fn relation(&self, _variable: &EntityId, _indices: &[i64], _reader: &UnitPath) -> Option<Arc<Relation>> {
         None
     }
 
     /// Returns the value that these statements give, if they are in another file or configuration.
-    fn related_value(&self, _relation: &Relation, _variable: &Variable, _indices: &[i64]) -> Option<Formula> {
+    fn related_value(&self, _relation: &Relation, _variable: &EntityId, _indices: &[i64]) -> Option<Formula> {
         None
     }
 

@@ -3,8 +3,9 @@
 
 use std::fmt::Write;
 
-use camfort_project::program::definitions::{Definitions, Place, Variable};
+use camfort_project::program::definitions::{Definitions, Place, shared_variable};
 use camfort_project::workspace::{Project, SourceOptions};
+use camfort_semantics::identity::{DerivedTypeId, UnitPath};
 
 use crate::common::random::Random;
 use crate::common::{Folder, compiled_output, sample_size};
@@ -132,17 +133,18 @@ fn every_stated_relation_holds() {
         let (tree, names) = (view.tree(), view.names());
         let text_at = |place: &Place| tree.source.texts.bytes(tree.statements[place.statement_in(tree).unwrap()].span);
         for module in tree.units.indices().filter(|&unit| tree.module_name(unit).is_some()) {
-            let path = tree.unit_path(module);
+            let path = UnitPath::new(tree, module);
+            let grid = DerivedTypeId { name: "grid".into(), unit: Some(path.clone()), file: None };
             for (position, (definition, name, _)) in DEFINITIONS.iter().enumerate() {
                 let symbol = tree.names.get(name).and_then(|name| names.symbol_at(tree.units[module].last, name));
-                let variable = symbol.and_then(|symbol| Variable::of(tree, names, symbol));
-                let variable = variable.unwrap_or_else(|| Variable::component(&path, "grid", name));
+                let variable = symbol.and_then(|symbol| shared_variable(tree, names, symbol));
+                let variable = variable.unwrap_or_else(|| grid.component(name));
                 let statement = if *name == "z" {
-                    let allocation = index.bounds(&project, &variable).ok().filter(|own| own.is_known[0][1]);
+                    let allocation = index.bounds(&project, &variable).ok().filter(|own| own.known_bounds()[0][1]);
                     allocation.map(|own| text_at(&own.sites[0].place))
                 } else {
                     let element: &[i64] = if *name == "y" { &[2] } else { &[] };
-                    let relation = index.value(&project, &variable, element, &format!("{path}::look")).ok();
+                    let relation = index.value(&project, &variable, element, &path.child("look")).ok();
                     relation.and_then(|own| Some(text_at(&own.sequences[0].last()?.0)))
                 };
                 let is_stated = statement.is_some_and(|own| definition.lines().any(|line| line.as_bytes() == own));

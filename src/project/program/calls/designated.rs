@@ -1,7 +1,8 @@
 //! The call sites of a file, resolved only as far as the declarations in scope allow.
 
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
-use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
+use camfort_semantics::procedures::FileProcedures;
 use camfort_syntax::{Reference, StatementId, Tree};
 
 use super::designation::{DesignatedSite, Designation, designate, designate_site};
@@ -40,37 +41,28 @@ impl<'t> DesignatedCalls<'t> {
         &rest[..rest.iter().take_while(|(site, _)| site.statement == statement).count()]
     }
 
-    /// Returns the call that a reference makes, with the [qualified names](qualified_name) of the procedures that it
+    /// Returns the call that a reference makes, with the paths of the procedures that it
     /// may invoke. The list is empty unless the declarations determine all of them.
     pub(crate) fn callees(
         &self,
         statement: StatementId,
         reference: &Reference,
-    ) -> Option<(&CallSite<'t>, Vec<String>)> {
+    ) -> Option<(&CallSite<'t>, Vec<UnitPath>)> {
         let (site, designations) = self.sites(statement).iter().find(|(site, _)| site.is_made_by(reference))?;
-        let names: Option<_> = designations.iter().map(|&designation| self.name_of(designation)).collect();
+        let names: Option<_> = designations.iter().map(|&designation| self.path_of(designation)).collect();
         Some((site, names.unwrap_or_default()))
     }
 
-    /// Returns the qualified name of the procedure that a symbol denotes, if the declarations determine it.
-    pub(crate) fn named_procedure(&self, symbol: SymbolId) -> Option<String> {
-        self.name_of(designate(&self.procedures, symbol))
+    /// Returns the path of the procedure that a symbol denotes, if the declarations determine it.
+    pub(crate) fn named_procedure(&self, symbol: SymbolId) -> Option<UnitPath> {
+        self.path_of(designate(&self.procedures, symbol))
     }
 
-    fn name_of(&self, designation: Designation<'_>) -> Option<String> {
+    fn path_of(&self, designation: Designation<'_>) -> Option<UnitPath> {
         match designation {
-            Designation::Defined(location) => Some(qualified_name(&self.procedures, location)),
-            Designation::External(name) => Some(name.to_owned()),
+            Designation::Defined(location) => Some(location.unit_path(self.procedures.tree)),
+            Designation::External(name) => Some(UnitPath::top_level(name)),
             Designation::Doubtful(_) | Designation::Variable(_) | Designation::Unknown => None,
         }
-    }
-}
-
-/// Returns the name of a procedure with the names of its module and its hosts, as in `grid::refine`.
-pub(crate) fn qualified_name(procedures: &FileProcedures<'_>, location: ProcedureLocation<'_>) -> String {
-    match location {
-        ProcedureLocation::ThisFile(unit) => procedures.tree.unit_path(unit),
-        ProcedureLocation::OtherFile { module: Some(module), name, .. } => format!("{module}::{name}"),
-        ProcedureLocation::OtherFile { module: None, name, .. } => name.to_owned(),
     }
 }

@@ -8,6 +8,7 @@
 use std::path::PathBuf;
 
 use camfort_semantics::flow::names_in_text;
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation, dummy_symbols};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
@@ -42,8 +43,8 @@ pub(super) enum ProcedureId {
 pub(super) enum ProcedureVariable {
     /// The dummy procedure at this position in the argument list of this procedure.
     Dummy(ProcedureId, usize),
-    /// A procedure pointer, and the unit that declares it.
-    Pointer { file: PathBuf, unit: String, name: String },
+    /// A procedure pointer, with the file that declares it.
+    Pointer(PathBuf, EntityId),
 }
 
 /// A value that is assigned or passed to a procedure variable.
@@ -253,14 +254,14 @@ pub(super) fn procedure_variable(procedures: &FileProcedures<'_>, id: SymbolId) 
     let (tree, resolved) = (procedures.tree, procedures.resolved);
     let symbol = resolved.symbol(id);
     if symbol.declaration_span.is_none() && symbol.use_associated {
-        let origin = resolved.origin(tree, id)?;
-        let (unit, name) = (origin.module.to_owned(), origin.name.to_owned());
-        return Some(ProcedureVariable::Pointer { file: origin.file.to_path_buf(), unit, name });
+        return Some(ProcedureVariable::Pointer(
+            resolved.origin(tree, id)?.file.to_path_buf(),
+            resolved.identity(tree, id),
+        ));
     }
     let ScopeKind::Unit(unit) = resolved.scope_kind(symbol.scope) else { return None };
     if !symbol.is_dummy {
-        let (file, name) = (tree.source.texts.root().path.clone(), tree.names.text(symbol.name).to_owned());
-        return Some(ProcedureVariable::Pointer { file, unit: tree.unit_path(unit), name });
+        return Some(ProcedureVariable::Pointer(tree.source.texts.root().path.clone(), resolved.identity(tree, id)));
     }
     let is_entry = |id: &StatementId| matches!(tree.statements[*id].kind, StatementKind::Entry { .. });
     if symbol.is_pointer || procedures.statements(unit).iter().any(is_entry) {

@@ -1,197 +1,134 @@
-//! The *collect* phase: lists the calls of one file, and its statements that may change an integer scalar or the bounds
-//! of an array.
+//! The *collect* phase: lists the sizes and deferred arrays of one file, their changes, and the sizes that its calls pass.
 
-use camfort_semantics::names::TypeId;
-use camfort_syntax::{StatementId, UnitId, UnitKind};
-use rustc_hash::FxHashSet;
+use std::sync::Arc;
 
-use super::actuals::ActualEvaluator;
-use super::declarations::{declarations, line_of};
-use super::naming::DataClass;
-use super::record::{DataCall, DataChange, DataDefinition, DataSubject, FileData, ProcedureData};
-use super::sums::{SumEvaluator, allocation_bounds};
-use crate::program::definitions::position::ControlPosition;
-use crate::program::scan::{CalleeForm, FileScan, UnresolvedChange, UnresolvedWrite, VariableWrite, WriteKind};
+use camfort_semantics::identity::EntityPath;
+use camfort_semantics::names::InterfaceDummy;
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::{Expression, Reference, StatementId, UnitId, UnitKind};
+use serde::{Deserialize, Serialize};
 
-/// Lists the declarations, definitions and calls of a file. `is_primary` indicates whether the scan is of the file's
-/// primary preprocessor configuration.
-pub(crate) fn collect(scan: &FileScan<'_>, is_primary: bool) -> FileData {
-    let evaluator = SumEvaluator::new(scan);
-    let mut collector = DefinitionCollector {
-        sums: &evaluator,
-        arrays: ActualEvaluator::new(&evaluator),
-        procedures: scan.units.iter().map(|&unit| declared_procedure(scan, unit)).collect(),
-        untimed: UntimedDefinitions::default(),
-        recorded_structures: FxHashSet::default(),
-    };
-    scan.text.hidden.writes.iter().for_each(|write| collector.untimed.add_by_name(write.clone()));
-    scan.text.writes.iter().for_each(|write| collector.record_write(write));
-    for call in scan.text.mentions.iter().filter(|mention| mention.is_called) {
-        let actuals = collector.arrays.actual_sizes(call.statement, call.reference);
-        if let Some(caller) = collector.procedure(call.statement) {
-            let position = evaluator.positions.position(call.statement);
-            caller.calls.push(DataCall { callee: call.callee, position, actuals });
-        }
-    }
-    let DefinitionCollector { mut procedures, untimed, .. } = collector;
-    procedures.push(untimed.procedure);
-    let has_main_program = is_primary && scan.tree.has_main_program();
-    FileData { declarations: declarations(scan), procedures, is_incomplete: scan.is_incomplete(), has_main_program }
+use crate::program::definitions::size::KnownExtents;
+use crate::program::definitions::{
+    DeclaredData, ExtentEvaluator, FactOrigin, FileRecord, SizeSum, SumEvaluator, declared_data,
+};
+use crate::program::scan::{CalleeId, FileScan};
+use crate::workspace::FileView;
+
+/// The contribution of one file to the [`DataFacts`](super::DataFacts).
+#[derive(Default, Debug, Serialize, Deserialize)]
+pub(crate) struct FileData {
+    pub(super) record: Arc<FileRecord>,
+    pub(super) declarations: Vec<DeclaredData>,
+    /// The procedures in the order of the call graph. The last is the untimed procedure.
+    pub(super) procedures: Vec<ProcedureCalls>,
+    /// Whether an include file is missing, other than that of a known library.
+    pub(super) is_incomplete: bool,
+    /// Whether the primary preprocessor configuration has a main program. A main program in another `#if` branch is
+    /// often only a self-test.
+    pub(super) has_main_program: bool,
 }
 
-/// Returns the record of a procedure, without its definitions and calls.
-fn declared_procedure(scan: &FileScan<'_>, id: UnitId) -> ProcedureData {
+/// A procedure or a main program, with its calls.
+#[derive(Default, Debug, Serialize, Deserialize)]
+pub(super) struct ProcedureCalls {
+    /// The first statement, which is the same in all configurations.
+    pub start: Option<FactOrigin>,
+    pub is_main: bool,
+    /// Whether the procedure is PRIVATE or internal.
+    pub is_private: bool,
+    /// Each callee, with the sizes that it gets if it may have assumed-shape dummy arguments.
+    pub calls: Vec<(CalleeId, Option<ActualSizes>)>,
+}
+
+/// The integer values and array extents that a call passes, keyed by the names of the dummy arguments.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct ActualSizes {
+    pub origin: FactOrigin,
+    /// The values of integer scalars.
+    pub scalars: Vec<(String, SizeSum)>,
+    /// The caller's arrays for the arguments that are rank-1 integer arrays with lower bound 1.
+    pub vectors: Vec<(String, EntityPath)>,
+    pub arrays: Vec<(String, KnownExtents)>,
+}
+
+impl FileData {
+    /// Collects the data of a file in one configuration, given its scan.
+    pub(crate) fn collect(view: &FileView<'_>, scan: &FileScan<'_>) -> Self {
+        let sums = SumEvaluator::new(scan);
+        let extents = ExtentEvaluator::new(&sums);
+        let mut procedures = Vec::from_iter(scan.units.iter().map(|&unit| declared_procedure(scan, unit)));
+        for call in scan.text.mentions.iter().filter(|mention| mention.is_called) {
+            if let Some(caller) = scan.procedure_index(call.statement) {
+                procedures[caller].calls.push((call.callee, actual_sizes(&extents, call.statement, call.reference)));
+            }
+        }
+        procedures.push(ProcedureCalls::default());
+
+        FileData {
+            record: Arc::new(FileRecord::of_sums(view, &extents)),
+            declarations: declared_data(scan),
+            procedures,
+            is_incomplete: scan.is_incomplete(),
+            has_main_program: view.configuration().is_primary() && scan.tree.has_main_program(),
+        }
+    }
+}
+
+/// Returns the record of a procedure, without its calls.
+fn declared_procedure(scan: &FileScan<'_>, id: UnitId) -> ProcedureCalls {
     let (tree, unit) = (scan.tree, &scan.tree.units[id]);
     let is_private = unit.parent.is_some_and(|host| match (tree.module_name(host), tree.unit_name(id)) {
         (Some(module), Some(name)) => scan.is_private(module, name),
         _ => tree.units[host].kind != UnitKind::Submodule,
     });
-    let is_main = unit.kind == UnitKind::MainProgram;
-    ProcedureData { line: line_of(tree, unit.first), is_main, is_private, ..ProcedureData::default() }
+    let start = Some(FactOrigin::new(tree, unit.first));
+    ProcedureCalls { start, is_main: unit.kind == UnitKind::MainProgram, is_private, calls: Vec::new() }
 }
 
-/// The changes to sizes and array bounds that may happen at any time, each listed once.
-#[derive(Default)]
-struct UntimedDefinitions {
-    procedure: ProcedureData,
-    definitions: FxHashSet<(DataSubject, DataChange)>,
-}
+/// Returns the integer values and array extents that a call passes. Returns `None` if the callee's interface cannot
+/// have an assumed-shape dummy argument.
+fn actual_sizes(extents: &ExtentEvaluator<'_, '_>, id: StatementId, call: &Reference) -> Option<ActualSizes> {
+    if call.parts.len() != 1 {
+        return None;
+    }
+    let sums = extents.sums;
+    let interface = sums.resolved.symbol(sums.scan.symbol(id, call)?).kind.interface()?;
+    if !interface.dummies.iter().any(may_assume_shape) {
+        return None;
+    }
 
-impl UntimedDefinitions {
-    fn define(&mut self, subject: DataSubject, change: DataChange) {
-        if self.definitions.insert((subject.clone(), change.clone())) {
-            let position = ControlPosition::default();
-            self.procedure.definitions.push(DataDefinition { subject, change, position, object: String::new() });
+    let (mut scalars, mut vectors, mut arrays) = (Vec::new(), Vec::new(), Vec::new());
+    for (position, argument) in call.arguments().enumerate() {
+        let dummy = interface.dummy_for(argument, position, &sums.tree.names)?;
+        let (actual, name) = (argument.expression()?, || dummy.name.clone());
+        if may_assume_shape(dummy) {
+            arrays.push((name(), extents.extents(id, actual).unwrap_or_default()));
         }
-    }
-
-    /// Adds a write to a designator whose declaration is unknown, so that only its names identify it.
-    fn add_by_name(&mut self, write: UnresolvedWrite) {
-        let change = match write.change {
-            UnresolvedChange::Any => DataChange::Unknown,
-            UnresolvedChange::Value => DataChange::Value,
-            UnresolvedChange::Passed(argument) => DataChange::Passed(argument),
-            UnresolvedChange::Released | UnresolvedChange::PartPassed => return,
-        };
-        self.define(DataSubject::LastName(write.name), change);
-    }
-}
-
-/// Converts the variable writes of a file to `DataDefinition`s, which describe changes to sizes and array bounds.
-struct DefinitionCollector<'c, 't> {
-    sums: &'c SumEvaluator<'t>,
-    arrays: ActualEvaluator<'c, 't>,
-    procedures: Vec<ProcedureData>,
-    untimed: UntimedDefinitions,
-    /// The pairs of a derived type and a change that have already been recorded.
-    recorded_structures: FxHashSet<(TypeId, DataChange)>,
-}
-
-impl DefinitionCollector<'_, '_> {
-    fn procedure(&mut self, statement: StatementId) -> Option<&mut ProcedureData> {
-        self.procedures.get_mut(self.sums.scan.procedure_index(statement)?)
-    }
-
-    fn record_write(&mut self, write: &VariableWrite<'_>) {
-        let (evaluator, id) = (self.sums, write.statement);
-        let (header, reference) = match write.reference.parts.len() {
-            1 => evaluator.scan.selector(id, &write.reference),
-            _ => (id, &*write.reference),
-        };
-        let is_direct = header == id;
-        let (name, change) = match evaluator.class(header, reference) {
-            DataClass::Size(name) => (name, size_change(evaluator, write, is_direct)),
-            // An associate name is neither ALLOCATABLE nor a POINTER.
-            DataClass::Allocatable(name) if is_direct => (name, array_change(&mut self.arrays, write, true)),
-            DataClass::Pointer(name) if is_direct => (name, array_change(&mut self.arrays, write, false)),
-            DataClass::Unresolved => {
-                let unresolved_write = UnresolvedWrite::new(evaluator.tree, reference, &write.kind);
-                return unresolved_write.into_iter().for_each(|write| self.untimed.add_by_name(write));
+        match &dummy.shape {
+            _ if !dummy.type_.is_some_and(|type_| type_.is_integer()) => {}
+            None => scalars.extend(sums.sum(id, actual).map(|sum| (name(), sum))),
+            Some(shape) if matches!(shape.bounds[..], [bounds] if bounds.lower == Some(1)) => {
+                vectors.extend(stable_vector(sums, id, actual).map(|vector| (name(), vector)));
             }
-            DataClass::Allocatable(_) | DataClass::Pointer(_) | DataClass::Untracked => (String::new(), None),
-        };
-        self.record_structure_write(write);
-        let Some(change) = change else { return };
-        let subject = DataSubject::Exact(name);
-        let is_timed = !matches!(write.kind, WriteKind::Aliased);
-        match self.procedure(id) {
-            Some(procedure) if is_timed => {
-                let (position, object) = (evaluator.positions.position(id), evaluator.object(header, reference));
-                procedure.definitions.push(DataDefinition { subject, change, position, object });
-            }
-            _ => self.untimed.define(subject, change),
+            Some(_) => {}
         }
     }
-
-    /// Records a change of a whole structure by input or by a procedure outside the project. An assignment is not
-    /// recorded, because it copies a structure whose components already satisfy all derived facts.
-    fn record_structure_write(&mut self, write: &VariableWrite<'_>) {
-        let text = self.sums.scan.text;
-        let change = match &write.kind {
-            WriteKind::Defined => DataChange::Value,
-            WriteKind::Passed(argument, _) if text.callee(argument.callee).form == CalleeForm::Direct => {
-                DataChange::Passed(argument.clone())
-            }
-            _ => return,
-        };
-        let resolved = self.sums.resolved;
-        let type_ = resolved.type_of(self.sums.tree, write.statement, &write.reference);
-        let Some(type_) = type_.and_then(|type_| type_.derived()) else { return };
-        // The types that a callee of the project changes are seen in the callee.
-        let is_in_project = |callee: &str| {
-            let symbol = self.sums.tree.names.get(callee).and_then(|name| resolved.symbol_at(write.statement, name));
-            let interface = symbol.and_then(|symbol| resolved.symbol(symbol).kind.interface());
-            interface.is_some_and(|interface| !interface.is_external && !interface.is_bind_c)
-        };
-        if let DataChange::Passed(argument) = &change
-            && is_in_project(&text.callee(argument.callee).name)
-        {
-            return;
-        }
-        if self.recorded_structures.insert((type_, change.clone())) {
-            for table in self.sums.scan.contained_types(Some(type_)) {
-                self.untimed.define(DataSubject::Components(table.name.clone()), change.clone());
-            }
-        }
-    }
+    Some(ActualSizes { origin: FactOrigin::new(sums.tree, id), scalars, vectors, arrays })
 }
 
-/// Returns the effect of a write on a size (an integer scalar). `is_direct` is false if the write is to an associate
-/// name.
-fn size_change(evaluator: &SumEvaluator<'_>, write: &VariableWrite<'_>, is_direct: bool) -> Option<DataChange> {
-    Some(match &write.kind {
-        WriteKind::Assigned(value) if is_direct => {
-            DataChange::Formula(Box::new(evaluator.formula(write, &[Some(value)])))
-        }
-        WriteKind::Passed(argument, _) => DataChange::Passed(argument.clone()),
-        WriteKind::Released => return None,
-        WriteKind::Assigned(_)
-        | WriteKind::Allocated(_)
-        | WriteKind::Reshaped
-        | WriteKind::Defined
-        | WriteKind::Aliased => DataChange::Value,
-    })
+/// Returns an actual argument that is a local rank-1 array with lower bound 1, if the array does not change from this
+/// statement on.
+fn stable_vector(sums: &SumEvaluator<'_>, id: StatementId, actual: &Expression) -> Option<EntityPath> {
+    let symbol = sums.resolved.symbol_at(id, as_reference(actual)?.as_name()?.name)?;
+    let bounds = &sums.resolved.symbol(symbol).shape.as_ref()?.bounds;
+    let is_vector = matches!(bounds[..], [bounds] if bounds.lower == Some(1));
+    (is_vector && sums.is_unchanged_from(id, symbol)).then(|| sums.resolved.identity(sums.tree, symbol).into())
 }
 
-/// Returns the effect of a write on the bounds of an ALLOCATABLE or POINTER array, or `None` if the bounds cannot
-/// change.
-fn array_change(
-    arrays: &mut ActualEvaluator<'_, '_>,
-    write: &VariableWrite<'_>,
-    is_allocatable: bool,
-) -> Option<DataChange> {
-    let subscripts = write.reference.parts.last()?.lists.first();
-    match (&write.kind, subscripts) {
-        (WriteKind::Allocated(_), Some(subscripts)) => {
-            let formula = allocation_bounds(&subscripts.items).map(|bounds| arrays.sums.formula(write, &bounds));
-            Some(formula.map_or(DataChange::Unknown, |formula| DataChange::Formula(Box::new(formula))))
-        }
-        (WriteKind::Allocated(_) | WriteKind::Reshaped, _) => Some(DataChange::Unknown),
-        (WriteKind::Released, _) => Some(DataChange::Release),
-        (WriteKind::Passed(argument, true), None) => Some(DataChange::Passed(argument.clone())),
-        (WriteKind::Assigned(value), None) if is_allocatable => {
-            arrays.operand_extents(write.statement, &write.reference, value).map(DataChange::ShapeOf)
-        }
-        (WriteKind::Assigned(_) | WriteKind::Passed(..) | WriteKind::Defined | WriteKind::Aliased, _) => None,
-    }
+/// Returns whether a dummy argument may have an assumed shape. An interface does not distinguish `a(:)` from `a(n)`.
+fn may_assume_shape(dummy: &InterfaceDummy) -> bool {
+    let is_deferred = dummy.attributes.allocatable || dummy.attributes.pointer;
+    let shape = dummy.shape.as_ref().filter(|shape| !is_deferred && !shape.is_explicit && shape.rank > 0);
+    shape.is_some_and(|shape| shape.bounds.iter().all(|bounds| bounds.upper.is_none()))
 }

@@ -1,12 +1,11 @@
 //! Facts that the user states in the configuration.
 
-use camfort_math::symbolic::Relation;
+use camfort_math::symbolic::{Affine, Relation};
+use camfort_semantics::identity::{EntityId, EntityPath};
 use camfort_semantics::sums::{integer_literal, linear_sum};
 use camfort_source::{FormChoice, PrescanOptions, prescan};
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementKind, Tree, nesting};
-
-use super::size::{SizeOperand, SizeSum};
 
 /// A comparison of two linear integer expressions, such as `g%ied == g%iec + halo`.
 #[derive(Clone, Debug)]
@@ -15,8 +14,8 @@ pub struct StatedFact {
     pub text: String,
     /// The location in the configuration file, as `path:line`.
     pub location: String,
-    /// The difference of the two sides. Each operand is a [`SizeOperand::Local`] in lower case.
-    pub sum: SizeSum,
+    /// The difference of the two sides. The variables are [unresolved](EntityId::unresolved).
+    pub sum: Affine<EntityPath>,
     /// How the sum compares with 0.
     pub relation: Relation,
 }
@@ -64,9 +63,10 @@ impl StatedFact {
 }
 
 /// Converts a designator without subscripts.
-fn variable(tree: &Tree, expression: &Expression) -> Option<SizeSum> {
+fn variable(tree: &Tree, expression: &Expression) -> Option<Affine<EntityPath>> {
     let parts = &as_reference(expression)?.parts;
-    let names: Vec<&str> = parts.iter().map(|part| tree.names.text(part.name.name)).collect();
-    let is_plain = parts.iter().all(|part| part.all_lists().next().is_none());
-    is_plain.then(|| SizeSum::atom(SizeOperand::Local(names.join("%"), None)))
+    let mut names = parts.iter().map(|part| tree.names.text(part.name.name));
+    let path =
+        EntityPath { root: EntityId::unresolved(names.next()?, false), components: names.map(Into::into).collect() };
+    parts.iter().all(|part| part.all_lists().next().is_none()).then(|| Affine::atom(path))
 }

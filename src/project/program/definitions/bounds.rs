@@ -1,11 +1,14 @@
 //! Derives the bounds of an ALLOCATABLE or POINTER array from all statements that may change them.
 
+use camfort_semantics::identity::EntityId;
+use rustc_hash::{FxHashMap, FxHashSet};
+
 use std::sync::Arc;
 
-use super::Answer;
-use super::record::{BoundsChange, Formula, Place};
-use super::search::{Found, Node, Search, dummies_for};
-use super::variable::Variable;
+use super::record::{BoundsChange, Formula, Place, Subject};
+use super::search::{Found, Node, Search, dummies_for, may_be_in_project};
+use super::size::{KnownExtents, SizeOperand, SizeSum, bounds_distance, replace_operands};
+use super::{Answer, Refusal};
 use crate::program::scan::CalleeForm;
 use crate::workspace::digest;
 use crate::workspace::mentions::Mention;
@@ -15,8 +18,39 @@ use crate::workspace::mentions::Mention;
 pub struct Allocation {
     /// The ALLOCATE statements. All have the same formulas for the known bounds.
     pub sites: Vec<AllocationSite>,
-    /// For each dimension, whether the lower and the upper bound are known.
-    pub is_known: Vec<[bool; 2]>,
+    /// The lower and the upper bound of each dimension, where they are known.
+    pub(super) bounds: Vec<[Option<Formula>; 2]>,
+    /// The assignments that may allocate the array again, unless an operand has its shape.
+    assignments: Vec<Found>,
+}
+
+impl Allocation {
+    /// Returns for each dimension whether its lower and its upper bound are known.
+    pub fn known_bounds(&self) -> Vec<[bool; 2]> {
+        self.bounds.iter().map(|bounds| bounds.each_ref().map(Option::is_some)).collect()
+    }
+
+    /// Returns the hashes of both bounds of a dimension, if they are known.
+    fn hashes(&self, dimension: usize) -> Option<[u64; 2]> {
+        let [lower, upper] = self.bounds.get(dimension)?;
+        Some([lower.as_ref()?.hash, upper.as_ref()?.hash])
+    }
+
+    fn extent(&self, dimension: usize) -> Option<SizeSum> {
+        let [lower, upper] = self.bounds.get(dimension)?;
+        bounds_distance(lower.as_ref()?.sum.as_ref()?, upper.as_ref()?.sum.as_ref()?)
+    }
+}
+
+/// The maximum number of relations between sizes that are substituted in turn to compare two extents.
+const MAX_RELATIONS: usize = 6;
+
+/// The state of a search for the arrays that no assignment gives another shape. `a = b` and `b = a` change neither
+/// shape if both arrays are allocated alike, so an array is assumed to keep its shape while its operands are examined.
+#[derive(Default)]
+struct ShapeSearch {
+    assumed: Vec<EntityId>,
+    refuted: FxHashSet<EntityId>,
 }
 
 /// An object of an ALLOCATE statement.
@@ -48,73 +82,163 @@ struct Allocated {
     bounds: Vec<[Option<Formula>; 2]>,
 }
 
-impl Allocated {
-    fn hashes(&self) -> Vec<[Option<u64>; 2]> {
-        self.bounds.iter().map(|bounds| bounds.each_ref().map(|bound| Some(bound.as_ref()?.hash))).collect()
-    }
-}
-
 /// The statements that may give an array other bounds.
 #[derive(Default)]
 struct BoundsHistory {
     allocations: Vec<Allocated>,
     releases: Vec<Found>,
-    /// The assignments that may allocate the array again, and the statements with unknown effects.
+    /// The assignments that may allocate the array again.
+    assignments: Vec<Found>,
+    /// The statements with unknown effects.
     others: Vec<Found>,
 }
 
+fn other_bounds(array: &EntityId, change: &Found) -> Refusal {
+    change.obstacle(format!("'{}' may also get other bounds", array.name()))
+}
+
 impl Search<'_> {
-    pub(super) fn allocation(self, array: &Variable) -> Answer<Allocation> {
-        let BoundsHistory { allocations, releases, others } = self.bounds_history(array);
-        let first = allocations.first().ok_or(None)?;
-        let reason = || format!("'{}' may also get other bounds", array.name);
-        let is_alike = |other: &Variable| {
-            let allocations = || self.bounds_history(other).allocations;
-            // An assignment to an array that is not allocated may give it lower bounds of 1.
-            let is_from_one = |[lower, _]: &[Option<Formula>; 2]| lower.as_ref().is_some_and(|bound| !bound.is_written);
-            let is_closed = first.bounds.iter().flatten().all(Option::is_some)
-                && (releases.is_empty() || first.bounds.iter().all(is_from_one));
-            other == array
-                || is_closed
-                    && Some(allocations()).is_some_and(|others| {
-                        !others.is_empty() && others.iter().all(|allocation| allocation.hashes() == first.hashes())
-                    })
-        };
-        let is_harmful =
-            |change: &&Found| !matches!(&change.bounds, BoundsChange::Like(arrays) if arrays.iter().any(is_alike));
-        let other_rank = allocations
-            .iter()
-            .find(|allocation| allocation.bounds.len() != first.bounds.len())
-            .map(|allocation| &allocation.change);
-        if let Some(change) = others.iter().find(is_harmful).or(other_rank) {
-            return Err(change.obstacle(reason()));
-        }
-        let (copies, releases) =
-            (Vec::from_iter(allocations.iter().map(|allocation| &allocation.change)), Vec::from_iter(&releases));
-        let mut obstacle = None;
-        let mut is_known = |dimension: usize, side: usize| {
-            let Some(formula) = &first.bounds[dimension][side] else { return false };
-            let verdict = match allocations
-                .iter()
-                .find(|allocation| allocation.hashes()[dimension][side] != Some(formula.hash))
-            {
-                Some(other) => Err(other.change.obstacle(reason())),
-                None => self.check_operands(array, formula, &copies, Some(&releases)),
-            };
-            verdict.map_err(|cause| obstacle = cause).is_ok()
-        };
-        let is_known =
-            Vec::from_iter((0..first.bounds.len()).map(|dimension| [0, 1].map(|side| is_known(dimension, side))));
-        if !is_known.as_flattened().contains(&true) {
-            return Err(obstacle);
-        }
-        Ok(Arc::new(Allocation {
-            sites: allocations.into_iter().map(|allocation| allocation.site).collect(),
-            is_known,
-        }))
+    /// Returns the bounds that an array has whenever it is allocated.
+    pub(super) fn allocation(self, array: &EntityId) -> Answer<Allocation> {
+        self.lasting_allocation(array, &mut ShapeSearch::default())
     }
 
-    fn bounds_history(self, array: &Variable) -> BoundsHistory {
+    fn lasting_allocation(self, array: &EntityId, search: &mut ShapeSearch) -> Answer<Allocation> {
+        let allocation = self.index.allocations.get_or_trace(array, || self.explicit_allocation(array))?;
+        if search.refuted.contains(array) {
+            return Err(None);
+        }
+        if search.assumed.contains(array) {
+            return Ok(allocation);
+        }
+
+        let earlier_count = search.assumed.len();
+        search.assumed.push(array.clone());
+        for assignment in &allocation.assignments {
+            let BoundsChange::Like(operands) = &assignment.bounds else { continue };
+            if !operands.iter().any(|extents| self.has_extents(array, &allocation, extents, search)) {
+                search.assumed.truncate(earlier_count);
+                search.refuted.insert(array.clone());
+                return Err(other_bounds(array, assignment));
+            }
+        }
+        Ok(allocation)
+    }
+
+    /// Returns the bounds on which all ALLOCATE statements of an array agree, and whose operands do not change later.
+    fn explicit_allocation(self, array: &EntityId) -> Answer<Allocation> {
+        let BoundsHistory { allocations, releases, assignments, others } = self.bounds_history(array);
+        let first = allocations.first().ok_or(None)?;
+        let other_rank = allocations.iter().find(|allocation| allocation.bounds.len() != first.bounds.len());
+        if let Some(change) = others.first().or(other_rank.map(|allocation| &allocation.change)) {
+            return Err(other_bounds(array, change));
+        }
+
+        let copies = Vec::from_iter(allocations.iter().map(|allocation| &allocation.change));
+        let releases = Vec::from_iter(&releases);
+        let mut verdicts = FxHashMap::default();
+        let mut lasting_bound = |dimension: usize, side: usize| -> Result<Formula, Refusal> {
+            let formula = first.bounds[dimension][side].as_ref().ok_or(None)?;
+            let hash = |allocation: &Allocated| Some(allocation.bounds[dimension][side].as_ref()?.hash);
+            if let Some(other) = allocations.iter().find(|allocation| hash(allocation) != Some(formula.hash)) {
+                return Err(other_bounds(array, &other.change));
+            }
+            for (operand, _) in &formula.operands {
+                let check = || self.check_operand(array, operand, &copies, Some(&releases));
+                verdicts.entry(operand).or_insert_with(check).clone()?;
+            }
+            Ok(formula.clone())
+        };
+        let answers =
+            Vec::from_iter((0..first.bounds.len()).map(|dimension| [0, 1].map(|side| lasting_bound(dimension, side))));
+        if answers.iter().flatten().all(Result::is_err) {
+            return Err(answers.into_iter().flatten().rev().find_map(|answer| answer.err()?));
+        }
+
+        // After `deallocate (a)`, the assignment `a = b + c` gives `a` lower bounds of 1.
+        let is_from_one = first.bounds.iter().all(|[lower, _]| {
+            lower.as_ref().and_then(|lower| lower.sum.as_ref()).and_then(SizeSum::as_constant) == Some(1)
+        });
+        if !is_from_one
+            && !releases.is_empty()
+            && let Some(late) = assignments.iter().find(|assignment| !self.precedes_releases(assignment, &releases))
+        {
+            return Err(other_bounds(array, late));
+        }
+
+        let bounds = answers.into_iter().map(|bounds| bounds.map(Result::ok)).collect();
+        let sites = allocations.into_iter().map(|allocation| allocation.site).collect();
+        Ok(Arc::new(Allocation { sites, bounds, assignments }))
+    }
+
+    /// Returns whether an array with an allocation is known to have the extents of an operand.
+    fn has_extents(
+        self,
+        array: &EntityId,
+        allocation: &Allocation,
+        extents: &KnownExtents,
+        search: &mut ShapeSearch,
+    ) -> bool {
+        let mut has_extent = |dimension: usize, extent: &SizeSum| {
+            // `a = b`, where both arrays are allocated with the same formulas, which need not be sums.
+            if let Some((SizeOperand::Extent(other, other_dimension), 1)) = extent.single_term()
+                && extent.constant_term() == 0
+                && let Some(other) = other.shared_variable()
+            {
+                let hashes = self.lasting_allocation(other, search).ok()?.hashes(*other_dimension);
+                if (other, *other_dimension) == (array, dimension)
+                    || hashes.is_some() && hashes == allocation.hashes(dimension)
+                {
+                    return Some(true);
+                }
+            }
+            let difference = allocation.extent(dimension)?.checked_add_multiple(extent, -1)?;
+            Some(self.expanded(&difference, MAX_RELATIONS, search)?.as_constant() == Some(0))
+        };
+        let mut dimensions = extents.iter().enumerate();
+        !extents.is_empty()
+            && dimensions.all(|(dimension, extent)| {
+                extent.as_ref().and_then(|extent| has_extent(dimension, extent)) == Some(true)
+            })
+    }
+
+    /// Replaces the extents and sizes in a sum with their known values, up to `depth` times.
+    fn expanded(self, sum: &SizeSum, depth: usize, search: &mut ShapeSearch) -> Option<SizeSum> {
+        replace_operands(sum, &mut |operand| {
+            let value = if let SizeOperand::Extent(array, dimension) = operand {
+                Some(self.lasting_allocation(array.shared_variable()?, search).ok()?.extent(*dimension)?)
+            } else {
+                self.value(operand.shared_variable()?, &[]).ok().and_then(|(_, relation)| relation.as_sum().cloned())
+            };
+            match value {
+                Some(value) if value.as_constant().is_none() || matches!(operand, SizeOperand::Extent(..)) => {
+                    self.expanded(&value, depth.checked_sub(1)?, search)
+                }
+                _ => Some(SizeSum::atom(operand.clone())),
+            }
+        })
+    }
+
+    /// Returns whether a statement or a callee may give an array storage. A callee without source may do so too.
+    pub(super) fn may_allocate(self, array: &EntityId) -> bool {
+        self.changes(array, Mention::Whole).any(|change| {
+            let Some(argument) = &change.argument else {
+                return !matches!(change.bounds, BoundsChange::Kept | BoundsChange::Released);
+            };
+            let callee = change.callee(argument);
+            match (self.callees(callee), &change.bounds, &change.subject) {
+                (None, _, Subject::Components(_)) => self.changes_value(&change),
+                (_, BoundsChange::Kept, _) => false,
+                (None, ..) => may_be_in_project(callee),
+                (Some(procedures), ..) => procedures.iter().any(|procedure| {
+                    procedure.dummies.is_none()
+                        || dummies_for(procedure, callee, argument).any(|dummy| dummy.is_reshaped)
+                }),
+            }
+        })
+    }
+
+    fn bounds_history(self, array: &EntityId) -> BoundsHistory {
         let mut history = BoundsHistory::default();
         for change in self.changes(array, Mention::Whole) {
             let is_direct = change.is_about(array) && change.procedure.is_some();
@@ -128,6 +252,7 @@ impl Search<'_> {
                     history.allocations.push(Allocated { change, site, bounds });
                 }
                 BoundsChange::Passed(actuals) => self.add_call(&change, is_direct.then_some(actuals), &mut history),
+                BoundsChange::Like(_) if is_direct => history.assignments.push(change),
                 BoundsChange::Allocated(..) | BoundsChange::Like(_) | BoundsChange::Unknown => {
                     history.others.push(change)
                 }
@@ -139,7 +264,7 @@ impl Search<'_> {
     /// Adds the effect of a call on the bounds of its argument. A callee without source is taken to keep them.
     fn add_call(self, change: &Found, actuals: Option<&Vec<(Option<String>, Formula)>>, history: &mut BoundsHistory) {
         let Some(argument) = &change.argument else { return };
-        let callee = &change.file.callees[change.place.configuration][argument.callee.index()];
+        let callee = change.callee(argument);
         for procedure in self.callees(callee).unwrap_or_default() {
             for dummy in dummies_for(&procedure, callee, argument).filter(|dummy| dummy.is_reshaped) {
                 for effect in procedure.reshaped_dummies.iter().filter(|effect| effect.subject.word() == dummy.name) {

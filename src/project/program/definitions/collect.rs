@@ -5,23 +5,28 @@ use std::collections::BTreeSet;
 use std::hash::BuildHasher;
 use std::ops::RangeInclusive;
 
+use camfort_semantics::identity::{DerivedTypeId, EntityId, UnitPath};
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind, SymbolType};
 use camfort_semantics::procedures::{may_lack_code, transferred_namelist};
-use camfort_source::Span;
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::print::{Style, statement_text};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
+use super::Formulas;
+use super::extents::ExtentEvaluator;
 use super::formula::FormulaBuilder;
 use super::position::ControlPositions;
 use super::record::*;
-use super::variable::{Variable, components, has_aliases};
+use super::size::SizeSum;
+use super::sums::SumEvaluator;
+use super::variable::{components, has_aliases, shared_variable};
 use crate::program::calls::DesignatedCalls;
 use crate::program::effects::dummy_effects;
 use crate::program::scan::{
-    CalleeForm, CalleeName, FileScan, ScannedText, UnresolvedChange, VariableWrite, WriteKind, inactive_tree,
+    CalleeForm, CalleeName, FileScan, ScannedText, UnresolvedChange, VariableWrite, WriteKind, data_values,
+    inactive_tree, is_null, module_or_program_variable,
 };
 use crate::workspace::{FileView, digest};
 
@@ -46,22 +51,47 @@ impl FileRecord {
             let calls = DesignatedCalls::new(view);
             let hidden = (configuration == 0).then(|| inactive_tree(view.tree(), &is_analysed)).flatten();
             let text = ScannedText::new(&calls, hidden.as_ref());
-            let (scan, positions) = (&FileScan::new(&text), ControlPositions::new(view.tree()));
-            let first = record.procedures.len();
-            let units = scan.units.iter().filter(|&&unit| !view.repeats_primary(unit));
-            let procedures = units.zip(first..).map(|(&unit, index)| (unit, index)).collect();
-            let (may_lack_code, variables) = (may_lack_code(view.tree()), RefCell::default());
-            Collector { scan, view, configuration, positions, procedures, may_lack_code, variables }
-                .add_to(&mut record);
+            let scan = FileScan::new(&text);
+            let sums = SumEvaluator::new(&scan);
+            record.add_configuration(view, &ExtentEvaluator::new(&sums), Formulas::Any);
         }
-        record.changes.sort_by(|left, right| left.subject.word().cmp(right.subject.word()));
-        let words = record.changes.iter().map(|change| change.subject.word()).collect::<BTreeSet<_>>();
-        record.overview.changed_words = words.into_iter().map(str::to_owned).collect();
-        record.overview.aliases.sort_unstable();
-        record.overview.aliases.dedup();
-        record.untimed_callees.sort_unstable();
-        record.untimed_callees.dedup();
-        record
+        record.finish()
+    }
+
+    /// Lists the changes of sizes and of deferred arrays in one configuration of a file, as sums, and its calls.
+    pub(in crate::program) fn of_sums(view: &FileView<'_>, extents: &ExtentEvaluator<'_, '_>) -> Self {
+        let mut record = FileRecord::default();
+        record.add_configuration(view, extents, Formulas::Sums);
+        record.finish()
+    }
+
+    fn add_configuration(&mut self, view: &FileView<'_>, extents: &ExtentEvaluator<'_, '_>, formulas: Formulas) {
+        let sums = extents.sums;
+        let units = sums.scan.units.iter().copied().filter(|&unit| !view.repeats_primary(unit));
+        let collector = Collector {
+            scan: sums.scan,
+            positions: &sums.positions,
+            extents,
+            formulas,
+            view,
+            configuration: self.callees.len(),
+            procedures: units.zip(self.procedures.len()..).collect(),
+            may_lack_code: may_lack_code(view.tree()),
+            variables: RefCell::default(),
+        };
+        collector.add_to(self);
+    }
+
+    /// Sorts the lists for the searches.
+    fn finish(mut self) -> Self {
+        self.changes.sort_by(|left, right| left.subject.word().cmp(right.subject.word()));
+        let words = self.changes.iter().map(|change| change.subject.word()).collect::<BTreeSet<_>>();
+        self.overview.changed_words = words.into_iter().map(str::to_owned).collect();
+        self.overview.aliases.sort_unstable();
+        self.overview.aliases.dedup();
+        self.untimed_callees.sort_unstable();
+        self.untimed_callees.dedup();
+        self
     }
 }
 
@@ -70,12 +100,14 @@ pub(super) struct Collector<'c, 't> {
     pub scan: &'c FileScan<'t>,
     view: &'c FileView<'c>,
     configuration: usize,
-    pub positions: ControlPositions<'t>,
+    pub positions: &'c ControlPositions<'t>,
+    pub extents: &'c ExtentEvaluator<'c, 't>,
+    pub formulas: Formulas,
     /// The position in the record of each procedure that the primary configuration does not already have.
     procedures: FxHashMap<UnitId, usize>,
     /// Whether a missing include file may have executable statements.
     may_lack_code: bool,
-    variables: RefCell<FxHashMap<SymbolId, Option<Variable>>>,
+    variables: RefCell<FxHashMap<SymbolId, Option<EntityId>>>,
 }
 
 impl Collector<'_, '_> {
@@ -83,7 +115,7 @@ impl Collector<'_, '_> {
         let (scan, tree, text) = (self.scan, self.scan.tree, self.scan.text);
         let units = scan.units.iter().filter(|unit| self.procedures.contains_key(unit));
         record.procedures.extend(units.map(|&unit| Procedure {
-            path: tree.unit_path(unit),
+            path: UnitPath::new(tree, unit),
             configuration: self.configuration,
             is_main: tree.units[unit].kind == UnitKind::MainProgram,
             calls: Vec::new(),
@@ -129,7 +161,7 @@ impl Collector<'_, '_> {
             };
             let (file, configuration) = (self.view.path().to_path_buf(), self.configuration);
             let place = Place { path: file.clone(), file, configuration, ..Place::default() };
-            let subject = Subject::Named(write.name.clone());
+            let subject = Subject::Named(write.variable.clone());
             record.changes.push(Change { argument, bounds, ..Change::untimed(subject, place) });
         }
     }
@@ -139,26 +171,30 @@ impl Collector<'_, '_> {
     fn add_statement(&self, id: StatementId, record: &mut FileRecord) {
         let (tree, resolved, known_count) = (self.scan.tree, self.scan.resolved, record.changes.len());
         let kind = tree.statements[id].kind.executed_statement();
-        let text_hash = || FxBuildHasher.hash_one(statement_text(kind, &tree.names, Style::Fortran));
         match kind {
             StatementKind::TypeDeclaration(declaration) => {
                 for entity in &declaration.entities {
-                    let hash = || match entity.initial.as_deref()? {
-                        Initializer::Value(value) => {
-                            let mut builder = FormulaBuilder::new(self, id, &Reference::from_name(entity.name));
-                            builder.add(id, value);
-                            Some(builder.finish().map_or_else(text_hash, |formula| formula.hash))
+                    record.changes.extend(match entity.initial.as_deref() {
+                        Some(Initializer::Value(value)) => self.initial_value(id, entity.name, Some(value)),
+                        Some(Initializer::Slashes(_)) => self.initial_value(id, entity.name, None),
+                        Some(Initializer::Pointer(target)) if !is_null(tree, target) => {
+                            let change = self.initial_value(id, entity.name, None);
+                            change.map(|change| Change { bounds: BoundsChange::Unknown, ..change })
                         }
-                        Initializer::Slashes(_) => Some(text_hash()),
-                        Initializer::Pointer(_) => None,
-                    };
-                    record.changes.extend(self.initial_value(id, entity.name.name, hash));
+                        Some(Initializer::Pointer(_)) | None => None,
+                    });
                 }
             }
-            StatementKind::Data(_) => walk_references(&tree.names, kind, &mut |reference, access| {
-                let hash = || (access == Access::Initialized).then(text_hash);
-                record.changes.extend(self.initial_value(id, reference.parts[0].name.name, hash));
-            }),
+            StatementKind::Data(sets) => {
+                let values =
+                    FxHashMap::from_iter(sets.iter().flat_map(data_values).map(|(name, value)| (name.name, value)));
+                walk_references(&tree.names, kind, &mut |reference, access| {
+                    let name = reference.parts[0].name;
+                    if access == Access::Initialized {
+                        record.changes.extend(self.initial_value(id, name, values.get(&name.name).copied()));
+                    }
+                });
+            }
             StatementKind::InputOutput(transfer) if transfer.operation.is_input() => {
                 if let Some(group) =
                     transferred_namelist(tree, resolved, id, transfer).and_then(|name| resolved.symbol_at(id, name))
@@ -182,22 +218,38 @@ impl Collector<'_, '_> {
         }
     }
 
-    /// Returns the initial value of a shared variable that a statement declares or lists, if `hash` finds one.
-    fn initial_value(&self, id: StatementId, name: Name, hash: impl FnOnce() -> Option<u64>) -> Option<Change> {
+    /// Returns the change by which a statement initialises a shared variable. `value` is its whole value, if the
+    /// statement has that as one expression.
+    fn initial_value(&self, id: StatementId, name: Identifier, value: Option<&Expression>) -> Option<Change> {
         let (tree, resolved) = (self.scan.tree, self.scan.resolved);
-        let (variable, symbol) = if let ScopeKind::Type(_) = resolved.scope_kind(resolved.scope_of(id)) {
-            let names = [tree.module_name(tree.unit_of[id]?)?, resolved.enclosing_type(tree, id)?, name];
-            let [module, type_, name] = names.map(|name| tree.names.text(name));
-
-            (Variable::component(module, type_, name), None)
+        let (variable, symbol) = if let ScopeKind::Type(type_) = resolved.scope_kind(resolved.scope_of(id)) {
+            tree.module_name(tree.unit_of[id]?)?;
+            (DerivedTypeId::new(tree, type_).component(tree.names.text(name.name)), None)
         } else {
-            let symbol = resolved.symbol_at(id, name)?;
+            let symbol = resolved.symbol_at(id, name.name)?;
             (self.variable(symbol)?, Some(symbol))
         };
-        let hash = hash()?;
+
+        let formula = if self.formulas == Formulas::Sums {
+            value
+                .and_then(|value| resolved.integer_constant(tree, id, value))
+                .map(SizeSum::constant)
+                .map(Formula::from_sum)
+        } else {
+            let formula = value.and_then(|value| {
+                let mut builder = FormulaBuilder::new(self, id, &Reference::from_name(name));
+                builder.add(id, value);
+                builder.finish()
+            });
+            let text = || statement_text(&tree.statements[id].kind, &tree.names, Style::Fortran);
+            formula.or_else(|| Some(Formula { hash: FxBuildHasher.hash_one(text()), ..Formula::default() }))
+        };
         let is_reliable = symbol.is_none_or(|symbol| self.is_reliable(symbol));
-        let value = if is_reliable { ValueChange::Initial(hash) } else { ValueChange::Unknown };
-        let is_protected = symbol.is_some_and(|symbol| self.is_protected(symbol));
+        let value = match formula {
+            Some(formula) if is_reliable => ValueChange::Initial(Box::new(formula)),
+            _ => ValueChange::Unknown,
+        };
+        let is_protected = symbol.is_some_and(|symbol| self.scan.is_protected(symbol));
         Some(Change { value, is_protected, ..Change::untimed(Subject::Variable(variable), self.place(id)) })
     }
 
@@ -209,46 +261,26 @@ impl Collector<'_, '_> {
             (id, &*write.reference)
         };
         let (Some(base), kind) = (scan.symbol(header, reference), &scan.tree.statements[id].kind) else { return };
-        let (symbol, last) = (scan.resolved.symbol(base), &reference.parts[reference.parts.len() - 1]);
         if matches!(kind, StatementKind::Data(_)) {
             return;
         }
         record.changes.extend(self.structure_changes(write));
-        let (name, is_doubtful) = (scan.tree.names.text(last.name.name), symbol.may_be_undeclared());
-        let is_component =
-            reference.parts.len() > 1 && (is_doubtful || symbol.type_.is_none_or(|type_| type_.intrinsic().is_none()));
-        let (subject, is_reliable) = match components(scan.tree, scan.resolved, symbol.type_, reference).pop() {
-            Some(Some((component, is_pointer))) => (Subject::Variable(component), !is_pointer),
-            _ if is_component => (Subject::Named(format!("%{name}")), false),
-            _ if is_doubtful => (Subject::Named(name.to_owned()), false),
-            _ if let Some(variable) = self.variable(base) => {
-                (Subject::Variable(variable), self.is_reliable(base) && reference.parts.len() == 1)
+        let Some((subject, is_reliable)) = self.subject(header, reference, base) else {
+            if header == id {
+                self.add_reshaped_dummy(write, base, record);
             }
-            _ => {
-                if symbol.is_dummy
-                    && header == id
-                    && (symbol.is_allocatable || symbol.is_pointer)
-                    && let Some(procedure) = self.procedure(id)
-                    && let Some(bounds) = self.bounds_change(write)
-                {
-                    let change = Change { bounds, ..self.change(id, Subject::Named(name.to_owned())) };
-                    record.procedures[procedure].reshaped_dummies.push(change);
-                }
-                return;
-            }
+            return;
         };
+
         let mut change = self.change(id, subject);
-        change.is_protected = reference.parts.len() == 1 && self.is_protected(base);
-        (change.elements, change.subscripts) =
-            (self.elements(header, reference), self.subscript_hash(header, reference));
-        if let [object @ .., _] = &reference.parts[..]
-            && let (Some(first), Some(end)) = (object.first(), object.last())
-        {
-            let span = Span { start: first.name.span.start, end: end.end() };
-            change.object = scan.tree.excerpt(header, span).replace(' ', "").to_lowercase();
+        change.is_protected = reference.parts.len() == 1 && scan.is_protected(base);
+        change.elements = self.elements(header, reference);
+        change.subscripts = self.subscript_hash(header, reference);
+        change.object = self.extents.sums.object(header, reference);
+        // An associate name is neither ALLOCATABLE nor a POINTER.
+        if header == id {
+            change.bounds = self.bounds_change(&mut change, write);
         }
-        let bounds = if header == id { self.bounds_change(write) } else { None };
-        change.bounds = bounds.unwrap_or(BoundsChange::Kept);
         match (&write.kind, kind) {
             (WriteKind::Assigned(value), _)
                 if as_name(value)
@@ -268,8 +300,9 @@ impl Collector<'_, '_> {
                 (change.argument, change.elements) = (Some(argument.clone()), Vec::new());
             }
             (WriteKind::Aliased, StatementKind::Namelist(groups)) => {
-                let has_member =
-                    |group: &&NamedGroup| group.entities.iter().any(|member| member.name.name == last.name.name);
+                let has_member = |group: &&NamedGroup| {
+                    group.entities.iter().any(|member| member.name.name == reference.parts[0].name.name)
+                };
                 for group in groups.iter().filter(has_member).filter_map(|group| group.name) {
                     let value = ValueChange::Listed(scan.tree.names.text(group.name).to_owned());
                     record.changes.push(Change { value, ..Change::untimed(change.subject.clone(), self.place(id)) });
@@ -282,6 +315,43 @@ impl Collector<'_, '_> {
         record.changes.push(change);
     }
 
+    /// Returns the subject of a write to a designator that starts with `base`, unless the index has no use for it. Also
+    /// returns whether the subject can change only in statements that name it.
+    fn subject(&self, id: StatementId, reference: &Reference, base: SymbolId) -> Option<(Subject, bool)> {
+        let (tree, resolved) = (self.scan.tree, self.scan.resolved);
+        let (symbol, name) = (resolved.symbol(base), tree.names.text(reference.parts.last()?.name.name));
+        let is_doubtful = symbol.may_be_undeclared();
+        // `z%re` is a part of the complex variable `z`.
+        let is_component =
+            reference.parts.len() > 1 && (is_doubtful || symbol.type_.is_none_or(|type_| type_.intrinsic().is_none()));
+        let (variable, is_reliable) = match components(tree, resolved, symbol.type_, reference).pop().flatten() {
+            Some((component, is_pointer)) => (component, !is_pointer),
+            None if is_component || is_doubtful => {
+                return Some((Subject::Named(EntityId::unresolved(name, is_component)), false));
+            }
+            None => (self.variable(base)?, self.is_reliable(base) && reference.parts.len() == 1),
+        };
+        let is_wanted = self.formulas != Formulas::Sums || self.extents.sums.class(id, reference).is_some();
+        is_wanted.then_some((Subject::Variable(variable), is_reliable))
+    }
+
+    /// Adds a write to its procedure, if it may give a dummy argument other bounds.
+    fn add_reshaped_dummy(&self, write: &VariableWrite<'_>, dummy: SymbolId, record: &mut FileRecord) {
+        let symbol = self.scan.resolved.symbol(dummy);
+        let is_deferred_dummy = symbol.is_dummy && (symbol.is_allocatable || symbol.is_pointer);
+        if !is_deferred_dummy || write.reference.parts.len() > 1 {
+            return;
+        }
+        let subject = Subject::Variable(self.scan.resolved.identity(self.scan.tree, dummy));
+        let mut change = self.change(write.statement, subject);
+        change.bounds = self.bounds_change(&mut change, write);
+        if let Some(procedure) = change.procedure
+            && !matches!(change.bounds, BoundsChange::Kept)
+        {
+            record.procedures[procedure].reshaped_dummies.push(change);
+        }
+    }
+
     /// Returns the changes of a write that fills a whole structure without naming its components. The copy of another
     /// structure is none, because that has the same relations.
     fn structure_changes(&self, write: &VariableWrite<'_>) -> impl Iterator<Item = Change> {
@@ -292,7 +362,7 @@ impl Collector<'_, '_> {
         };
         let argument = if let WriteKind::Passed(argument, _) = &write.kind { Some(argument) } else { None };
         let may_be_missing = |callee: &CalleeName| {
-            callee.form == CalleeForm::Direct && !callee.resolved.iter().any(|callee_path| callee_path.contains("::"))
+            callee.form == CalleeForm::Direct && !callee.resolved.iter().any(|path| path.host().is_some())
         };
         let is_filled = matches!(write.kind, WriteKind::Defined)
             || matches!(write.kind, WriteKind::Assigned(value) if is_transfer(value))
@@ -326,28 +396,22 @@ impl Collector<'_, '_> {
             .collect()
     }
 
-    /// Hashes the text of the subscripts in the last part of a reference.
+    /// Hashes the subscripts in the last part of a reference.
     pub(super) fn subscript_hash(&self, id: StatementId, reference: &Reference) -> u64 {
-        let list = reference.parts.last().and_then(|part| part.lists.first());
-        FxBuildHasher.hash_one(list.map(|list| self.scan.tree.excerpt(id, list.span).replace(' ', "").to_lowercase()))
+        let subscripts = reference.parts.last().and_then(|part| part.lists.first()).map_or(&[][..], |list| &list.items);
+        let context = self.scan.context(id);
+        FxBuildHasher.hash_one(Vec::from_iter(subscripts.iter().map(|subscript| context.resolve_argument(subscript))))
     }
 
-    pub(super) fn variable(&self, symbol: SymbolId) -> Option<Variable> {
-        let find = || Variable::of(self.scan.tree, self.scan.resolved, symbol);
+    pub(super) fn variable(&self, symbol: SymbolId) -> Option<EntityId> {
+        let identify = if self.formulas == Formulas::Sums { module_or_program_variable } else { shared_variable };
+        let find = || identify(self.scan.tree, self.scan.resolved, symbol);
         self.variables.borrow_mut().entry(symbol).or_insert_with(find).clone()
     }
 
     /// Returns whether a variable can change only in statements that name it, and that this file does not lack.
     fn is_reliable(&self, symbol: SymbolId) -> bool {
         !has_aliases(self.scan.resolved.symbol(symbol)) && !self.may_lack_code
-    }
-
-    fn is_protected(&self, id: SymbolId) -> bool {
-        let (resolved, symbol) = (self.scan.resolved, self.scan.resolved.symbol(id));
-        let ScopeKind::Unit(unit) = resolved.scope_kind(symbol.scope) else { return false };
-        let module = self.scan.tree.module_name(unit);
-        symbol.declaration_span.is_some()
-            && module.is_some_and(|module| symbol.is_protected || self.scan.is_private(module, symbol.name))
     }
 
     /// Returns whether a statement is in a unit that the record does not have yet.

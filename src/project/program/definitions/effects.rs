@@ -5,11 +5,12 @@ use camfort_syntax::forms::{ShiftedExpression, as_name};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
+use super::Formulas;
 use super::collect::Collector;
 use super::formula::FormulaBuilder;
 use super::record::{Assignment, BoundsChange, Change, Formula, Subject, ValueChange};
-use super::variable::{Variable, components};
-use crate::program::data::{DataClass, data_class};
+use super::size::SizeSum;
+use super::variable::DataClass;
 use crate::program::scan::{VariableWrite, WriteKind};
 
 /// The variable of a loop, with its least and its greatest value.
@@ -20,6 +21,9 @@ impl<'t> Collector<'_, 't> {
     pub(super) fn assign(&self, change: &mut Change, write: &VariableWrite<'_>, value: &Expression) {
         let (tree, id, target) = (self.scan.tree, write.statement, &*write.reference);
         let (Subject::Variable(variable), false) = (&change.subject, tree.is_masked(id)) else { return };
+        if self.formulas == Formulas::Sums {
+            return self.assign_sum(change, write, value);
+        }
         let subscripts = target.parts.last().and_then(|part| part.lists.first()).map_or(&[][..], |list| &list.items);
         // `if (wet(i)) a(i) = 0` does not define all elements over which its loops run.
         let mut loops = Vec::new();
@@ -52,7 +56,19 @@ impl<'t> Collector<'_, 't> {
         let is_integer =
             self.scan.context(id).type_of(value).is_some_and(|type_| type_.category == TypeCategory::Integer);
         let offset = (name.is_some() && is_integer && formula.is_closed).then_some(offset);
-        change.value = ValueChange::Assigned(Box::new(Assignment { formula, offset, first_read, block, loops }));
+        change.first_read = Some(first_read);
+        change.value = ValueChange::Assigned(Box::new(Assignment { formula, offset, block, loops }));
+    }
+
+    /// Gives the change of a size its sum, if it has one in terms of other sizes.
+    fn assign_sum(&self, change: &mut Change, write: &VariableWrite<'_>, value: &Expression) {
+        let sums = self.extents.sums;
+        let Some(DataClass::Size(size)) = sums.class(write.statement, &write.reference) else { return };
+        let formula = sums.formulas(change, write, &[Some(value)]).remove(0);
+        if formula.is_closed && formula.operands.iter().all(|(operand, _)| *operand != size) {
+            let (block, loops) = (change.position.block_start(), (0, 0..0));
+            change.value = ValueChange::Assigned(Box::new(Assignment { formula, offset: None, block, loops }));
+        }
     }
 
     /// Returns the counters of a loop, if each is one of some subscripts and no value in its range is skipped.
@@ -100,94 +116,76 @@ impl<'t> Collector<'_, 't> {
         }
     }
 
-    /// Returns the effect of a write on the bounds of its designator, unless it cannot have one.
-    pub(super) fn bounds_change(&self, write: &VariableWrite<'_>) -> Option<BoundsChange> {
+    /// Returns the effect of a write on the bounds of its designator.
+    pub(super) fn bounds_change(&self, change: &mut Change, write: &VariableWrite<'_>) -> BoundsChange {
         let (tree, id, reference) = (self.scan.tree, write.statement, &*write.reference);
-        let (subscripts, kind) = (reference.parts.last()?.lists.first(), tree.statements[id].kind.executed_statement());
-        let context = self.scan.context(id);
-        let formula = |expression: Option<&Expression>| {
-            let mut builder = FormulaBuilder::new(self, id, reference);
-            expression.into_iter().for_each(|expression| builder.add(id, expression));
-            builder.finish().unwrap_or_default()
-        };
-        let is_deferred = || {
-            let components = Vec::from_iter(reference.parts[1..].iter().map(|part| part.name.name));
-            let Some(base) = context.first_symbol(reference) else { return false };
-            let is_dummy = components.is_empty() && context.resolved.symbol(base).is_dummy;
-            match data_class(tree, context.resolved, base, &components) {
-                DataClass::Pointer(_) => !matches!(write.kind, WriteKind::Assigned(_)),
-                class => is_dummy || matches!(class, DataClass::Allocatable(_)),
-            }
-        };
-        Some(match (&write.kind, subscripts, kind) {
-            (WriteKind::Allocated(_), Some(list), StatementKind::Allocate { objects, .. }) => {
-                let bounds = list.items.iter().map(|item| item.allocation_bounds().map(formula));
-                BoundsChange::Allocated(
-                    objects.iter().position(|object| std::ptr::eq(object, reference))?,
-                    bounds.collect(),
-                )
+        let subscripts = reference.parts.last().and_then(|part| part.lists.first());
+        let statement = tree.statements[id].kind.executed_statement();
+        match (&write.kind, subscripts, statement) {
+            (WriteKind::Allocated(_), Some(list), StatementKind::Allocate { objects, .. })
+                if let Some(object) = objects.iter().position(|object| std::ptr::eq(object, reference)) =>
+            {
+                let bounds = Vec::from_iter(list.items.iter().flat_map(Argument::allocation_bounds));
+                let formulas = match self.formulas {
+                    Formulas::Sums => self.extents.sums.formulas(change, write, &bounds),
+                    Formulas::Closed | Formulas::Any => bounds.iter().map(|&bound| self.bound(write, bound)).collect(),
+                };
+                BoundsChange::Allocated(object, formulas.as_chunks().0.to_vec())
             }
             (WriteKind::Allocated(_) | WriteKind::Reshaped, ..) => BoundsChange::Unknown,
             (WriteKind::Released, ..) => BoundsChange::Released,
-            (WriteKind::Passed(_, true), None, _) if is_deferred() => {
-                let StatementKind::Call { procedure, .. } = kind else { return Some(BoundsChange::Passed(Vec::new())) };
-                let is_written_array =
-                    |argument: &Argument| argument.reference().is_some_and(|passed| std::ptr::eq(passed, reference));
-                let actual = |argument: &Argument| {
-                    let is_integer = |value: &&Expression| {
-                        context.type_of(value).is_some_and(|type_| type_.category == TypeCategory::Integer)
-                    };
-                    let value = argument.expression().filter(is_integer).map(|value| formula(Some(value)));
-                    (
-                        argument.keyword.map(|keyword| tree.names.text(keyword.name).to_owned()),
-                        value.unwrap_or_default(),
-                    )
-                };
-                let is_passed = procedure.arguments().any(is_written_array);
-                BoundsChange::Passed(if is_passed { procedure.arguments().map(actual).collect() } else { Vec::new() })
+            (WriteKind::Passed(_, true), None, _) if self.may_reshape(write) => {
+                BoundsChange::Passed(self.actual_arguments(write, statement))
             }
-            (WriteKind::Assigned(value), None, _)
-                if is_deferred() && !context.is_scalar(value) && !tree.is_masked(id) =>
-            {
-                let mut arrays = Vec::new();
-                self.add_whole_arrays(id, value, &mut arrays);
-                BoundsChange::Like(arrays)
+            (WriteKind::Assigned(value), None, _) if self.may_reshape(write) && !tree.is_masked(id) => {
+                self.extents.operand_extents(id, reference, value).map_or(BoundsChange::Kept, BoundsChange::Like)
             }
             (WriteKind::Assigned(_) | WriteKind::Passed(..) | WriteKind::Defined | WriteKind::Aliased, ..) => {
-                return None;
+                BoundsChange::Kept
             }
-        })
+        }
     }
 
-    /// Lists the shared arrays that have the shape of an expression.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other expressions have shapes of their own")]
-    fn add_whole_arrays(&self, id: StatementId, expression: &Expression, arrays: &mut Vec<Variable>) {
-        let (tree, resolved) = (self.scan.tree, self.scan.resolved);
-        match &expression.kind {
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => {
-                self.add_whole_arrays(id, inner, arrays)
-            }
-            ExpressionKind::Binary(chain) => {
-                chain.operands().for_each(|operand| self.add_whole_arrays(id, operand, arrays))
-            }
-            ExpressionKind::Reference(reference) => {
-                let (context, symbol) = (self.scan.context(id), self.scan.symbol(id, reference));
-                if context
-                    .intrinsic(reference)
-                    .is_some_and(|(row, _)| row.class == intrinsics::IntrinsicClass::Elemental)
-                {
-                    reference
-                        .arguments()
-                        .filter_map(Argument::expression)
-                        .for_each(|operand| self.add_whole_arrays(id, operand, arrays));
-                } else if let Some(symbol) = symbol
-                    && reference.parts.iter().all(|part| part.lists.is_empty())
-                {
-                    let component = components(tree, resolved, resolved.symbol(symbol).type_, reference).pop();
-                    arrays.extend(component.map_or_else(|| self.variable(symbol), |found| Some(found?.0)));
-                }
-            }
-            _ => {}
+    /// Returns whether an assignment or a call may give its whole variable other bounds, judging by the declaration.
+    fn may_reshape(&self, write: &VariableWrite<'_>) -> bool {
+        let (id, reference) = (write.statement, &*write.reference);
+        match self.extents.sums.class(id, reference) {
+            Some(DataClass::Allocatable(_)) => true,
+            Some(DataClass::Pointer(_)) => !matches!(write.kind, WriteKind::Assigned(_)),
+            Some(DataClass::Size(_)) => false,
+            None => self.scan.symbol(id, reference).is_some_and(|base| {
+                let symbol = self.scan.resolved.symbol(base);
+                symbol.is_dummy && reference.parts.len() == 1
+            }),
         }
+    }
+
+    /// Returns the formula of a bound that a write may give its array. `None` is an omitted lower bound.
+    fn bound(&self, write: &VariableWrite<'_>, bound: Option<&Expression>) -> Formula {
+        let Some(bound) = bound else { return Formula::from_sum(SizeSum::constant(1)) };
+        let mut builder = FormulaBuilder::new(self, write.statement, &write.reference);
+        builder.add(write.statement, bound);
+        builder.finish().unwrap_or_default()
+    }
+
+    /// Returns the arguments of a CALL that passes an array directly, each with its keyword. They may be its bounds.
+    fn actual_arguments(&self, write: &VariableWrite<'_>, statement: &StatementKind) -> Vec<(Option<String>, Formula)> {
+        let StatementKind::Call { procedure, .. } = statement else { return Vec::new() };
+        let is_passed =
+            procedure.arguments().filter_map(Argument::reference).any(|passed| std::ptr::eq(passed, &*write.reference));
+        if !is_passed || self.formulas == Formulas::Sums {
+            return Vec::new();
+        }
+
+        let context = self.scan.context(write.statement);
+        let is_integer =
+            |value: &&Expression| context.type_of(value).is_some_and(|type_| type_.category == TypeCategory::Integer);
+        let mut actuals = Vec::new();
+        for argument in procedure.arguments() {
+            let keyword = argument.keyword.map(|keyword| context.tree.names.text(keyword.name).to_owned());
+            let value = argument.expression().filter(is_integer).map(|value| self.bound(write, Some(value)));
+            actuals.push((keyword, value.unwrap_or_default()));
+        }
+        actuals
     }
 }

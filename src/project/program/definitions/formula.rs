@@ -3,6 +3,7 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::mem::discriminant;
 
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_syntax::intrinsics::IntrinsicClass;
 use camfort_syntax::print::{Style, expression_text};
@@ -11,8 +12,8 @@ use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, 
 
 use super::collect::Collector;
 use super::record::Formula;
-use super::variable::{Variable, components, has_aliases};
-use crate::program::scan::{WriteKind, variable_name};
+use super::variable::{components, has_aliases};
+use crate::program::scan::WriteKind;
 
 /// The maximum number of local variables whose assignments count as part of one formula.
 const MAX_LOCALS: usize = 32;
@@ -21,7 +22,7 @@ const MAX_LOCALS: usize = 32;
 pub(super) struct FormulaBuilder<'b, 't> {
     collector: &'b Collector<'b, 't>,
     /// The variable that the formula defines.
-    pub target: Option<&'b Variable>,
+    pub target: Option<&'b EntityId>,
     /// The name of the object whose component the formula defines. Its other components are operands.
     pub object: Option<Name>,
     /// The variables of the loops over the elements of the target.
@@ -65,7 +66,6 @@ impl<'b, 't> FormulaBuilder<'b, 't> {
 
     /// Adds an expression of a statement.
     pub(super) fn add(&mut self, statement: StatementId, expression: &Expression) {
-        self.formula.is_written = true;
         walk_subexpressions(expression, &mut |part| self.add_operation(statement, part));
     }
 
@@ -143,7 +143,7 @@ impl<'b, 't> FormulaBuilder<'b, 't> {
                 let reals =
                     Vec::from_iter(symbol.real_values.iter().flat_map(|values| values.iter().map(|x| x.to_bits())));
                 let is_known = value.is_some() || !reals.is_empty() || symbol.elements.is_some();
-                let owner = || variable_name(scan.tree, scan.resolved, id).or_else(|| self.unit_path(statement));
+                let owner = || scan.resolved.module_entity(scan.tree, id).ok_or_else(|| self.unit_path(statement));
                 let owner = (!is_known).then(owner);
                 return (value, reals, &symbol.elements, owner).hash(&mut self.hasher);
             }
@@ -162,7 +162,7 @@ impl<'b, 't> FormulaBuilder<'b, 't> {
     }
 
     /// Adds a shared variable, or `None` for one whose changes cannot be followed.
-    fn add_operand(&mut self, variable: Option<Variable>, subscripts: u64) {
+    fn add_operand(&mut self, variable: Option<EntityId>, subscripts: u64) {
         variable.hash(&mut self.hasher);
         match variable {
             None => self.is_unreliable = true,
@@ -197,9 +197,9 @@ impl<'b, 't> FormulaBuilder<'b, 't> {
         self.unit_path(statement).hash(&mut self.hasher);
     }
 
-    fn unit_path(&self, statement: StatementId) -> Option<String> {
+    fn unit_path(&self, statement: StatementId) -> Option<UnitPath> {
         let tree = self.collector.scan.tree;
-        tree.unit_of[statement].map(|unit| tree.unit_path(unit))
+        tree.unit_of[statement].map(|unit| UnitPath::new(tree, unit))
     }
 }
 

@@ -6,21 +6,28 @@
 //! - *relation*: the formulas of a variable, if all its changes agree on them and no operand can change without them
 //!   being evaluated again.
 //!
-//! The index is lazy. `words` finds the files that mention a name, `collect` lists the changes and calls of such a file
-//! (`record`, `effects`, `formula`), and `search` follows names and calls from file to file. `value` and `bounds`
-//! derive the relations. `order` decides whether an operand may change too late. The facts of [`super::data`] come from
-//! the same scan and the same rule, applied to the whole program at once.
+//! `collect` lists the changes and calls of a file (`record`, `effects`). It describes a formula by a hash (`formula`)
+//! or as a linear sum (`sums`, `extents`). `search` follows names and calls from file to file. `value` and `bounds`
+//! derive the relations, and `order` decides whether an operand may change too late.
+//!
+//! [`Definitions`] is lazy: it reads only the `files` that mention a name. `sizes` asks the same questions about all
+//! sizes and deferred arrays of a program whose files have all been collected.
 //!
 //! Each preprocessor configuration in which a procedure has another text counts as a further procedure of that name.
 
 mod bounds;
 mod collect;
 mod effects;
+mod extents;
+mod files;
 mod formula;
-pub(super) mod order;
-pub(super) mod position;
+mod order;
+mod position;
 mod record;
 mod search;
+pub(super) mod size;
+mod sizes;
+mod sums;
 mod value;
 mod variable;
 
@@ -28,15 +35,21 @@ use std::fmt;
 use std::path::Path;
 use std::sync::Arc;
 
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_source::dependencies::Traced;
 use serde::{Deserialize, Serialize};
 
 pub use bounds::{AllocatingCall, Allocation, AllocationSite};
-use record::FileRecord;
+pub(super) use extents::ExtentEvaluator;
+pub(super) use record::FileRecord;
 pub use record::Place;
-use search::{Found, Search, VariableKey};
+use search::{Calls, Found, Search, VariableKey};
+pub use size::{SizeOperand, SizeSum};
+pub use sizes::{DataFact, DataFactKind, FactOrigin};
+pub(super) use sizes::{DeclaredData, SizeFacts, declared_data};
+pub(super) use sums::SumEvaluator;
 pub use value::{Relation, RelationKind};
-pub use variable::Variable;
+pub use variable::{DataClass, data_class, shared_variable};
 
 use crate::workspace::mentions::Mention;
 use crate::workspace::{Memo, PerFile, Project, digest};
@@ -82,6 +95,8 @@ pub enum Formulas {
     Closed,
     /// Also those with the arguments, local variables and callees of a set-up routine.
     Any,
+    /// Only linear sums of sizes, through copies to local variables. The records must have been collected as such.
+    Sums,
 }
 
 /// The lazy index of the definitions of one project. Threads can share it, and each lookup records the files that it
@@ -93,12 +108,15 @@ pub struct Definitions {
     histories: Memo<VariableKey, Traced<Answer<Vec<Found>>>>,
     values: Memo<Elements, Traced<Answer<Relation>>>,
     /// Whether a relation that replaces an initial value holds in a procedure.
-    readers: Memo<(Elements, String), Traced<Result<(), Refusal>>>,
+    readers: Memo<(Elements, UnitPath), Traced<Result<(), Refusal>>>,
     /// Whether a procedure is not called before a variable is first assigned.
-    orders: Memo<(Variable, String), Traced<Result<(), Refusal>>>,
-    allocations: Memo<Variable, Traced<Answer<Allocation>>>,
+    orders: Memo<(EntityId, UnitPath), Traced<Result<(), Refusal>>>,
+    /// The bounds in the ALLOCATE statements of each array.
+    allocations: Memo<EntityId, Traced<Answer<Allocation>>>,
     /// Whether a main program calls a procedure.
-    called_procedures: Memo<String, Traced<bool>>,
+    called_procedures: Memo<UnitPath, Traced<bool>>,
+    calls: Memo<UnitPath, Traced<Arc<Calls>>>,
+    operand_changes: Memo<VariableKey, Traced<Arc<[Found]>>>,
 }
 
 impl Definitions {
@@ -108,12 +126,18 @@ impl Definitions {
     }
 
     /// Returns the relation for a scalar, or for the element of an array with these subscripts. It holds in the
-    /// procedure `reader`, given as `module::procedure`, unless that is the set-up routine.
+    /// procedure `reader` unless that is the set-up routine.
     ///
     /// # Errors
     ///
     /// If there is none. See [`Answer`].
-    pub fn value(&self, project: &Project, variable: &Variable, element: &[i64], reader: &str) -> Answer<Relation> {
+    pub fn value(
+        &self,
+        project: &Project,
+        variable: &EntityId,
+        element: &[i64],
+        reader: &UnitPath,
+    ) -> Answer<Relation> {
         self.find_value(Search::new(self, project), variable, element, reader)
     }
 
@@ -126,24 +150,26 @@ impl Definitions {
     pub fn value_for_file(
         &self,
         project: &Project,
-        variable: &Variable,
+        variable: &EntityId,
         element: &[i64],
-        reader: &str,
+        reader: &UnitPath,
         file: &Path,
     ) -> Answer<Relation> {
-        let module = reader.split("::").next().filter(|&module| variable.is_in_module(module));
+        let module = variable.unit().filter(|&module| module == reader.root());
         let search = Search { home: module.map(|module| (module, file)), ..Search::new(self, project) };
         self.find_value(search, variable, element, reader)
     }
 
-    fn find_value(&self, search: Search<'_>, variable: &Variable, element: &[i64], reader: &str) -> Answer<Relation> {
-        let history = self.history(search, variable)?;
-        let relevant = Vec::from_iter((0..history.len()).filter(|&index| history[index].may_concern(element)));
-        let key = (search.key(variable), relevant);
-        let changes = || Vec::from_iter(key.1.iter().map(|&index| history[index].clone()));
-        let relation = self.values.get_or_trace(&key, || search.relation(variable, &changes()))?;
+    fn find_value(
+        &self,
+        search: Search<'_>,
+        variable: &EntityId,
+        element: &[i64],
+        reader: &UnitPath,
+    ) -> Answer<Relation> {
+        let (key, relation) = search.value(variable, element)?;
         if let Some(initial) = &relation.replaced {
-            self.readers.get_or_trace(&(key, reader.to_owned()), || {
+            self.readers.get_or_trace(&(key, reader.clone()), || {
                 search.check_reader(variable, &relation.assignments, initial, reader)
             })?;
         }
@@ -159,20 +185,20 @@ impl Definitions {
     pub fn value_for_new_reader(
         &self,
         project: &Project,
-        variable: &Variable,
+        variable: &EntityId,
         element: &[i64],
-        reader: &str,
+        reader: &UnitPath,
     ) -> Answer<Relation> {
         let relation = self.value(project, variable, element, reader)?;
         let check = || Search::new(self, project).check_order(variable, &relation.assignments, reader);
-        self.orders.get_or_trace(&(variable.clone(), reader.to_owned()), check)?;
+        self.orders.get_or_trace(&(variable.clone(), reader.clone()), check)?;
         Ok(relation)
     }
 
     /// Returns the obstacle to a relation for all elements of a variable at once, if there is one. This saves a lookup
     /// for each element of a field.
-    pub fn common_obstacle(&self, project: &Project, variable: &Variable) -> Option<Refusal> {
-        self.history(Search::new(self, project), variable).err()
+    pub fn common_obstacle(&self, project: &Project, variable: &EntityId) -> Option<Refusal> {
+        Search::new(self, project).history(variable).err()
     }
 
     /// Returns the bounds that an ALLOCATABLE or POINTER array has whenever it is allocated.
@@ -180,12 +206,12 @@ impl Definitions {
     /// # Errors
     ///
     /// If none of them is known. See [`Answer`].
-    pub fn bounds(&self, project: &Project, array: &Variable) -> Answer<Allocation> {
-        self.allocations.get_or_trace(array, || Search::new(self, project).allocation(array))
+    pub fn bounds(&self, project: &Project, array: &EntityId) -> Answer<Allocation> {
+        Search::new(self, project).allocation(array)
     }
 
-    /// Returns whether a scalar may change while a procedure, given as `module::procedure`, is running.
-    pub fn may_change_during(&self, project: &Project, variable: &Variable, procedure: &str) -> bool {
+    /// Returns whether a scalar may change while a procedure is running.
+    pub fn may_change_during(&self, project: &Project, variable: &EntityId, procedure: &UnitPath) -> bool {
         let search = Search::new(self, project);
         let changes = search.changes(variable, Mention::Any).filter(|change| search.changes_value(change));
         let changers = changes.map(|change| change.node()).collect::<Option<Vec<_>>>();
@@ -194,17 +220,13 @@ impl Definitions {
             .is_none_or(|callers| callers.may_run_within(procedure))
     }
 
-    /// Returns whether a main program of the project is known to call a procedure, given as `module::procedure`,
+    /// Returns whether a main program of the project is known to call a procedure
     /// directly or not. Otherwise it may belong to a library, whose users may set any public variable.
-    pub fn is_called_by_main_program(&self, project: &Project, procedure: &str) -> bool {
+    pub fn is_called_by_main_program(&self, project: &Project, procedure: &UnitPath) -> bool {
         let search = Search::new(self, project);
-        self.called_procedures.get_or_trace(&procedure.to_owned(), || {
+        self.called_procedures.get_or_trace(procedure, || {
             let callers = search.procedures(procedure).and_then(|procedures| search.callers(procedures.into_iter()));
             callers.is_some_and(|callers| callers.nodes.iter().any(|caller| caller.is_main))
         })
-    }
-
-    fn history(&self, search: Search<'_>, variable: &Variable) -> Answer<Vec<Found>> {
-        self.histories.get_or_trace(&search.key(variable), || search.history(variable).map(Arc::new))
     }
 }

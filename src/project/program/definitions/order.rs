@@ -9,16 +9,19 @@
 //!    evaluate the formula. This case serves libraries, whose users may call the public procedures in any order. It
 //!    does not apply to components, because such a procedure is called for many objects.
 
+use camfort_semantics::identity::UnitPath;
+
 use std::cell::OnceCell;
 
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashSet;
 
 use super::position::ControlPosition;
+use super::record::ObjectKey;
 use crate::program::graph::transitive_closure;
 
 /// A call, with the numbers of the procedures that it may invoke.
-pub(crate) struct TimedCall<'f> {
+pub(super) struct TimedCall<'f> {
     pub position: &'f ControlPosition,
     pub callees: &'f [usize],
     /// Whether it may invoke a procedure of the project, which need not be among `callees`.
@@ -26,7 +29,7 @@ pub(crate) struct TimedCall<'f> {
 }
 
 struct OrderedProcedure<'f> {
-    name: &'f str,
+    path: &'f UnitPath,
     is_main: bool,
     calls: Vec<TimedCall<'f>>,
     callers: Vec<(usize, &'f ControlPosition)>,
@@ -34,21 +37,21 @@ struct OrderedProcedure<'f> {
 }
 
 /// Some procedures with all their callers, and the positions of the calls between them.
-pub(crate) struct CallOrder<'f> {
+pub(super) struct CallOrder<'f> {
     nodes: Vec<OrderedProcedure<'f>>,
     /// The procedures that may run at an unknown time, for example through a procedure pointer.
     untimed: FixedBitSet,
 }
 
 impl<'f> CallOrder<'f> {
-    /// Numbers procedures, each given by its name, whether it is a main program, and its calls. `untimed` has those
+    /// Numbers procedures, each given by its path, whether it is a main program, and its calls. `untimed` has those
     /// that may be called at any time.
-    pub(crate) fn new(
-        procedures: impl Iterator<Item = (&'f str, bool, Vec<TimedCall<'f>>)>,
+    pub(super) fn new(
+        procedures: impl Iterator<Item = (&'f UnitPath, bool, Vec<TimedCall<'f>>)>,
         untimed: Vec<usize>,
     ) -> Self {
-        let node = |(name, is_main, calls)| OrderedProcedure {
-            name,
+        let node = |(path, is_main, calls)| OrderedProcedure {
+            path,
             is_main,
             calls,
             callers: Vec::new(),
@@ -92,16 +95,15 @@ impl<'f> CallOrder<'f> {
 
 /// A statement that may change a variable.
 #[derive(Clone, Copy)]
-pub(crate) struct Event<'f> {
+pub(super) struct Event<'f> {
     /// The number of its procedure.
     pub procedure: usize,
     pub position: &'f ControlPosition,
-    /// If the variable is a component, the text of its object (`g` for `g%nx`). Otherwise empty.
-    pub object: &'f str,
+    pub object: ObjectKey,
 }
 
 /// A statement that evaluates a formula, such as `allocate (x(n))`.
-pub(crate) struct FormulaSite<'f> {
+pub(super) struct FormulaSite<'f> {
     pub event: Event<'f>,
     /// The first statement that reads an operand, as `m = n` does before `allocate (x(m))`.
     pub first_read: &'f ControlPosition,
@@ -110,7 +112,7 @@ pub(crate) struct FormulaSite<'f> {
 }
 
 /// All statements that evaluate one formula. Each change of an operand is checked against them.
-pub(crate) struct FormulaSites<'g, 'f> {
+pub(super) struct FormulaSites<'g, 'f> {
     program: &'g CallOrder<'f>,
     formulas: Vec<FormulaSite<'f>>,
     /// The statements that release the array, if the formula gives bounds.
@@ -121,7 +123,7 @@ pub(crate) struct FormulaSites<'g, 'f> {
 
 impl<'g, 'f> FormulaSites<'g, 'f> {
     /// Creates the set for a value, or for the bounds of an array that has these `releases`.
-    pub(crate) fn new(
+    pub(super) fn new(
         program: &'g CallOrder<'f>,
         formulas: Vec<FormulaSite<'f>>,
         releases: Option<Vec<Event<'f>>>,
@@ -130,19 +132,31 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     }
 
     /// Returns whether the formula still holds after a statement changes one of its operands.
-    pub(crate) fn hold_after(&self, change: Event<'_>) -> bool {
-        let (program, node) = (self.program, change.procedure);
+    pub(super) fn hold_after(&self, change: Event<'_>) -> bool {
         if self.is_repaired(change) || self.is_repaired_by_callee(change) {
             return true;
         }
-        if self.has_untimed_part(node) || self.may_be_evaluated_before(node, change.position) {
+        if self.may_precede(change) {
             return false;
         }
-        let mut callers = program.ancestors(node).ones();
-        callers.any(|caller| program.nodes[caller].is_main && self.may_evaluate(caller))
-            || change.object.is_empty()
+        self.share_main_program(change)
+            || change.object.is_none()
                 && !self.is_interrupted_in_library(change)
-                && self.is_evaluated_after(node, change.position, &mut FxHashSet::default())
+                && self.is_evaluated_after(change.procedure, change.position, &mut FxHashSet::default())
+    }
+
+    /// Returns whether one main program reaches both an event and these statements, and runs none of them before it.
+    pub(super) fn come_after(&self, event: Event<'_>) -> bool {
+        !self.may_precede(event) && self.share_main_program(event)
+    }
+
+    fn may_precede(&self, event: Event<'_>) -> bool {
+        self.has_untimed_part(event.procedure) || self.may_be_evaluated_before(event.procedure, event.position)
+    }
+
+    fn share_main_program(&self, event: Event<'_>) -> bool {
+        let mut callers = self.program.ancestors(event.procedure).ones();
+        callers.any(|caller| self.program.nodes[caller].is_main && self.may_evaluate(caller))
     }
 
     fn has_untimed_part(&self, node: usize) -> bool {
@@ -163,7 +177,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         let has_old_value = || match &self.releases {
             Some(_) => self.local_releases(change).any(|release| is_between(release.position)),
             None => {
-                self.formulas.iter().any(|formula| nodes[formula.event.procedure].name != nodes[node].name)
+                self.formulas.iter().any(|formula| nodes[formula.event.procedure].path != nodes[node].path)
                     || self.has_untimed_part(node)
                     || self.may_be_evaluated_before(node, change.position)
             }
@@ -202,8 +216,8 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     fn is_repaired_by_callee(&self, change: Event<'_>) -> bool {
         let is_later = |call: &&TimedCall<'_>| call.is_in_project && change.position.index < call.position.index;
         let is_module_value = self.releases.is_none()
-            && change.object.is_empty()
-            && self.formulas.iter().all(|formula| formula.event.object.is_empty());
+            && change.object.is_none()
+            && self.formulas.iter().all(|formula| formula.event.object.is_none());
         self.program.nodes[change.procedure].calls.iter().find(is_later).is_some_and(|call| {
             let evaluates_first = |&callee: &usize| {
                 let mut local_formulas =

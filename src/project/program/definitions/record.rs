@@ -5,25 +5,26 @@ use std::fmt;
 use std::ops::{Range, RangeInclusive};
 use std::path::{Path, PathBuf};
 
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::{StatementId, Tree};
 use serde::{Deserialize, Serialize};
 
 use super::position::ControlPosition;
-use super::variable::{Owner, Variable};
+use super::size::{KnownExtents, SizeOperand, SizeSum};
 use crate::program::effects::DummyEffect;
 use crate::program::scan::{CalleeId, CalleeName, PassedArgument};
 use crate::workspace::{Project, digest};
 
 #[derive(Default, Debug, Serialize, Deserialize)]
-pub(super) struct FileRecord {
-    pub procedures: Vec<Procedure>,
+pub(in crate::program) struct FileRecord {
+    pub(super) procedures: Vec<Procedure>,
     /// The changes, in the order of the [words](Subject::word) of their subjects, and then of their statements.
-    pub changes: Vec<Change>,
+    pub(super) changes: Vec<Change>,
     /// The callees in each configuration.
     pub callees: Vec<Vec<CalleeName>>,
     /// The names that may be called at any time, for example through a pointer.
     pub untimed_callees: Vec<String>,
-    pub overview: FileOverview,
+    pub(super) overview: FileOverview,
 }
 
 /// The part of a record from which a search decides whether it needs the rest. Most edits leave it unchanged.
@@ -54,8 +55,7 @@ impl FileRecord {
 /// A procedure or a main program in one configuration.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Procedure {
-    /// The name with those of its hosts: `module::procedure`.
-    pub path: String,
+    pub path: UnitPath,
     pub configuration: usize,
     pub is_main: bool,
     pub calls: Vec<(CalleeId, ControlPosition)>,
@@ -63,12 +63,6 @@ pub(super) struct Procedure {
     pub dummies: Option<Vec<DummyEffect>>,
     /// The statements that may give a dummy argument other bounds. Their subjects are the arguments' names.
     pub reshaped_dummies: Vec<Change>,
-}
-
-impl Procedure {
-    pub(super) fn name(&self) -> &str {
-        self.path.rsplit("::").next().unwrap_or_default()
-    }
 }
 
 /// A statement of a source file. It is displayed as `path:line`.
@@ -131,9 +125,9 @@ impl fmt::Display for Place {
 /// The variables that a statement may change.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) enum Subject {
-    Variable(Variable),
-    /// Any variable of this name, or any component if the name begins with `%`. The declaration was not found.
-    Named(String),
+    Variable(EntityId),
+    /// Any variable or any component of this name. The declaration was not found.
+    Named(EntityId),
     /// All components of the types of this name.
     Components(String),
     /// The members of the namelist groups of this name.
@@ -144,29 +138,33 @@ impl Subject {
     /// Returns the word under which the changes of the subject are found.
     pub(super) fn word(&self) -> &str {
         match self {
-            Subject::Variable(Variable { owner: Owner::Common { block, .. }, .. }) => block,
-            Subject::Variable(variable) => &variable.name,
-            Subject::Named(name) | Subject::Components(name) | Subject::Group(name) => name.trim_start_matches('%'),
+            Subject::Variable(variable) | Subject::Named(variable) => {
+                variable.common_block().unwrap_or(variable.name())
+            }
+            Subject::Components(name) | Subject::Group(name) => name,
         }
     }
 
-    /// Returns whether the subject may include a variable that is in these namelist groups.
-    pub(super) fn may_include(&self, variable: &Variable, groups: &[String]) -> bool {
-        match (self, &variable.owner) {
-            (Subject::Variable(Variable { owner: subject_owner @ Owner::Common { block, .. }, name }), other) => {
-                // Another declaration of the block may give the same storage any name.
-                matches!(other, Owner::Common { block: other, .. } if other == block)
-                    && (subject_owner != other || *name == variable.name)
+    /// Returns whether the subject may include a variable that has these names and is in these namelist groups.
+    pub(super) fn may_include(&self, variable: &EntityId, names: &[String], groups: &[String]) -> bool {
+        match self {
+            // Another declaration of the block may give the same storage any name.
+            Subject::Variable(member) if member.is_in_common() && member.owner() != variable.owner() => {
+                member.common_block() == variable.common_block()
             }
-            (Subject::Variable(subject), _) => subject == variable,
-            (Subject::Named(name), _) => {
-                self.word() == variable.name && name.starts_with('%') == variable.is_component()
+            Subject::Variable(subject) => subject == variable,
+            Subject::Named(part) => {
+                names.iter().any(|name| name == part.name()) && part.is_component() == variable.is_component()
             }
-            (Subject::Components(type_), owner) => matches!(owner, Owner::Type { name, .. } if name == type_),
-            (Subject::Group(group), _) => groups.contains(group),
+            Subject::Components(type_) => variable.is_component() && variable.owner_name() == type_,
+            Subject::Group(group) => groups.contains(group),
         }
     }
 }
+
+/// A hash of the object in the designator of a component: `g` in `g%nx`. A plain variable has none. Keys are
+/// comparable within one procedure.
+pub(crate) type ObjectKey = Option<u64>;
 
 /// A statement that may give a shared variable another value or other bounds.
 #[derive(Debug, Serialize, Deserialize)]
@@ -180,8 +178,11 @@ pub(super) struct Change {
     pub procedure: Option<usize>,
     pub position: ControlPosition,
     pub place: Place,
-    /// The text of a component's object: `g` for `g%nx`.
-    pub object: String,
+    pub object: ObjectKey,
+    /// The first statement that reads an operand, if that may be an earlier one, as `m = n` is for `allocate (x(m))`.
+    pub first_read: Option<ControlPosition>,
+    /// The indices of the assignments that provide an operand, as `f%n = n` provides `f%n` for `allocate (f%x(n))`.
+    pub stores: Vec<u32>,
     /// The subscripts of the changed elements in each dimension, where they are constant.
     pub elements: Vec<Option<RangeInclusive<i64>>>,
     /// The hash of the subscripts.
@@ -193,20 +194,29 @@ pub(super) struct Change {
 impl Change {
     /// Returns a change that may give its subject any value at any time.
     pub(super) fn untimed(subject: Subject, place: Place) -> Self {
-        let (argument, procedure, position, object, elements, subscripts, is_protected) = Default::default();
-        let (value, bounds) = (ValueChange::Unknown, BoundsChange::Kept);
         Change {
             subject,
-            value,
-            bounds,
-            argument,
-            procedure,
-            position,
+            value: ValueChange::Unknown,
+            bounds: BoundsChange::Kept,
+            argument: None,
+            procedure: None,
+            position: ControlPosition::default(),
             place,
-            object,
-            elements,
-            subscripts,
-            is_protected,
+            object: None,
+            first_read: None,
+            stores: Vec::new(),
+            elements: Vec::new(),
+            subscripts: 0,
+            is_protected: false,
+        }
+    }
+
+    /// Returns the formula of an assignment or of an initial value.
+    pub(super) fn formula(&self) -> Option<&Formula> {
+        match &self.value {
+            ValueChange::Initial(formula) => Some(formula),
+            ValueChange::Assigned(assignment) => Some(&assignment.formula),
+            ValueChange::Kept | ValueChange::Listed(_) | ValueChange::Unknown => None,
         }
     }
 
@@ -218,7 +228,7 @@ impl Change {
         self.elements.iter().all(Option::is_none)
     }
 
-    pub(super) fn is_about(&self, variable: &Variable) -> bool {
+    pub(super) fn is_about(&self, variable: &EntityId) -> bool {
         matches!(&self.subject, Subject::Variable(subject) if subject == variable)
     }
 }
@@ -227,8 +237,8 @@ impl Change {
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum ValueChange {
     Kept,
-    /// A declaration or a DATA statement gives the value with this hash.
-    Initial(u64),
+    /// A declaration or a DATA statement gives the value.
+    Initial(Box<Formula>),
     Assigned(Box<Assignment>),
     /// The statement puts the variable in a namelist group that other procedures may read.
     Listed(String),
@@ -242,8 +252,8 @@ pub(super) enum BoundsChange {
     /// The array is the object at this position in an ALLOCATE statement, and gets these lower and upper bounds.
     Allocated(usize, Vec<[Formula; 2]>),
     Released,
-    /// An assignment gives the array the extents that all these arrays have.
-    Like(Vec<Variable>),
+    /// An assignment gives the array the extents that all its array operands have. These are the known ones.
+    Like(Vec<KnownExtents>),
     /// The array is an argument of a call with these actual arguments, each with its keyword.
     Passed(Vec<(Option<String>, Formula)>),
     Unknown,
@@ -256,8 +266,6 @@ pub(super) struct Assignment {
     pub formula: Formula,
     /// The constant, if the value is one shared variable plus a constant.
     pub offset: Option<i64>,
-    /// The first statement that reads an operand, perhaps into a local variable.
-    pub first_read: ControlPosition,
     /// The first statement of the branch or loop that executes it once for all elements.
     pub block: Option<u32>,
     /// The number of loops over the elements, and the statements of the outermost.
@@ -270,11 +278,19 @@ pub(super) struct Formula {
     /// A hash of the text and of the entities that it names.
     pub hash: u64,
     /// Each reference to a shared variable, with the hash of its subscripts.
-    pub operands: Vec<(Variable, u64)>,
+    pub operands: Vec<(EntityId, u64)>,
     /// The names of the dummy arguments that a bound needs, and that their procedure does not change.
     pub dummies: Vec<String>,
     /// Whether nothing else is needed, apart from constants and intrinsic functions.
     pub is_closed: bool,
-    /// Whether there is any expression. A lower bound without one is 1.
-    pub is_written: bool,
+    /// The value as a sum of sizes, if the index is for [sums](super::Formulas::Sums) or the value is an omitted 1.
+    pub sum: Option<SizeSum>,
+}
+
+impl Formula {
+    /// Creates the formula that equals all others with the same sum.
+    pub(super) fn from_sum(sum: SizeSum) -> Self {
+        let operands = sum.atoms().filter_map(SizeOperand::shared_variable).map(|size| (size.clone(), 0)).collect();
+        Formula { hash: digest(&sum) as u64, operands, dummies: Vec::new(), is_closed: true, sum: Some(sum) }
+    }
 }

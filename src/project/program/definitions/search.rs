@@ -5,19 +5,20 @@ use std::ops::Deref;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use camfort_source::dependencies::{record_overview, untraced};
+use camfort_semantics::identity::{EntityId, Owner, UnitPath};
 use camfort_syntax::intrinsics::library_procedure;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::files::{File, Files};
 use super::order::{CallOrder, Event, TimedCall};
 use super::position::ControlPosition;
-use super::record::{Change, FileOverview, FileRecord, Procedure, Subject, ValueChange};
-use super::variable::{Owner, Variable};
+use super::record::{Change, FileRecord, Procedure, Subject, ValueChange};
+use super::variable::group_name;
 use super::{Definitions, Obstacle};
 use crate::program::effects::{DummyEffect, receiving_dummies};
 use crate::program::scan::{CalleeForm, CalleeName, PassedArgument, library_may_change};
 use crate::workspace::Project;
-use crate::workspace::mentions::{Mention, Text};
+use crate::workspace::mentions::Mention;
 
 /// The maximum number of procedures whose order is examined for one variable.
 const MAX_PROCEDURES: usize = 500;
@@ -45,14 +46,22 @@ impl Found {
         Some(Node { file: Arc::clone(&self.file), index: self.procedure? })
     }
 
+    /// Returns the callee to which the change passes its variable.
+    pub(super) fn callee(&self, argument: &PassedArgument) -> &CalleeName {
+        &self.file.callees[self.place.configuration][argument.callee.index()]
+    }
+
     /// Returns the obstacle that this change is, for a reason.
     pub(super) fn obstacle(&self, reason: String) -> Option<Arc<Obstacle>> {
         Some(Arc::new(Obstacle { reason, place: self.place.clone() }))
     }
 }
 
+/// The address of a record, with the position of one of its procedures.
+type NodeKey = (*const FileRecord, usize);
+
 /// A procedure, with the record of its file.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(super) struct Node {
     pub file: Arc<FileRecord>,
     index: usize,
@@ -67,7 +76,7 @@ impl Deref for Node {
 }
 
 impl Node {
-    fn key(&self) -> (*const FileRecord, usize) {
+    fn key(&self) -> NodeKey {
         (Arc::as_ptr(&self.file), self.index)
     }
 
@@ -81,123 +90,80 @@ impl Node {
     }
 }
 
-fn may_be_in_project(callee: &CalleeName) -> bool {
+pub(super) fn may_be_in_project(callee: &CalleeName) -> bool {
     callee.form != CalleeForm::ArrayOrFunction && library_procedure(&callee.name).is_none()
-}
-
-/// A record of which only the overview may be read.
-struct Overview(Arc<FileRecord>);
-
-impl Deref for Overview {
-    type Target = FileOverview;
-
-    fn deref(&self) -> &FileOverview {
-        &self.0.overview
-    }
 }
 
 /// A lookup in an index.
 #[derive(Clone, Copy)]
 pub(super) struct Search<'s> {
     pub index: &'s Definitions,
-    pub project: &'s Project,
+    pub files: Files<'s>,
     /// The module in which the lookup starts, and the file that tells it from others with the same name.
-    pub home: Option<(&'s str, &'s Path)>,
+    pub home: Option<(&'s UnitPath, &'s Path)>,
 }
 
 /// A variable, with the file of the [home](Search::home) of its lookup.
-pub(super) type VariableKey = (Variable, Option<PathBuf>);
+pub(super) type VariableKey = (EntityId, Option<PathBuf>);
 
 impl<'s> Search<'s> {
     pub(super) fn new(index: &'s Definitions, project: &'s Project) -> Self {
-        Search { index, project, home: None }
+        Search { index, files: Files::Project(project, &index.files), home: None }
     }
 
-    pub(super) fn key(self, variable: &Variable) -> VariableKey {
+    pub(super) fn key(self, variable: &EntityId) -> VariableKey {
         (variable.clone(), self.home.map(|(_, file)| file.to_path_buf()))
     }
 
     /// Returns whether a change is in another module than the home, but one with the same name.
-    fn is_in_twin(self, variable: &Variable, change: &Change) -> bool {
-        let is_elsewhere = |(module, file): (&str, &Path)| variable.is_in_module(module) && change.place.file != file;
+    fn is_in_namesake(self, variable: &EntityId, change: &Change) -> bool {
+        let is_elsewhere =
+            |(module, file): (&UnitPath, &Path)| variable.unit() == Some(module) && change.place.file != file;
         change.is_protected && self.home.is_some_and(is_elsewhere)
     }
 
-    pub(super) fn has_main_program(self) -> bool {
-        self.project.words().sources("program", Mention::First).next().is_some()
-    }
-
-    fn record(self, path: &Path) -> Option<Arc<FileRecord>> {
-        self.index.files.get_or_compute(path, |path| {
-            tracing::debug!("looking for definitions in {}", path.display());
-            FileRecord::read(self.project, path)
-        })
-    }
-
-    /// Returns the overview of a file. The current computation does not come to depend on the rest of the file.
-    fn overview(self, path: &Path) -> Option<Overview> {
-        record_overview(path);
-        untraced(|| self.record(path)).map(Overview)
-    }
-
-    /// Returns the source files that mention a word. Those that only include a file with declarations of the word are
-    /// left out, unless `matters` accepts that file.
-    fn paths(self, word: &str, mention: Mention, matters: &dyn Fn(&Path) -> bool) -> Vec<&'s Path> {
-        let only_declares = |header: &Text| {
-            let mut files = header.includers.iter().take(3).filter_map(|path| self.overview(path));
-            files.find_map(|file| file.headers.iter().find(|(path, _)| *path == header.path).map(|entry| entry.1))
-        };
-        let mut paths = Vec::new();
-        for text in self.project.words().texts(word, mention) {
-            if text.includers.is_empty() {
-                paths.push(&*text.path);
-            } else if matters(&text.path) || only_declares(text) != Some(true) {
-                paths.extend(text.includers.iter().map(|path| &**path));
-            }
-        }
-        paths
-    }
-
     /// Returns the changes of a variable in the files that mention it in one way. It follows new names and namelists.
-    pub(super) fn changes(self, variable: &Variable, mention: Mention) -> impl Iterator<Item = Found> {
-        let is_other_layout = |header: &Path| match &variable.owner {
-            Owner::Common { layout, .. } => header.file_name().is_some_and(|file_name| file_name != &**layout),
-            _ => false,
+    pub(super) fn changes(self, variable: &EntityId, mention: Mention) -> impl Iterator<Item = Found> {
+        let is_other_variant = |header: &Path| {
+            let Owner::Common(block) = variable.owner() else { return false };
+            header.file_name().zip(block.variant.as_ref()).is_some_and(|(name, variant)| name != variant.as_str())
         };
-        let mut paths = VecDeque::from(self.paths(&variable.word(), mention, &|_| false));
-        if let Some(group) = variable.group()
+        let mut pending =
+            VecDeque::from(self.files.with_part(variable.name(), variable.is_component(), mention, &|_| false));
+        if let Some(group) = group_name(variable)
             && mention != Mention::Assigned
         {
-            paths.extend(self.paths(group, Mention::Any, &is_other_layout));
+            pending.extend(self.files.with_part(group, false, Mention::Any, &is_other_variant));
         }
-        let (mut names, mut groups, mut seen) = (vec![variable.name.clone()], Vec::new(), FxHashSet::default());
+        let (mut names, mut groups, mut seen) = (vec![variable.name().to_owned()], Vec::new(), FxHashSet::default());
         let in_next_file = move || {
-            let path = paths.pop_front()?;
-            let Some(overview) = self.overview(path) else { return Some(Vec::new()) };
+            let next = pending.pop_front()?;
+            let Some(overview) = next.overview() else { return Some(Vec::new()) };
             for (alias, name) in &overview.aliases {
-                if variable.group().is_none() && names.contains(name) && !names.contains(alias) {
-                    paths.extend(self.paths(alias, mention, &|_| false));
+                if variable.unit().is_some() && names.contains(name) && !names.contains(alias) {
+                    pending.extend(self.files.with_word(alias, mention));
                     names.push(alias.clone());
                 }
             }
-            let mut words = Vec::from_iter(variable.group().into_iter().chain([variable.name()]).map(str::to_owned));
-            words.extend(groups.iter().cloned());
-            words.retain(|word| overview.changed_words.contains(word) && seen.insert((path, word.clone())));
+            let mut words =
+                Vec::from_iter(group_name(variable).into_iter().chain([variable.name()]).map(str::to_owned));
+            words.extend(names[1..].iter().chain(&groups).cloned());
+            words.retain(|word| overview.changed_words.contains(word) && seen.insert((overview.key(), word.clone())));
             // Most files only read the variable. An edit of such a file must not invalidate the result.
             if words.is_empty() {
                 return Some(Vec::new());
             }
-            let file = self.record(path)?;
+            let file = next.record()?;
             let mut found = Vec::new();
             for index in words.iter().flat_map(|word| file.changes_of(word)) {
                 let change = &file.changes[index];
-                if !change.subject.may_include(variable, &groups) || self.is_in_twin(variable, change) {
+                if !change.subject.may_include(variable, &names, &groups) || self.is_in_namesake(variable, change) {
                     continue;
                 }
                 if let ValueChange::Listed(group) = &change.value
                     && !groups.contains(group)
                 {
-                    paths.extend(self.paths(group, Mention::Any, &|_| false));
+                    pending.extend(self.files.with_word(group, Mention::Any));
                     groups.push(group.clone());
                 }
                 found.push(Found { file: Arc::clone(&file), index, conditional_position: None });
@@ -214,7 +180,9 @@ impl<'s> Search<'s> {
             (_, None) => true,
             // The components that a callee of the project changes are seen there.
             (_, Some(argument)) if matches!(change.subject, Subject::Components(_)) => {
-                self.callees(&change.file.callees[change.place.configuration][argument.callee.index()]).is_none()
+                let callee = change.callee(argument);
+                self.callees(callee).is_none()
+                    && library_may_change(&callee.name, argument.position, argument.keyword.is_some())
             }
             (_, Some(argument)) => {
                 self.may_change(&change.file, change.place.configuration, argument, &mut FxHashSet::default())
@@ -230,7 +198,7 @@ impl<'s> Search<'s> {
         file: &FileRecord,
         configuration: usize,
         argument: &PassedArgument,
-        visited: &mut FxHashSet<(String, usize, String)>,
+        visited: &mut FxHashSet<(NodeKey, String)>,
     ) -> bool {
         let callee = &file.callees[configuration][argument.callee.index()];
         let Some(procedures) = self.callees(callee) else {
@@ -246,7 +214,7 @@ impl<'s> Search<'s> {
                 if dummy.is_changed {
                     return true;
                 }
-                let is_new = visited.insert((procedure.path.clone(), procedure.configuration, dummy.name.clone()));
+                let is_new = visited.insert((procedure.key(), dummy.name.clone()));
                 let is_changed = |passed| self.may_change(&procedure.file, procedure.configuration, passed, visited);
                 if is_new && dummy.passed_as.iter().any(is_changed) {
                     return true;
@@ -266,56 +234,85 @@ impl<'s> Search<'s> {
     }
 
     /// Returns the versions of the procedure with a path, if the project has any.
-    pub(super) fn procedures(self, path: &str) -> Option<Vec<Node>> {
-        let mut nodes = self.named(path.rsplit("::").next()?);
-        nodes.retain(|node| node.path == path);
+    pub(super) fn procedures(self, path: &UnitPath) -> Option<Vec<Node>> {
+        let mut nodes = self.named(path.name());
+        nodes.retain(|node| node.path == *path);
         (!nodes.is_empty()).then_some(nodes)
     }
 
     fn named(self, name: &str) -> Vec<Node> {
-        let mut paths = self.paths(name, Mention::Defined, &|_| false);
-        paths.sort_unstable();
-        paths.dedup();
-        let nodes = |file: Arc<FileRecord>| {
-            (0..file.procedures.len()).map(move |index| Node { file: Arc::clone(&file), index })
-        };
-        paths
-            .into_iter()
-            .filter_map(|path| self.record(path))
-            .flat_map(nodes)
-            .filter(|node| node.name() == name)
-            .collect()
+        let files = self.files.with_word(name, Mention::Defined);
+        files.into_iter().filter_map(File::record).flat_map(nodes).filter(|node| node.path.name() == name).collect()
     }
 
     /// Returns some procedures, which come first, with all their callers, unless there are too many.
     pub(super) fn callers(self, procedures: impl Iterator<Item = Node>) -> Option<Callers> {
         let mut callers = Callers::default();
         procedures.for_each(|node| _ = callers.add(node));
-        let mentioning =
-            |name: &str| [name, &format!("%{name}")].map(|word| self.paths(word, Mention::Any, &|_| false)).concat();
         let mut next = 0;
         while let Some(callee) = callers.nodes.get(next).cloned() {
             if callers.nodes.len() > MAX_PROCEDURES {
                 return None;
             }
-            let (mut names, mut files) = (vec![callee.name().to_owned()], Vec::<Arc<FileRecord>>::new());
-            let mut paths = if callee.is_main { Vec::new() } else { mentioning(&names[0]) };
-            while let Some(path) = paths.pop() {
-                let Some(file) = self.record(path) else { continue };
-                // An alias may stand for another one.
-                while let Some((alias, _)) =
-                    file.overview.aliases.iter().find(|(alias, name)| names.contains(name) && !names.contains(alias))
-                {
-                    paths.extend(mentioning(alias));
-                    names.push(alias.clone());
+            if !callee.is_main {
+                let calls = self.index.calls.get_or_trace(&callee.path, || Arc::new(self.calls_of(&callee.path)));
+                for (caller, call) in &calls.sites {
+                    let caller = callers.add(caller.clone());
+                    callers.callees.entry((caller, *call)).or_default().push(next);
                 }
-                files.extend((!files.iter().any(|known| Arc::ptr_eq(known, &file))).then_some(file));
+                callers.untimed.extend(calls.is_untimed.then_some(next));
             }
-            files.iter().for_each(|file| callers.add_calls(file, next, &names));
             next += 1;
         }
         Some(callers)
     }
+
+    /// Finds the calls that may invoke a procedure, under any of its names.
+    fn calls_of(self, path: &UnitPath) -> Calls {
+        let mentioning = |name: &str| {
+            [false, true].map(|is_binding| self.files.with_part(name, is_binding, Mention::Any, &|_| false)).concat()
+        };
+        let (mut names, mut files) = (vec![path.name().to_owned()], Vec::<Arc<FileRecord>>::new());
+        let mut pending = mentioning(path.name());
+        while let Some(file) = pending.pop() {
+            let Some(file) = file.record() else { continue };
+            // An alias may stand for another one.
+            while let Some((alias, _)) =
+                file.overview.aliases.iter().find(|(alias, name)| names.contains(name) && !names.contains(alias))
+            {
+                pending.extend(mentioning(alias));
+                names.push(alias.clone());
+            }
+            files.extend((!files.iter().any(|known| Arc::ptr_eq(known, &file))).then_some(file));
+        }
+
+        let is_untimed =
+            files.iter().any(|file| names.iter().any(|name| file.untimed_callees.binary_search(name).is_ok()));
+        let mut sites = Vec::new();
+        for caller in files.into_iter().flat_map(nodes) {
+            for (call, (id, _)) in caller.calls.iter().enumerate() {
+                let CalleeName { name, resolved, .. } = &caller.file.callees[caller.configuration][id.index()];
+                if resolved.contains(path) || resolved.is_empty() && names.contains(name) {
+                    sites.push((caller.clone(), call));
+                }
+            }
+        }
+        Calls { sites, is_untimed }
+    }
+}
+
+/// Returns the procedures of a file.
+fn nodes(file: Arc<FileRecord>) -> impl Iterator<Item = Node> {
+    (0..file.procedures.len()).map(move |index| Node { file: Arc::clone(&file), index })
+}
+
+/// The calls that may invoke one procedure.
+#[derive(Debug)]
+pub(super) struct Calls {
+    /// Each caller, with the position of the call among its calls.
+    sites: Vec<(Node, usize)>,
+    /// Whether the procedure may also be called at any time.
+    is_untimed: bool,
 }
 
 /// Returns the dummy arguments of a procedure that may receive an actual argument.
@@ -333,7 +330,7 @@ pub(super) fn dummies_for<'p>(
 #[derive(Default)]
 pub(super) struct Callers {
     pub nodes: Vec<Node>,
-    numbers: FxHashMap<(*const FileRecord, usize), usize>,
+    numbers: FxHashMap<NodeKey, usize>,
     /// The procedures that each call may invoke, by its caller and its position there.
     callees: FxHashMap<(usize, usize), Vec<usize>>,
     untimed: Vec<usize>,
@@ -347,27 +344,9 @@ impl Callers {
         })
     }
 
-    /// Adds the calls in a file of a procedure that has these names.
-    fn add_calls(&mut self, file: &Arc<FileRecord>, callee: usize, names: &[String]) {
-        let path = self.nodes[callee].path.clone();
-        self.untimed
-            .extend(names.iter().any(|name| file.untimed_callees.binary_search(name).is_ok()).then_some(callee));
-        for (index, procedure) in file.procedures.iter().enumerate() {
-            for (call, (id, _)) in procedure.calls.iter().enumerate() {
-                let CalleeName { name, resolved, .. } = &file.callees[procedure.configuration][id.index()];
-                if resolved.contains(&path) || resolved.is_empty() && names.contains(name) {
-                    let caller = self.add(Node { file: Arc::clone(file), index });
-                    self.callees.entry((caller, call)).or_default().push(callee);
-                }
-            }
-        }
-    }
-
     /// Returns whether one of these procedures is the one with a path or lies inside it, or may run at any time.
-    pub(super) fn may_run_within(&self, path: &str) -> bool {
-        let is_inside =
-            |node: &Node| node.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with("::"));
-        !self.untimed.is_empty() || self.nodes.iter().any(is_inside)
+    pub(super) fn may_run_within(&self, path: &UnitPath) -> bool {
+        !self.untimed.is_empty() || self.nodes.iter().any(|node| path.encloses(&node.path))
     }
 
     /// Returns the order of the calls between these procedures.
@@ -378,7 +357,7 @@ impl Callers {
                 callees: self.callees.get(&(caller, call)).map_or(&[], Vec::as_slice),
                 is_in_project: may_be_in_project(&node.file.callees[node.configuration][id.index()]),
             });
-            (&*node.path, node.is_main, calls.collect())
+            (&node.path, node.is_main, calls.collect())
         });
         CallOrder::new(procedures, self.untimed.clone())
     }
@@ -387,6 +366,6 @@ impl Callers {
     pub(super) fn event<'f>(&self, change: &'f Found) -> Option<Event<'f>> {
         let procedure = *self.numbers.get(&change.node()?.key())?;
         let position = change.conditional_position.as_ref().unwrap_or(&change.position);
-        Some(Event { procedure, position, object: &change.object })
+        Some(Event { procedure, position, object: change.object })
     }
 }

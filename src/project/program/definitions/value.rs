@@ -1,15 +1,17 @@
 //! Derives the relation for the value of a variable from all its changes.
 
-use std::path::Path;
+use camfort_semantics::identity::{EntityId, UnitPath};
+
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
 use super::order::{CallOrder, FormulaSite, FormulaSites};
-use super::record::{Assignment, BoundsChange, Formula, Place, ValueChange};
+use super::record::{Assignment, BoundsChange, Place, ValueChange};
 use super::search::{Callers, Found, Search};
-use super::variable::Variable;
-use super::{Answer, Formulas, Refusal};
+use super::size::SizeSum;
+use super::{Answer, Elements, Formulas, Refusal};
 use crate::workspace::mentions::Mention;
 
 /// The statements that give a variable, or one of its elements, the value that it has after set-up.
@@ -39,8 +41,15 @@ pub enum RelationKind {
 }
 
 impl Relation {
+    /// Returns the sum that the variable equals whenever it is defined, if the index is for [sums](Formulas::Sums).
+    pub(super) fn as_sum(&self) -> Option<&SizeSum> {
+        let first = self.assignments.first()?;
+        let is_uniform = self.replaced.is_none() && self.assignments.iter().all(|other| hash(other) == hash(first));
+        if is_uniform { first.formula()?.sum.as_ref() } else { None }
+    }
+
     /// Returns `n` and -1 for `nm1 = n - 1`, if the value of a scalar is a shared integer plus a constant.
-    pub fn as_shift(&self) -> Option<(&Variable, i64)> {
+    pub fn as_shift(&self) -> Option<(&EntityId, i64)> {
         let Assignment { formula, offset, .. } = assignment(self.assignments.first()?)?;
         match (&self.sequences.first()?[..], &formula.operands[..]) {
             ([_], [(operand, _)]) => Some((operand, (*offset)?)),
@@ -55,26 +64,26 @@ fn assignment(change: &Found) -> Option<&Assignment> {
 
 /// Returns the hash of the value that an assignment or a declaration gives.
 fn hash(change: &Found) -> Option<u64> {
-    if let ValueChange::Initial(hash) = change.value { Some(hash) } else { Some(assignment(change)?.formula.hash) }
+    Some(change.formula()?.hash)
 }
 
 impl Search<'_> {
     /// Returns the initial values of a variable and the statements that may change it, unless one of them rules out a
     /// relation for every element.
-    pub(super) fn history(self, variable: &Variable) -> Result<Vec<Found>, Refusal> {
+    pub(super) fn history(self, variable: &EntityId) -> Answer<Vec<Found>> {
+        self.index.histories.get_or_trace(&self.key(variable), || self.find_history(variable).map(Arc::new))
+    }
+
+    fn find_history(self, variable: &EntityId) -> Result<Vec<Found>, Refusal> {
         // The few files that assign the variable usually show that it has no relation.
         let assigned = self.changes_until_obstacle(variable, Mention::Assigned)?;
-        let words = self.project.words();
-        let has_data = |path: &Path| words.texts("data", Mention::First).any(|text| text.path == path);
-        let may_have_data =
-            || !variable.is_component() && words.texts(&variable.name, Mention::Any).any(|text| has_data(&text.path));
-        if assigned.is_empty() && !may_have_data() {
+        if assigned.is_empty() && (variable.is_component() || !self.files.may_have_data(variable.name())) {
             return Err(None);
         }
         self.changes_until_obstacle(variable, Mention::Any)
     }
 
-    fn changes_until_obstacle(self, variable: &Variable, mention: Mention) -> Result<Vec<Found>, Refusal> {
+    fn changes_until_obstacle(self, variable: &EntityId, mention: Mention) -> Result<Vec<Found>, Refusal> {
         let mut changes: Vec<Found> = Vec::new();
         for change in self.changes(variable, mention) {
             if hash(&change).is_none() && !self.changes_value(&change) {
@@ -95,13 +104,23 @@ impl Search<'_> {
         Ok(changes)
     }
 
-    fn is_definition(self, variable: &Variable, change: &Found) -> bool {
+    fn is_definition(self, variable: &EntityId, change: &Found) -> bool {
         let is_usable = |assigned: &Assignment| assigned.formula.is_closed || self.index.formulas == Formulas::Any;
         change.is_about(variable) && hash(change).is_some() && assignment(change).is_none_or(is_usable)
     }
 
+    /// Returns the relation for an element of a variable, with the key of the elements that share it.
+    pub(super) fn value(self, variable: &EntityId, element: &[i64]) -> Result<(Elements, Arc<Relation>), Refusal> {
+        let history = self.history(variable)?;
+        let relevant = Vec::from_iter((0..history.len()).filter(|&index| history[index].may_concern(element)));
+        let key = (self.key(variable), relevant);
+        let changes = || Vec::from_iter(key.1.iter().map(|&index| history[index].clone()));
+        let relation = self.index.values.get_or_trace(&key, || self.relation(variable, &changes()))?;
+        Ok((key, relation))
+    }
+
     /// Returns the relation for an element that has these initial values and changes.
-    pub(super) fn relation(self, variable: &Variable, changes: &[Found]) -> Answer<Relation> {
+    fn relation(self, variable: &EntityId, changes: &[Found]) -> Answer<Relation> {
         if let Some(other) = changes.iter().find(|change| !self.is_definition(variable, change)) {
             let has_definition = changes.iter().any(|change| self.is_definition(variable, change));
             return Err(if has_definition { other.obstacle(changed_elsewhere(variable)) } else { None });
@@ -121,7 +140,7 @@ impl Search<'_> {
         let differs = |initial: &&&Found| sequences[0].iter().any(|change| hash(change) != hash(initial));
         let initial = if kind == RelationKind::Initial { None } else { initial_values.iter().find(differs) };
         // In a library, a constant that replaces another may be a change of state, such as `is_first = .false.`.
-        let is_set_up = || !variable.is_component() && (kind == RelationKind::Formula || self.has_main_program());
+        let is_set_up = || !variable.is_component() && (kind == RelationKind::Formula || self.files.has_main_program());
         if let Some(initial) = initial
             && !(is_set_up() && self.is_always_executed(&assignments))
         {
@@ -130,7 +149,9 @@ impl Search<'_> {
         let replaced = initial.map(|&initial| initial.clone());
         for (step, formula) in formulas().enumerate() {
             let copies = Vec::from_iter(sequences.iter().map(|sequence| sequence[step]));
-            self.check_operands(variable, formula, &copies, None)?;
+            for operand in BTreeSet::from_iter(formula.operands.iter().map(|(operand, _)| operand)) {
+                self.check_operand(variable, operand, &copies, None)?;
+            }
         }
         let step = |change: &&Found| (change.place.clone(), assignment(change).map_or(0, |assigned| assigned.loops.0));
         let is_protected = changes.iter().all(|change| change.is_protected);
@@ -143,10 +164,10 @@ impl Search<'_> {
     /// assignments replace. The users of a library are taken to call its set-up routines first.
     pub(super) fn check_reader(
         self,
-        variable: &Variable,
+        variable: &EntityId,
         assignments: &[Found],
         initial: &Found,
-        reader: &str,
+        reader: &UnitPath,
     ) -> Result<(), Refusal> {
         let is_set_up = || {
             let readers = self.procedures(reader)?;
@@ -159,59 +180,73 @@ impl Search<'_> {
     }
 
     /// Checks that no main program can be seen to call a procedure, given by its path, before all of some assignments.
-    pub(super) fn check_order(self, variable: &Variable, assignments: &[Found], reader: &str) -> Result<(), Refusal> {
+    pub(super) fn check_order(
+        self,
+        variable: &EntityId,
+        assignments: &[Found],
+        reader: &UnitPath,
+    ) -> Result<(), Refusal> {
         let (Some(first), Some(readers)) = (assignments.first(), self.procedures(reader)) else { return Ok(()) };
         let procedures = readers.iter().cloned().chain(assignments.iter().filter_map(Found::node));
         let Some(callers) = self.callers(procedures) else { return Ok(()) };
         let order = callers.order();
         let sites = FormulaSites::new(&order, formula_sites(&callers, &Vec::from_iter(assignments)), None);
         if (0..readers.len()).any(|reader| sites.follow(reader)) {
-            return Err(first.obstacle(format!("'{reader}' is called before '{}' is set", variable.name)));
+            return Err(first.obstacle(format!("'{reader}' is called before '{}' is set", variable.name())));
         }
         Ok(())
     }
 
-    /// Checks that no operand of a formula can change without one of its copies being evaluated again. `releases` are
-    /// the statements that deallocate the array, if the formula is a bound.
-    pub(super) fn check_operands(
+    /// Checks that an operand of a formula cannot change without one of its copies being evaluated again. `releases`
+    /// are the statements that deallocate the array, if the formula is a bound.
+    pub(super) fn check_operand(
         self,
-        variable: &Variable,
-        formula: &Formula,
+        variable: &EntityId,
+        operand: &EntityId,
         copies: &[&Found],
         releases: Option<&[&Found]>,
     ) -> Result<(), Refusal> {
-        let mut operands = Vec::from_iter(formula.operands.iter().map(|(operand, _)| operand));
-        operands.sort_unstable();
-        operands.dedup();
-        for operand in operands {
-            let reason = || format!("'{}' may change after '{}' is computed from it", operand.name, variable.name);
-            let changes =
-                Vec::from_iter(self.changes(operand, Mention::Any).filter(|change| self.changes_operand(change)));
-            let Some(first) = changes.first() else { continue };
-            let all = copies.iter().chain(releases.unwrap_or_default()).copied().chain(&changes);
-            let callers = self.callers(all.filter_map(Found::node)).ok_or_else(|| first.obstacle(reason()))?;
-            let order = callers.order();
-            for change in &changes {
-                let related_releases =
-                    releases.map(|releases| releases.iter().filter(|release| is_released_with(release, change)));
-                let releases =
-                    related_releases.map(|releases| releases.filter_map(|release| callers.event(release)).collect());
-                let sites = FormulaSites::new(&order, formula_sites(&callers, copies), releases);
-                let is_harmless = copies.iter().all(|copy| keeps_step_with(change, operand, copy))
-                    && callers.event(change).is_some_and(|event| sites.hold_after(event));
-                if !is_harmless {
-                    return Err(change.obstacle(reason()));
-                }
+        let reason = || format!("'{}' may change after '{}' is computed from it", operand.name(), variable.name());
+        let changes = self.operand_changes(operand);
+        let Some(first) = changes.first() else { return Ok(()) };
+        let all = copies.iter().chain(releases.unwrap_or_default()).copied().chain(changes.iter());
+        let callers = self.callers(all.filter_map(Found::node)).ok_or_else(|| first.obstacle(reason()))?;
+        let order = callers.order();
+        for change in changes.iter() {
+            let related_releases =
+                releases.map(|releases| releases.iter().filter(|release| is_released_with(release, change)));
+            let releases =
+                related_releases.map(|releases| releases.filter_map(|release| callers.event(release)).collect());
+            let sites = FormulaSites::new(&order, formula_sites(&callers, copies), releases);
+            let is_harmless = copies.iter().all(|copy| keeps_step_with(change, operand, copy))
+                && callers.event(change).is_some_and(|event| sites.hold_after(event));
+            if !is_harmless {
+                return Err(change.obstacle(reason()));
             }
         }
         Ok(())
     }
 
-    /// Returns whether a statement may give an operand another value or other bounds.
-    fn changes_operand(self, change: &Found) -> bool {
-        // The statements that read a namelist group are among the changes.
-        !matches!(change.value, ValueChange::Listed(_)) && self.changes_value(change)
-            || matches!(change.bounds, BoundsChange::Allocated(..) | BoundsChange::Unknown)
+    /// Returns the statements that may give an operand another value or other bounds.
+    pub(super) fn operand_changes(self, operand: &EntityId) -> Arc<[Found]> {
+        let is_change = |change: &Found| {
+            // The statements that read a namelist group are among the changes.
+            !matches!(change.value, ValueChange::Listed(_)) && self.changes_value(change)
+                || matches!(change.bounds, BoundsChange::Allocated(..) | BoundsChange::Unknown)
+        };
+        let find = || self.changes(operand, Mention::Any).filter(is_change).collect();
+        self.index.operand_changes.get_or_trace(&self.key(operand), find)
+    }
+
+    /// Returns whether none of some `releases` of an array can be executed before a statement.
+    pub(super) fn precedes_releases(self, statement: &Found, releases: &[&Found]) -> bool {
+        let procedures = releases.iter().chain([&statement]).map(|change| change.node()).collect::<Option<Vec<_>>>();
+        let Some(callers) = procedures.and_then(|procedures| self.callers(procedures.into_iter())) else {
+            return false;
+        };
+        let order = callers.order();
+        let releases = FormulaSites::new(&order, formula_sites(&callers, releases), None);
+        callers.event(statement).is_some_and(|event| releases.come_after(event))
     }
 
     /// Returns whether every run of the program executes one of some assignments. Without a main program, a procedure
@@ -220,7 +255,7 @@ impl Search<'_> {
         let Some(callers) = self.callers(assignments.iter().filter_map(|change| change.node())) else { return false };
         let events = assignments.iter().filter_map(|change| callers.event(change));
         let owners = events.filter(|event| event.position.is_unconditional()).map(|event| event.procedure);
-        let is_library = !self.has_main_program();
+        let is_library = !self.files.has_main_program();
         is_always_reached(&callers, &callers.order(), owners.collect(), is_library, &mut Vec::new())
     }
 }
@@ -253,8 +288,8 @@ fn is_always_reached(
     })
 }
 
-fn still_initial(variable: &Variable) -> String {
-    format!("'{}' may still have its initial value", variable.name)
+fn still_initial(variable: &EntityId) -> String {
+    format!("'{}' may still have its initial value", variable.name())
 }
 
 /// Returns whether a statement may release an array for good whenever a change of one of its bounds is executed.
@@ -269,21 +304,21 @@ fn has_call_between(start: &Found, end: &Found) -> bool {
     start.node().is_some_and(|node| node.project_calls().any(|call| is_between(call.index)))
 }
 
-fn changed_elsewhere(variable: &Variable) -> String {
-    format!("'{}' may also get another value", variable.name)
+fn changed_elsewhere(variable: &EntityId) -> String {
+    format!("'{}' may also get another value", variable.name())
 }
 
 fn formula_sites<'f>(callers: &Callers, copies: &[&'f Found]) -> Vec<FormulaSite<'f>> {
     let site = |&copy: &&'f Found| {
-        let first_read = assignment(copy).map_or(&copy.position, |assigned| &assigned.first_read);
-        Some(FormulaSite { event: callers.event(copy)?, first_read, stores: &[] })
+        let first_read = copy.first_read.as_ref().unwrap_or(&copy.position);
+        Some(FormulaSite { event: callers.event(copy)?, first_read, stores: &copy.stores })
     };
     copies.iter().filter_map(site).collect()
 }
 
 /// Returns whether a change of an operand, if it is in the loops of a definition, concerns only the element that the
 /// same iteration goes on to read.
-fn keeps_step_with(change: &Found, operand: &Variable, definition: &Found) -> bool {
+fn keeps_step_with(change: &Found, operand: &EntityId, definition: &Found) -> bool {
     let Some(Assignment { formula, loops: (_, statements), .. }) = assignment(definition) else { return true };
     let is_inside = Arc::ptr_eq(&change.file, &definition.file)
         && change.procedure == definition.procedure
@@ -297,7 +332,7 @@ fn keeps_step_with(change: &Found, operand: &Variable, definition: &Found) -> bo
 }
 
 /// Divides definitions into the sequences that are executed together, and checks that these agree.
-fn agreeing_sequences<'f>(variable: &Variable, definitions: &[&'f Found]) -> Result<Vec<Vec<&'f Found>>, Refusal> {
+fn agreeing_sequences<'f>(variable: &EntityId, definitions: &[&'f Found]) -> Result<Vec<Vec<&'f Found>>, Refusal> {
     let key = |change: &Found| {
         (
             Arc::as_ptr(&change.file),

@@ -103,22 +103,6 @@ impl DummyEffects {
         self.any_dummy(argument, &is_changed, &|name| argument.is_changed_by_library(name))
     }
 
-    /// Returns whether a call may change the bounds of an array that the project allocates. A callee without source,
-    /// as in `call put_field(u)`, is assumed not to allocate it again.
-    pub(crate) fn may_reshape(&self, argument: LinkedArgument<'_>) -> bool {
-        self.any_dummy(argument, &|_, dummy| dummy.is_reshaped, &|_| false)
-    }
-
-    /// Returns whether a call may give storage to an array that has none.
-    pub(crate) fn may_allocate(&self, argument: LinkedArgument<'_>) -> bool {
-        self.any_dummy(argument, &|_, dummy| dummy.is_reshaped, &|name| library_procedure(name).is_none())
-    }
-
-    /// Returns whether a procedure outside the project may change the components of a structure argument.
-    pub(crate) fn may_overwrite(&self, argument: LinkedArgument<'_>) -> bool {
-        self.any_dummy(argument, &|_, _| false, &|name| argument.is_changed_by_library(name))
-    }
-
     /// Returns whether `predicate` holds for any dummy argument that may receive the actual argument, or `test_missing`
     /// holds for any callee outside the project. Both tests receive the callee's name.
     fn any_dummy(

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use camfort_semantics::flow::ImplicitEffect;
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{ExpressionContext, Resolved, Storage, SymbolId, SymbolKind};
 use camfort_semantics::procedures::namelist_symbols;
 use camfort_source::limits;
@@ -56,8 +57,8 @@ impl EffectSummary {
 pub struct CodeEffects {
     graph: FileGraph,
     procedures: Vec<DirectEffects>,
-    /// The qualified names of the procedures that the statements call or pass on.
-    callees: Vec<String>,
+    /// The procedures that the statements call or pass on.
+    callees: Vec<UnitPath>,
     /// The effects that do not depend on the callees.
     own: EffectSummary,
     /// The mentioned variables that outlive a call and may have other names: pointers, targets, and structures whose
@@ -106,7 +107,7 @@ impl CodeEffects {
                 self.callees.extend_from_slice(&callee.resolved);
             } else if callee.kind != CalleeKind::Data {
                 // A procedure that a missing module may declare is taken to be the external one of that name.
-                self.callees.extend((callee.form == CalleeForm::Direct).then(|| callee.name.clone()));
+                self.callees.extend((callee.form == CalleeForm::Direct).then(|| UnitPath::top_level(&callee.name)));
                 self.own.is_incomplete |= callee.form != CalleeForm::Direct;
             }
         }
@@ -167,11 +168,11 @@ impl CodeEffects {
     }
 }
 
-/// Adds up the effects of some code and of its callees. `find` returns the procedure that a qualified name denotes for
+/// Adds up the effects of some code and of its callees. `find` returns the procedure that a path denotes for
 /// a caller. The type `P` tells it where the caller is.
 pub fn summarise<P: Copy>(
     code: (P, Arc<CodeEffects>),
-    find: impl Fn(P, &str) -> Option<(P, Arc<CodeEffects>)>,
+    find: impl Fn(P, &UnitPath) -> Option<(P, Arc<CodeEffects>)>,
 ) -> EffectSummary {
     let mut summary = EffectSummary { used: code.1.own.used.clone(), ..EffectSummary::default() };
     let mut found = vec![code];

@@ -16,7 +16,6 @@ mod code;
 mod record;
 mod summary;
 
-pub(super) use arguments::LinkedArgument;
 pub use code::{CodeEffects, EffectSummary, summarise};
 pub(super) use record::{DummyEffect, FileEffects, dummy_effects, receiving_dummies};
 pub use summary::{CallChanges, ProgramEffects};

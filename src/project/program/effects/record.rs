@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 
 use camfort_semantics::flow::ImplicitEffect;
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::{BaseType, ScopeKind, Storage, Symbol, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{
     FileProcedures, dummy_symbols, namelist_symbols, transferred_namelist, unit_may_lack_code,
@@ -13,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::program::scan::{
     FileScan, PassedArgument, UnresolvedChange, UnresolvedWrite, VariableWrite, WriteKind, is_program_variable,
-    shared_variable_name,
+    module_or_program_variable,
 };
 
 /// The contribution of one file to the side effects of the program.
@@ -28,8 +29,7 @@ pub(crate) struct FileEffects {
 /// The declaration of a variable of intrinsic type in a module, or in a main program with internal procedures.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct ModuleVariable {
-    /// The variable's name in the form `module::name`.
-    pub(super) name: String,
+    pub(super) id: EntityId,
     pub(super) storage: Storage,
     pub(super) exposure: VariableExposure,
     pub(super) is_integer: bool,
@@ -210,8 +210,10 @@ fn unnamed_changes(scan: &FileScan<'_>, id: StatementId) -> Option<Vec<SymbolId>
 /// write to a component.
 fn unresolved_change(write: &UnresolvedWrite) -> Option<VariableChange> {
     let passed_as = if let UnresolvedChange::Passed(argument) = &write.change { Some(argument.clone()) } else { None };
-    (!write.name.starts_with('%'))
-        .then(|| VariableChange { variable: Storage::Undeclared(write.name.clone()), passed_as })
+    if write.variable.is_component() {
+        return None;
+    }
+    Some(VariableChange { variable: Storage::Undeclared(write.variable.clone()), passed_as })
 }
 
 /// Returns the argument, if a write passes a variable to a procedure. The callee then decides whether it changes.
@@ -275,8 +277,7 @@ fn module_variables(scan: &FileScan<'_>) -> Vec<ModuleVariable> {
             continue;
         }
         let Some(unit) = tree.unit_of[id] else { continue };
-        let module = tree.module_name(unit);
-        if module.is_none() && tree.units[unit].kind != UnitKind::MainProgram {
+        if tree.module_name(unit).is_none() && tree.units[unit].kind != UnitKind::MainProgram {
             continue;
         }
         let is_bound = declaration.attributes.iter().any(|attribute| matches!(attribute, Attribute::Bind(_)));
@@ -288,16 +289,21 @@ fn module_variables(scan: &FileScan<'_>) -> Vec<ModuleVariable> {
             if !is_tracked {
                 continue;
             }
-            let Some(name) = shared_variable_name(tree, resolved, symbol) else { continue };
+            let Some(entity) = module_or_program_variable(tree, resolved, symbol) else { continue };
             let exposure = if is_incomplete || is_bound || has_aliases(variable) {
                 VariableExposure::Aliased
-            } else if module.is_none_or(|module| scan.is_protected(module, id, variable.name)) {
+            } else if scan.is_protected(symbol) {
                 VariableExposure::Module
             } else {
                 VariableExposure::Public
             };
             let is_integer = variable.type_.is_some_and(|type_| type_.is_integer());
-            variables.push(ModuleVariable { name, storage: resolved.storage(tree, symbol), exposure, is_integer });
+            variables.push(ModuleVariable {
+                id: entity,
+                storage: resolved.storage(tree, symbol),
+                exposure,
+                is_integer,
+            });
         }
     }
     variables

@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::Storage;
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
@@ -12,8 +13,8 @@ use rustc_hash::FxHashMap;
 
 use super::arguments::{DummyEffects, LinkedArgument};
 use super::record::{DirectEffects, FileEffects, VariableExposure};
-use crate::program::calls::{CallForm, CallResolution, CallSite, qualified_name};
-use crate::program::graph::{CallGraph, CallTargets, simple_name};
+use crate::program::calls::{CallForm, CallResolution, CallSite};
+use crate::program::graph::{CallGraph, CallTargets};
 use crate::program::model::WholeProgram;
 use crate::program::scan::{CalleeForm, CalleeKind, CalleeName};
 use crate::workspace::digest;
@@ -49,8 +50,7 @@ pub struct ProgramEffects {
     indices: FxHashMap<Storage, usize>,
     /// The indices of all COMMON blocks.
     common_blocks: FixedBitSet,
-    /// The module variables, as `module::name`.
-    variables: FxHashMap<String, DeclaredVariable>,
+    variables: FxHashMap<EntityId, DeclaredVariable>,
     components: Vec<ComponentChanges>,
     /// The index in `components` of each procedure.
     component_of: Vec<usize>,
@@ -74,12 +74,12 @@ impl ProgramEffects {
         let mut effects =
             ProgramEffects { graph, dummies, paths, component_of: vec![0; direct_effects.len()], ..Self::default() };
 
-        let mut by_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
+        let mut by_name: FxHashMap<&str, Vec<&EntityId>> = FxHashMap::default();
         for declaration in files.iter().flat_map(|file| &file.variables) {
             let index = effects.add_storage(&declaration.storage);
             let (exposure, is_integer) = (declaration.exposure, declaration.is_integer);
-            let variable = effects.variables.entry(declaration.name.clone()).or_insert_with(|| {
-                by_name.entry(simple_name(&declaration.name)).or_default().push(&declaration.name);
+            let variable = effects.variables.entry(declaration.id.clone()).or_insert_with(|| {
+                by_name.entry(declaration.id.name()).or_default().push(&declaration.id);
                 DeclaredVariable { index, exposure, is_integer }
             });
             variable.exposure = variable.exposure.max(exposure);
@@ -141,7 +141,7 @@ impl ProgramEffects {
         &self,
         node: usize,
         direct_effects: &DirectEffects,
-        by_name: &FxHashMap<&str, Vec<&str>>,
+        by_name: &FxHashMap<&str, Vec<&EntityId>>,
         changes: &mut ComponentChanges,
     ) {
         changes.leaves_project |= self.graph.leaves_project(node);
@@ -149,11 +149,12 @@ impl ProgramEffects {
         for change in &direct_effects.changes {
             let argument = change.passed_as.as_ref().map(|argument| LinkedArgument::new(&self.graph, node, argument));
             let is_changed = |is_integer| argument.is_none_or(|argument| self.dummies.may_change(argument, is_integer));
-            if let Storage::Undeclared(name) = &change.variable {
+            if let Storage::Undeclared(variable) = &change.variable {
                 // The name may be that of any module variable, or of a variable in any COMMON block.
                 changes.is_incomplete = changes.is_incomplete || is_changed(false);
-                let namesakes = self.graph.resolve_aliases(name).into_iter().filter_map(|name| by_name.get(name));
-                let variables = namesakes.flatten().map(|&name| self.variables[name]);
+                let namesakes =
+                    self.graph.resolve_aliases(variable.name()).into_iter().filter_map(|name| by_name.get(name));
+                let variables = namesakes.flatten().map(|&namesake| self.variables[namesake]);
                 changes.storages.extend(
                     variables.filter(|variable| is_changed(variable.is_integer)).map(|variable| variable.index),
                 );
@@ -164,7 +165,7 @@ impl ProgramEffects {
     }
 
     fn declaration(&self, storage: &Storage) -> Option<&DeclaredVariable> {
-        if let Storage::Module(name) = storage { self.variables.get(name) } else { None }
+        if let Storage::Module(variable) = storage { self.variables.get(variable) } else { None }
     }
 
     /// Adds a hash of the effects of each procedure, and of the ways in which each variable may change without a call.
@@ -219,7 +220,7 @@ impl ProgramEffects {
 
     /// Returns whether a module variable may change during a call of any of `procedures`, even by code that may run at
     /// any time. If `is_open` is set, procedures outside the project count too.
-    fn may_change_during(&self, variable: &str, procedures: &[usize], is_open: bool) -> bool {
+    fn may_change_during(&self, variable: &EntityId, procedures: &[usize], is_open: bool) -> bool {
         debug_assert!(self.whole.is_none());
         FactKey::new(FactKind::Variable, variable).record();
         let Some(&DeclaredVariable { index, exposure, .. }) = self.variables.get(variable) else { return true };
@@ -233,17 +234,17 @@ impl ProgramEffects {
             || procedures.iter().any(|&node| self.changes_of(node).storages.contains(index))
     }
 
-    /// Returns whether the variable `module::name` keeps its value during every call of every procedure named
+    /// Returns whether a variable keeps its value during every call of every procedure named
     /// `procedure`.
-    pub fn is_fixed_in(&self, variable: &str, procedure: &str) -> bool {
+    pub fn is_fixed_in(&self, variable: &EntityId, procedure: &str) -> bool {
         let effects = self.of_all_files();
         let procedures = effects.graph.procedures_named(procedure);
         !procedures.is_empty() && !effects.may_change_during(variable, procedures, false)
     }
 
-    /// Returns whether an implicit call, such as that of a final procedure, may change the variable `module::name`.
+    /// Returns whether an implicit call, such as that of a final procedure, may change a variable.
     /// Returns `true` if `variable` is not a module variable of intrinsic type.
-    pub fn may_change_implicitly(&self, variable: &str) -> bool {
+    pub fn may_change_implicitly(&self, variable: &EntityId) -> bool {
         let effects = self.of_all_files();
         effects.may_change_during(variable, effects.graph.untimed_procedures(), false)
     }
@@ -251,8 +252,8 @@ impl ProgramEffects {
     /// Returns the side effects of a call. `procedures` are the procedures of the file that contains the call.
     pub fn call_changes(&self, procedures: &FileProcedures<'_>, site: &CallSite<'_>) -> CallChanges<'_> {
         let locations = site.candidates();
-        let names = locations.iter().map(|&location| Some(qualified_name(procedures, location?)));
-        let resolved: Option<Vec<String>> = names.collect();
+        let resolved: Option<Vec<UnitPath>> =
+            locations.iter().map(|&location| Some(location?.unit_path(procedures.tree))).collect();
         let is_confined = matches!(site.resolution, CallResolution::Library(_) | CallResolution::Intrinsic);
         let is_known = resolved.is_some() || matches!(site.resolution, CallResolution::Library(_));
         let form = match site.form {
@@ -311,9 +312,9 @@ impl CallChanges<'_> {
             && if let Storage::Module(variable) = storage { self.may_change_in_any_way(variable) } else { true }
     }
 
-    /// Returns whether the variable `module::name` may change during the call, also through an alias or in another
+    /// Returns whether a variable may change during the call, also through an alias or in another
     /// configuration. Returns `true` unless it is a module variable of intrinsic type.
-    pub fn may_change_in_any_way(&self, variable: &str) -> bool {
+    pub fn may_change_in_any_way(&self, variable: &EntityId) -> bool {
         let effects = self.effects.of_all_files();
         let targets = self.in_all_files.get_or_init(|| effects.graph.find_targets(&self.callee));
         effects.may_change_during(variable, &targets.procedures, !self.is_known || targets.leaves_project())

@@ -1,5 +1,6 @@
 //! The callees of a file and their arguments, as plain data.
 
+use camfort_semantics::identity::UnitPath;
 use camfort_syntax::intrinsics::{self, LibraryProcedure, library_procedure};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
@@ -23,8 +24,8 @@ pub(crate) struct CalleeName {
     /// The name as it is written, in lower case.
     pub name: String,
     pub form: CalleeForm,
-    /// The qualified names of the procedures that the call may invoke. It is empty if the call is not resolved.
-    pub resolved: Vec<String>,
+    /// The procedures that the call may invoke. The list is empty if the call is not resolved.
+    pub resolved: Vec<UnitPath>,
     pub kind: CalleeKind,
 }
 

@@ -1,17 +1,11 @@
 //! The parts of declarations that matter to the whole program: global names, initial values and aliases.
 
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, SymbolKind};
 use camfort_syntax::{
     Construct, DataSet, Expression, ExpressionKind, GenericSpec, Identifier, Name, StatementId, StatementKind, Tree,
     UnitKind,
 };
-
-use crate::workspace::digest;
-
-/// Returns `module::name` for an entity of a module, and `None` for any other symbol.
-pub fn variable_name(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Option<String> {
-    resolved.module_entity(tree, symbol).map(|(module, name)| format!("{module}::{name}"))
-}
 
 /// Returns whether a symbol is a variable that a main program shares with its internal procedures and nothing else.
 pub(crate) fn is_program_variable(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> bool {
@@ -23,14 +17,14 @@ pub(crate) fn is_program_variable(tree: &Tree, resolved: &Resolved, symbol: Symb
         && !(variable.use_associated || variable.in_common || variable.is_doubtful)
 }
 
-/// Returns the name under which the facts about a variable of a module or of a main program are kept.
-pub(crate) fn shared_variable_name(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Option<String> {
+/// Returns the identity of an entity of a module, or of a variable that a main program
+/// [shares](is_program_variable).
+pub(crate) fn module_or_program_variable(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Option<EntityId> {
     if is_program_variable(tree, resolved, symbol) {
         // Other files may have a main program or a module of the same name.
-        let file = digest(&tree.source.texts.root().path);
-        return Some(format!("{file:x} {}", resolved.qualified_name(tree, symbol)));
+        return Some(resolved.identity(tree, symbol).with_file(Some(&tree.source.texts.root().path.to_string_lossy())));
     }
-    variable_name(tree, resolved, symbol)
+    resolved.module_entity(tree, symbol)
 }
 
 /// Returns whether an expression is a reference to NULL.

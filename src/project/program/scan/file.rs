@@ -2,15 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use camfort_semantics::names::{self, DerivedTypeTable, ExpressionContext, Resolved, SymbolId, SymbolKind, TypeId};
-use camfort_source::Span;
-use camfort_syntax::{
-    Attribute, ExpressionKind, Intent, Name, Reference, StatementId, StatementKind, Tree, UnitId, UnitKind,
+use camfort_semantics::identity::EntityId;
+use camfort_semantics::names::{
+    self, DerivedTypeTable, ExpressionContext, Resolved, ScopeKind, SymbolId, SymbolKind, TypeId,
 };
+use camfort_source::Span;
+use camfort_syntax::{ExpressionKind, Intent, Name, Reference, StatementId, Tree, UnitId, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::callee::{CalleeForm, CalleeId, CalleeName, CalleeTable};
-use super::declarations::DeclaredAliases;
+use super::declarations::{DeclaredAliases, is_program_variable};
 use super::hidden::{HiddenAccesses, UnresolvedChange, UnresolvedWrite};
 use super::writes::{FileWrites, ProcedureMention, VariableWrite};
 use crate::program::calls::DesignatedCalls;
@@ -107,6 +108,7 @@ impl<'t> FileScan<'t> {
             UnresolvedChange::Passed(argument) => text.callee(argument.callee).form != CalleeForm::ArrayOrFunction,
             UnresolvedChange::Released | UnresolvedChange::PartPassed => false,
         };
+        let hidden_variables = text.hidden.writes.iter().filter(is_change).map(|write| &write.variable);
         let mut scan = FileScan {
             tree,
             resolved,
@@ -114,7 +116,7 @@ impl<'t> FileScan<'t> {
             units: text.units.clone(),
             local_writes: FxHashMap::default(),
             objects: FxHashSet::default(),
-            hidden_names: text.hidden.writes.iter().filter(is_change).map(|write| write.name.as_str()).collect(),
+            hidden_names: hidden_variables.filter(|variable| !variable.is_component()).map(EntityId::name).collect(),
         };
         scan.objects = scan.changed_objects().map(|(_, symbol)| symbol).collect();
         for write in &text.writes {
@@ -141,12 +143,15 @@ impl<'t> FileScan<'t> {
             .is_some_and(|access| !access.is_public(&name))
     }
 
-    /// Returns whether a module variable can be changed only by its own module. `declaration` is the variable's type
-    /// declaration statement.
-    pub(crate) fn is_protected(&self, module: Name, declaration: StatementId, variable: Name) -> bool {
-        let kind = &self.tree.statements[declaration].kind;
-        matches!(kind, StatementKind::TypeDeclaration(declaration) if declaration.attributes.contains(&Attribute::Protected))
-            || self.is_private(module, variable)
+    /// Returns whether only the module or the main program that declares a variable can change it, if that is in this
+    /// file.
+    pub(crate) fn is_protected(&self, id: SymbolId) -> bool {
+        let symbol = self.resolved.symbol(id);
+        let ScopeKind::Unit(unit) = self.resolved.scope_kind(symbol.scope) else { return false };
+        let Some(module) = self.tree.module_name(unit) else {
+            return is_program_variable(self.tree, self.resolved, id);
+        };
+        symbol.declaration_span.is_some() && (symbol.is_protected || self.is_private(module, symbol.name))
     }
 
     /// Returns whether an include file is missing, other than that of a known library or one above the first

@@ -1,5 +1,6 @@
 //! The writes and the calls in text whose names cannot be resolved.
 
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::procedures::parse_fragment;
 use camfort_source::append_conditional_code;
 use camfort_syntax::{ExpressionKind, Reference, StatementKind, Tree};
@@ -12,8 +13,8 @@ use crate::workspace::digest;
 /// A write to a designator whose declaration is unknown, so that only its names identify it.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) struct UnresolvedWrite {
-    /// The last name in the designator: `nx` for a variable and `%nx` for a component.
-    pub name: String,
+    /// The last part of the designator, [without its owner](EntityId::without_owner).
+    pub variable: EntityId,
     pub change: UnresolvedChange,
 }
 
@@ -47,8 +48,8 @@ impl UnresolvedWrite {
             }
             WriteKind::Assigned(_) | WriteKind::Defined | WriteKind::Aliased => UnresolvedChange::Value,
         };
-        let prefix = if reference.parts.len() > 1 { "%" } else { "" };
-        Some(UnresolvedWrite { name: format!("{prefix}{}", tree.names.text(last.name.name)), change })
+        let variable = EntityId::unresolved(tree.names.text(last.name.name), reference.parts.len() > 1);
+        Some(UnresolvedWrite { variable, change })
     }
 }
 
@@ -106,8 +107,9 @@ impl HiddenAccesses {
             let text = tree.source.texts.bytes(statement.span).to_ascii_lowercase();
             for word in camfort_source::words(&text) {
                 let word = String::from_utf8_lossy(word).into_owned();
-                let names = [format!("%{word}"), word.clone()];
-                self.writes.extend(names.map(|name| UnresolvedWrite { name, change: UnresolvedChange::Any }));
+                let variables = [true, false].map(|is_component| EntityId::unresolved(&word, is_component));
+                self.writes
+                    .extend(variables.map(|variable| UnresolvedWrite { variable, change: UnresolvedChange::Any }));
                 callee_names.push(word);
             }
         }

@@ -13,8 +13,8 @@ mod hidden;
 mod writes;
 
 pub(super) use callee::{CalleeForm, CalleeId, CalleeKind, CalleeName, PassedArgument, library_may_change};
-pub use declarations::{data_values, variable_name};
-pub(super) use declarations::{is_null, is_program_variable, shared_variable_name};
+pub use declarations::data_values;
+pub(super) use declarations::{is_null, is_program_variable, module_or_program_variable};
 pub(super) use file::{FileScan, ScannedText};
 pub(super) use hidden::{UnresolvedChange, UnresolvedWrite, inactive_tree};
 pub(super) use writes::{VariableWrite, WriteKind};

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use camfort_project::program::calls::CallSite;
 use camfort_project::program::effects::CallChanges;
+use camfort_semantics::identity::EntityId;
 use camfort_syntax::{Reference, StatementId};
 
 use crate::backward::formula::VariableRoot;
@@ -18,7 +19,7 @@ pub(crate) trait CalleeLookup {
     fn defined_operations(&self, statement: StatementId) -> Vec<Callee<'_>>;
 
     /// Returns whether an implicit call, such as that of a final procedure, may change the variable `module::name`.
-    fn may_change_implicitly(&self, variable: &str) -> bool;
+    fn may_change_implicitly(&self, variable: &EntityId) -> bool;
 
     /// Returns whether the project has several external procedures with this name.
     fn has_namesakes(&self, name: &str) -> bool;

@@ -200,7 +200,7 @@ impl<'t> UnitCode<'t> {
     /// `grid::field%nx`.
     pub fn sibling_component(&self, key: &ArrayKey, name: &str) -> Option<ArrayKey> {
         let mut sibling = key.clone();
-        *sibling.components.last_mut()? = self.tree.names.get(name.rsplit('%').next()?)?;
+        *sibling.components.last_mut()? = self.tree.names.get(name)?;
         Some(sibling)
     }
 

@@ -1,8 +1,10 @@
 //! Records which whole-program facts the analysis of a unit has used.
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
-use camfort_project::program::data::{CallerFact, DataClass, DataFactKind, DataFacts, StatedFact, data_class};
+use camfort_project::program::data::{CallerFact, DataFacts, StatedFact};
+use camfort_project::program::definitions::{DataClass, DataFactKind, data_class};
 use camfort_project::program::effects::ProgramEffects;
+use camfort_semantics::identity::{EntityId, EntityPath};
 use camfort_semantics::names::SymbolId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -22,7 +24,7 @@ pub struct ProgramFacts<'t> {
 
 impl ProgramFacts<'_> {
     /// Returns whether a module variable keeps its value during a procedure, or only ever has one value.
-    fn is_fixed_in(&self, variable: &str, procedure: &str) -> bool {
+    fn is_fixed_in(&self, variable: &EntityId, procedure: &str) -> bool {
         self.effects.is_fixed_in(variable, procedure)
             || self.derived.fact(variable).is_some_and(|fact| match fact.kind {
                 DataFactKind::Initial(_) => true,
@@ -40,9 +42,8 @@ pub(crate) struct AppliedFacts<'t> {
     pub(super) procedure: &'t str,
     /// The extents and values that the unit's dummy arguments have in every call.
     pub(super) caller_facts: &'t [CallerFact],
-    /// The entry values of module variables, keyed by program-wide name. The variables need not be accessible in the
-    /// unit.
-    pub(super) variables: FxHashMap<String, SymbolicVariable>,
+    /// The entry values of module variables, which need not be accessible in the unit.
+    pub(super) variables: FxHashMap<EntityId, SymbolicVariable>,
     /// The module variables of the unit that cannot change while it runs.
     fixed: FxHashSet<SymbolId>,
     /// For each entry value, the sentences that explain to the user why each fact about the value holds.
@@ -56,7 +57,7 @@ impl<'t> AppliedFacts<'t> {
         let procedure = code.tree.unit_name_text(code.flow.unit);
         let is_fixed = |&symbol: &SymbolId| {
             let class = data_class(code.tree, code.resolved, symbol, &[]);
-            matches!(class, DataClass::Size(name) if program.is_fixed_in(&name, procedure))
+            matches!(class, Some(DataClass::Size(size)) if program.is_fixed_in(&size, procedure))
         };
         let fixed = code.mentioned.symbols().filter(is_fixed).collect();
         // Only a procedure with an assumed-shape argument has such facts, and finding them takes all its callers.
@@ -100,8 +101,8 @@ impl<'t> AppliedFacts<'t> {
         self.fixed.contains(&symbol)
     }
 
-    pub(super) fn is_fixed_name(&self, name: &str) -> bool {
-        self.program.is_fixed_in(name, self.procedure)
+    pub(super) fn is_fixed_size(&self, size: &EntityId) -> bool {
+        self.program.is_fixed_in(size, self.procedure)
     }
 }
 
@@ -121,7 +122,7 @@ pub(crate) struct StatedFactStatus<'t> {
     /// The facts that are assumed on entry.
     pub assumed: Vec<&'t StatedFact>,
     /// The symbolic values of the names that occur in stated facts but are not declared in the unit.
-    pub undeclared_values: FxHashMap<&'t str, Term>,
+    pub undeclared_values: FxHashMap<&'t EntityPath, Term>,
     /// The facts that are false on entry.
     pub contradictions: Vec<FactContradiction<'t>>,
 }

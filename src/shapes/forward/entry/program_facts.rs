@@ -5,7 +5,8 @@
 //! fact, so that a finding can show it.
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, maximum, variable_term};
-use camfort_project::program::data::{DataClass, DataFact, DataFactKind, SizeOperand, SizeSum, data_class};
+use camfort_project::program::definitions::{DataClass, DataFact, DataFactKind, SizeOperand, SizeSum, data_class};
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::GlobalName;
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
@@ -23,28 +24,31 @@ impl<'t> EntryValues<'t> {
         key: &ArrayKey,
         text: &str,
     ) -> Option<SymbolicVariable> {
-        let class = key.components.is_empty().then(|| data_class(self.code.tree, self.code.resolved, key.symbol, &[]));
-        let Some(DataClass::Size(name)) = class else { return None };
-        let variable = self.module_variable(variables, &name);
+        if !key.components.is_empty() {
+            return None;
+        }
+        let DataClass::Size(size) = data_class(self.code.tree, self.code.resolved, key.symbol, &[])? else {
+            return None;
+        };
+        let variable = self.module_variable(variables, &size);
         variables.rename(variable, text);
         Some(variable)
     }
 
-    /// Returns the value of a module-level size variable, given its program-wide name, if the value cannot change while
-    /// the unit runs.
-    pub(crate) fn fixed_value(&mut self, variables: &mut VariableTable, name: &str) -> Option<Term> {
-        self.applied_facts.is_fixed_name(name).then(|| variable_term(self.module_variable(variables, name)))
+    /// Returns the value of a module-level size variable, if it cannot change while the unit runs.
+    pub(crate) fn fixed_value(&mut self, variables: &mut VariableTable, size: &EntityId) -> Option<Term> {
+        self.applied_facts.is_fixed_size(size).then(|| variable_term(self.module_variable(variables, size)))
     }
 
-    fn module_variable(&mut self, variables: &mut VariableTable, name: &str) -> SymbolicVariable {
-        if let Some(&cached_variable) = self.applied_facts.variables.get(name) {
+    fn module_variable(&mut self, variables: &mut VariableTable, size: &EntityId) -> SymbolicVariable {
+        if let Some(&cached_variable) = self.applied_facts.variables.get(size) {
             return cached_variable;
         }
-        let root = EntryVariable::Global(GlobalName::Module(name.to_owned()));
+        let root = EntryVariable::Global(GlobalName::Module(size.clone()));
         let origin = VariableOrigin::Entry(EntryValue { root, components: Vec::new(), aspect: Aspect::Value }.into());
-        let variable = variables.fresh(name.rsplit(':').next().unwrap_or(name), LoopRegionId::new(0), origin);
-        self.applied_facts.variables.insert(name.to_owned(), variable);
-        if let Some(fact) = self.applied_facts.program.derived.fact(name) {
+        let variable = variables.fresh(size.name(), LoopRegionId::new(0), origin);
+        self.applied_facts.variables.insert(size.clone(), variable);
+        if let Some(fact) = self.applied_facts.program.derived.fact(size) {
             self.define_size(variables, variable, fact, None);
         }
         variable
@@ -61,9 +65,9 @@ impl<'t> EntryValues<'t> {
     ) {
         match aspect {
             Aspect::Value if !key.components.is_empty() => {
-                if let DataClass::Size(name) =
+                if let Some(DataClass::Size(size)) =
                     data_class(self.code.tree, self.code.resolved, key.symbol, &key.components)
-                    && let Some(fact) = self.applied_facts.program.derived.fact(&name)
+                    && let Some(fact) = self.applied_facts.program.derived.fact(&size)
                 {
                     self.define_size(variables, variable, fact, Some(key));
                 }
@@ -160,8 +164,8 @@ impl<'t> EntryValues<'t> {
     ) -> Option<Term> {
         match operand {
             SizeOperand::Variable(name) => Some(variable_term(self.module_variable(variables, name))),
-            SizeOperand::Sibling(name) => self.value(variables, &self.code.sibling_component(component?, name)?),
-            SizeOperand::Local(name, element) => self.dummy_value(variables, name, *element),
+            SizeOperand::Sibling(name) => self.value(variables, &self.code.sibling_component(component?, name.name())?),
+            SizeOperand::Local(dummy, element) => self.dummy_value(variables, dummy.root.name(), *element),
             SizeOperand::Extent(..) => None,
         }
     }
@@ -183,7 +187,7 @@ impl<'t> EntryValues<'t> {
     /// Returns the lower and upper bounds that every allocation gives a deferred-shape array.
     pub(crate) fn allocation_sums(&mut self, key: &ArrayKey) -> Option<&'t [Option<SizeSum>]> {
         let (DataClass::Allocatable(name) | DataClass::Pointer(name)) =
-            data_class(self.code.tree, self.code.resolved, key.symbol, &key.components)
+            data_class(self.code.tree, self.code.resolved, key.symbol, &key.components)?
         else {
             return None;
         };

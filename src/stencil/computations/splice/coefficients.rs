@@ -1,8 +1,9 @@
 //! Finds the only assignment to a work array or a coefficient array, whose factors an operator may name.
 
-use camfort_project::program::definitions::{Relation, Variable};
+use camfort_project::program::definitions::{Relation, shared_variable};
 use camfort_semantics::expression::Form;
 use camfort_semantics::flow::{FlowPosition, assignment_of};
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{Resolved, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_source::limits;
@@ -52,8 +53,8 @@ impl Splice<'_, '_> {
         }
 
         // A shared array may also be assigned in a set-up routine, in this file or in another.
-        let variable = Variable::of(tree, resolved, symbol)?;
-        let relation = functions.library.relation(&variable, &[], &tree.unit_path(flow.unit))?;
+        let variable = shared_variable(tree, resolved, symbol)?;
+        let relation = functions.library.relation(&variable, &[], &UnitPath::new(tree, flow.unit))?;
         let definition = match only_statement(tree, &relation) {
             Some(statement) if let Some(at) = flow.position(statement) => {
                 let definition = definition_at(self.unit, at, Some(self));

@@ -3,8 +3,10 @@
 
 use std::hash::BuildHasher;
 
-use camfort_project::program::definitions::{Relation, Variable};
+use camfort_project::program::definitions::{Relation, shared_variable};
 use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::identity::EntityId;
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{ImportOrigin, Resolved, Symbol, SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_source::{Span, limits};
@@ -109,8 +111,8 @@ impl<'t> Splice<'_, 't> {
         }
 
         let definitions = if is_shared {
-            let variable = Variable::of(tree, resolved, symbol)?;
-            let relation = functions.library.relation(&variable, indices, &tree.unit_path(flow.unit))?;
+            let variable = shared_variable(tree, resolved, symbol)?;
+            let relation = functions.library.relation(&variable, indices, &UnitPath::new(tree, flow.unit))?;
             match functions.definitions.by_relation(&relation, (&variable, indices), Some(flow.unit)) {
                 Some(definitions) => definitions,
                 None => {
@@ -328,7 +330,7 @@ pub fn value_in_file(
     tree: &Tree,
     resolved: &Resolved,
     relation: &Relation,
-    variable: &Variable,
+    variable: &EntityId,
     indices: &[i64],
 ) -> Option<Formula> {
     foreign_formula(tree, resolved, &|functions| {

@@ -3,18 +3,20 @@
 //! A local variable that is assigned once stands for its expression. Any other local variable becomes an operand of the
 //! sum, provided that it cannot change after the current statement.
 
+use std::hash::BuildHasher;
+
+use camfort_semantics::identity::{EntityId, EntityPath};
 use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::sums::linear_sum;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Argument, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxBuildHasher, FxHashMap};
 
-use super::declarations::line_of;
-use super::naming::{DataClass, data_class};
-use super::record::DataFormula;
+use super::position::ControlPositions;
+use super::record::{Change, Formula, ObjectKey};
 use super::size::{SizeOperand, SizeSum, replace_operands, solve_for};
-use crate::program::definitions::position::{ControlPosition, ControlPositions};
+use super::variable::{DataClass, data_class};
 use crate::program::scan::{FileScan, VariableWrite, WriteKind};
 
 /// The maximum number of copies between local variables, as in `m = n; k = m`, that are traced back to evaluate a
@@ -22,20 +24,20 @@ use crate::program::scan::{FileScan, VariableWrite, WriteKind};
 const MAX_COPIES: usize = 4;
 
 /// Evaluates the integer expressions of one file as linear sums of sizes.
-pub(super) struct SumEvaluator<'t> {
+pub(in crate::program) struct SumEvaluator<'t> {
     pub scan: &'t FileScan<'t>,
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     pub positions: ControlPositions<'t>,
-    /// The assignments to sizes in each unit, with the data name of the size.
-    stores: FxHashMap<Option<UnitId>, Vec<(String, &'t VariableWrite<'t>)>>,
+    /// The assignments to sizes in each unit, each with its size.
+    stores: FxHashMap<Option<UnitId>, Vec<(EntityId, &'t VariableWrite<'t>)>>,
 }
 
 /// The state while the value in one assignment, or the bounds in one ALLOCATE, are evaluated.
 #[derive(Clone, Copy)]
-struct SumContext<'c> {
-    /// The source text of the object that the formula describes: `g` in `allocate (g%x(g%n))`.
-    object: &'c str,
+struct SumContext {
+    /// The object that the formula describes: `g` in `allocate (g%x(g%n))`.
+    object: ObjectKey,
     /// The earliest statement whose expression the evaluation has used.
     first_read: StatementId,
     depth: usize,
@@ -43,12 +45,12 @@ struct SumContext<'c> {
 
 impl<'t> SumEvaluator<'t> {
     /// Indexes the assignments to sizes in a file.
-    pub(super) fn new(scan: &'t FileScan<'t>) -> Self {
+    pub(in crate::program) fn new(scan: &'t FileScan<'t>) -> Self {
         let (tree, resolved, positions) = (scan.tree, scan.resolved, ControlPositions::new(scan.tree));
         let mut evaluator = SumEvaluator { scan, tree, resolved, positions, stores: FxHashMap::default() };
         for write in &scan.text.writes {
             if let WriteKind::Assigned(_) = write.kind
-                && let DataClass::Size(name) = evaluator.class(write.statement, &write.reference)
+                && let Some(DataClass::Size(name)) = evaluator.class(write.statement, &write.reference)
             {
                 evaluator.stores.entry(tree.unit_of[write.statement]).or_default().push((name, write));
             }
@@ -56,24 +58,29 @@ impl<'t> SumEvaluator<'t> {
         evaluator
     }
 
-    /// Returns whether a designator is a tracked integer scalar, ALLOCATABLE array or POINTER array, with its data
-    /// name.
-    pub(super) fn class(&self, statement: StatementId, reference: &Reference) -> DataClass {
-        let Some(symbol) = self.scan.symbol(statement, reference) else { return DataClass::Unresolved };
+    /// Classifies a designator, without its subscripts.
+    pub(super) fn class(&self, statement: StatementId, reference: &Reference) -> Option<DataClass> {
         let components: Vec<Name> = reference.parts[1..].iter().map(|part| part.name.name).collect();
-        data_class(self.tree, self.resolved, symbol, &components)
+        data_class(self.tree, self.resolved, self.scan.symbol(statement, reference)?, &components)
     }
 
-    /// Returns the source text of a component's object (`g` for `g%nx`), or an empty string for a plain variable.
-    pub(super) fn object(&self, statement: StatementId, reference: &Reference) -> String {
-        let context = self.scan.context(statement);
-        let mut text = String::new();
-        for part in reference.parts.split_last().map_or(&[][..], |(_, object)| object) {
-            text += self.tree.names.text(part.name.name);
-            part.lists.iter().for_each(|subscripts| text += &context.text(subscripts.span));
-            text.push('%');
+    /// Returns the key of the object in a designator.
+    pub(super) fn object(&self, statement: StatementId, reference: &Reference) -> ObjectKey {
+        let [object @ .., _] = &reference.parts[..] else { return None };
+        match object {
+            [] => None,
+            [variable] if variable.lists.is_empty() => Some(FxBuildHasher.hash_one(variable.name.name)),
+            _ => {
+                let object = self.scan.context(statement).resolve_reference(&Reference { parts: object.into() });
+                Some(FxBuildHasher.hash_one(object))
+            }
         }
-        text
+    }
+
+    /// Returns the path of a variable of a procedure, with the components that a designator selects.
+    pub(super) fn local_path(&self, symbol: SymbolId, reference: &Reference) -> EntityPath {
+        let components = reference.parts[1..].iter().map(|part| self.tree.names.text(part.name.name).into());
+        EntityPath { root: self.resolved.identity(self.tree, symbol), components: components.collect() }
     }
 
     /// Returns whether a symbol is a variable that the unit of a statement declares.
@@ -86,7 +93,7 @@ impl<'t> SumEvaluator<'t> {
     }
 
     /// Returns whether a local variable cannot change from `statement` on.
-    pub(super) fn is_unchanged_from(&self, statement: StatementId, symbol: SymbolId) -> bool {
+    pub(in crate::program) fn is_unchanged_from(&self, statement: StatementId, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
         let Some(writes) = self.scan.writes_of(symbol) else { return false };
         let position = self.positions.position(statement);
@@ -100,11 +107,11 @@ impl<'t> SumEvaluator<'t> {
     }
 
     /// Evaluates an expression in terms of module variables and local variables.
-    pub(super) fn sum(&self, statement: StatementId, expression: &Expression) -> Option<SizeSum> {
-        self.evaluate(statement, expression, &mut SumContext { object: "", first_read: statement, depth: 0 })
+    pub(in crate::program) fn sum(&self, statement: StatementId, expression: &Expression) -> Option<SizeSum> {
+        self.evaluate(statement, expression, &mut SumContext { object: None, first_read: statement, depth: 0 })
     }
 
-    fn evaluate(&self, id: StatementId, expression: &Expression, context: &mut SumContext<'_>) -> Option<SizeSum> {
+    fn evaluate(&self, id: StatementId, expression: &Expression, context: &mut SumContext) -> Option<SizeSum> {
         let initial_context = *context;
         // A local variable may be a copy of a constant.
         let constant = |operand: &Expression| {
@@ -114,11 +121,11 @@ impl<'t> SumEvaluator<'t> {
         linear_sum(expression, &constant, &mut |summand| self.operand(id, as_reference(summand)?, context))
     }
 
-    fn operand(&self, id: StatementId, reference: &Reference, context: &mut SumContext<'_>) -> Option<SizeSum> {
+    fn operand(&self, id: StatementId, reference: &Reference, context: &mut SumContext) -> Option<SizeSum> {
         let symbol = self.scan.symbol(id, reference)?;
         let is_variable = reference.parts.len() == 1;
         let class = self.class(id, reference);
-        if let DataClass::Size(name) = &class {
+        if let Some(DataClass::Size(name)) = &class {
             if is_variable {
                 return Some(SizeSum::atom(SizeOperand::Variable(name.clone())));
             }
@@ -131,7 +138,7 @@ impl<'t> SumEvaluator<'t> {
         let (last, object) = reference.parts.split_last()?;
         let element = match last.lists.as_slice() {
             [] if is_variable && variable.shape.is_none() => None,
-            [] if matches!(class, DataClass::Size(_)) && object.iter().all(|part| part.lists.is_empty()) => None,
+            [] if matches!(class, Some(DataClass::Size(_))) && object.iter().all(|part| part.lists.is_empty()) => None,
             [subscripts] if is_variable => match subscripts.items.as_slice() {
                 [subscript] => Some(self.scan.context(id).integer_constant(subscript.expression()?)?),
                 _ => return None,
@@ -141,13 +148,12 @@ impl<'t> SumEvaluator<'t> {
         if !self.is_unchanged_from(id, symbol) || self.resolved.has_pointer_component(self.tree, id, reference) {
             return None;
         }
-        let name = self.object(id, reference) + self.tree.names.text(last.name.name);
         let copied_value = if reference.as_name().is_some() { self.copied_value(symbol, context) } else { None };
-        copied_value.or_else(|| Some(SizeSum::atom(SizeOperand::Local(name, element))))
+        copied_value.or_else(|| Some(SizeSum::atom(SizeOperand::Local(self.local_path(symbol, reference), element))))
     }
 
     /// Returns the value of a local variable that is assigned exactly once and is undefined before that assignment.
-    fn copied_value(&self, symbol: SymbolId, context: &mut SumContext<'_>) -> Option<SizeSum> {
+    fn copied_value(&self, symbol: SymbolId, context: &mut SumContext) -> Option<SizeSum> {
         let variable = self.resolved.symbol(symbol);
         let [VariableWrite { statement, kind: WriteKind::Assigned(value), .. }] = self.scan.writes_of(symbol)? else {
             return None;
@@ -163,29 +169,33 @@ impl<'t> SumEvaluator<'t> {
         Some(sum)
     }
 
-    /// Evaluates the value or the bounds that a write sets. An entry `None` in `expressions` is an omitted lower bound,
-    /// which is 1.
-    pub(super) fn formula(&self, write: &VariableWrite<'_>, expressions: &[Option<&Expression>]) -> DataFormula {
+    /// Evaluates the value or the bounds that a write sets, and tells its `change` where the operands are read. An entry
+    /// `None` in `expressions` is an omitted lower bound, which is 1.
+    pub(super) fn formulas(
+        &self,
+        change: &mut Change,
+        write: &VariableWrite<'_>,
+        expressions: &[Option<&Expression>],
+    ) -> Vec<Formula> {
         let id = write.statement;
-        let object = self.object(id, &write.reference);
-        let position = self.positions.position(id);
-        let mut context = SumContext { object: &object, first_read: id, depth: 0 };
-        let (mut sums, mut stores) = (Vec::new(), Vec::new());
+        let mut context = SumContext { object: change.object, first_read: id, depth: 0 };
+        let (mut formulas, mut stores) = (Vec::new(), Vec::new());
         for expression in expressions {
             let sum =
                 expression.map_or(Some(SizeSum::constant(1)), |expression| self.evaluate(id, expression, &mut context));
-            sums.push(sum.and_then(|sum| {
+            let sum = sum.and_then(|sum| {
                 replace_operands(&sum, &mut |operand| {
                     let SizeOperand::Local(..) = operand else { return Some(SizeSum::atom(operand.clone())) };
-                    let (store, sum) = self.stored_size(write, &position, &object, operand)?;
+                    let (store, sum) = self.stored_size(write, change.object, operand)?;
                     stores.push(store);
                     Some(sum)
                 })
-            }));
+            });
+            formulas.push(sum.map(Formula::from_sum).unwrap_or_default());
         }
-        let first_read = self.positions.position(stores.iter().copied().fold(context.first_read, Ord::min));
-        let stores = stores.iter().map(|store| store.raw()).collect();
-        DataFormula { sums, first_read, stores, line: line_of(self.tree, id) }
+        change.first_read = Some(self.positions.position(stores.iter().copied().fold(context.first_read, Ord::min)));
+        change.stores = stores.iter().map(|store| store.raw()).collect();
+        formulas
     }
 
     /// Rewrites a local variable as a size in which the same procedure stores it: `n` becomes `f%n` after `f%n = n`.
@@ -194,21 +204,20 @@ impl<'t> SumEvaluator<'t> {
     fn stored_size(
         &self,
         write: &VariableWrite<'_>,
-        position: &ControlPosition,
-        object: &str,
+        object: ObjectKey,
         local: &SizeOperand,
     ) -> Option<(StatementId, SizeSum)> {
         let is_allocation = matches!(write.kind, WriteKind::Allocated(_));
+        let position = &self.positions.position(write.statement);
         self.stores.get(&self.tree.unit_of[write.statement])?.iter().find_map(|(name, store)| {
             let WriteKind::Assigned(value) = store.kind else { return None };
             if !is_allocation && store.statement >= write.statement || !mentions(self.tree, value, local) {
                 return None;
             }
-            let size = match self.object(store.statement, &store.reference) {
-                text if text.is_empty() && object.is_empty() => SizeOperand::Variable(name.clone()),
-                text if text == object => SizeOperand::Sibling(name.clone()),
-                _ => return None,
-            };
+            if self.object(store.statement, &store.reference) != object {
+                return None;
+            }
+            let size = if object.is_none() { SizeOperand::Variable } else { SizeOperand::Sibling }(name.clone());
             let sum = solve_for(local, size, &self.sum(store.statement, value)?)?;
             self.positions.position(store.statement).accompanies(position).then_some((store.statement, sum))
         })
@@ -217,11 +226,12 @@ impl<'t> SumEvaluator<'t> {
 
 /// Returns whether an expression may mention the local variable `local`. The test is much cheaper than an evaluation.
 fn mentions(tree: &Tree, expression: &Expression, local: &SizeOperand) -> bool {
-    let SizeOperand::Local(text, _) = local else { return false };
+    let SizeOperand::Local(path, _) = local else { return false };
     let mut is_mentioned = false;
     walk_subexpressions(expression, &mut |subexpression| {
         if let ExpressionKind::Reference(reference) = &subexpression.kind {
-            is_mentioned |= reference.parts.last().is_some_and(|part| text.ends_with(tree.names.text(part.name.name)));
+            is_mentioned |=
+                reference.parts.first().is_some_and(|part| tree.names.text(part.name.name) == path.root.name());
         }
     });
     is_mentioned

@@ -1,69 +1,39 @@
-//! The extents of arrays where they are passed to assumed-shape dummy arguments or assigned to allocatable arrays.
+//! Evaluates the extents of arrays as sums of sizes.
 
-use camfort_semantics::names::{InterfaceDummy, SymbolId};
+use std::cell::RefCell;
+
+use camfort_semantics::names::SymbolId;
+use camfort_syntax::forms::as_reference;
 use camfort_syntax::intrinsics::ResultShape;
 use camfort_syntax::{ArgumentValue, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, UnitKind};
 use rustc_hash::FxHashMap;
 
-use super::declarations::line_of;
-use super::naming::DataClass;
-use super::record::{ActualSizes, KnownExtents};
-use super::size::{SizeOperand, SizeSum, bounds_distance};
+use super::size::{KnownExtents, SizeOperand, SizeSum, bounds_distance};
 use super::sums::{SumEvaluator, allocation_bounds};
+use super::variable::DataClass;
 use crate::program::DeclaredArrays;
 use crate::program::scan::WriteKind;
 
-/// Evaluates the values and extents of the actual arguments of the calls in one file.
-pub(super) struct ActualEvaluator<'e, 't> {
+/// Evaluates the extents of the arrays in one file.
+pub(in crate::program) struct ExtentEvaluator<'e, 't> {
     pub sums: &'e SumEvaluator<'t>,
     declared: DeclaredArrays<'t>,
     /// The cached extents of local arrays.
-    extents: FxHashMap<SymbolId, Option<KnownExtents>>,
+    extents: RefCell<FxHashMap<SymbolId, Option<KnownExtents>>>,
 }
 
-impl<'e, 't> ActualEvaluator<'e, 't> {
+impl<'e, 't> ExtentEvaluator<'e, 't> {
     /// Indexes the array declarations of a file.
-    pub(super) fn new(evaluator: &'e SumEvaluator<'t>) -> Self {
+    pub(in crate::program) fn new(evaluator: &'e SumEvaluator<'t>) -> Self {
         let declared = DeclaredArrays::new(evaluator.tree, evaluator.resolved);
-        ActualEvaluator { sums: evaluator, declared, extents: FxHashMap::default() }
-    }
-
-    /// Returns the integer values and array extents that a call passes. Returns `None` if the callee's interface cannot
-    /// have an assumed-shape dummy argument.
-    pub(super) fn actual_sizes(&mut self, id: StatementId, call: &Reference) -> Option<ActualSizes> {
-        if call.parts.len() != 1 {
-            return None;
-        }
-        let evaluator = self.sums;
-        let symbol = evaluator.scan.symbol(id, call)?;
-        let interface = evaluator.resolved.symbol(symbol).kind.interface()?;
-        if !interface.dummies.iter().any(may_assume_shape) {
-            return None;
-        }
-        let mut sizes = ActualSizes { line: line_of(evaluator.tree, id), ..ActualSizes::default() };
-        for (position, argument) in call.arguments().enumerate() {
-            let dummy = interface.dummy_for(argument, position, &evaluator.tree.names)?;
-            let (actual, name) = (argument.expression()?, || dummy.name.clone());
-            if may_assume_shape(dummy) {
-                sizes.arrays.push((name(), self.extents(id, actual).unwrap_or_default()));
-            }
-            match &dummy.shape {
-                _ if !dummy.type_.is_some_and(|type_| type_.is_integer()) => {}
-                None => sizes.scalars.extend(evaluator.sum(id, actual).map(|sum| (name(), sum))),
-                Some(shape) if matches!(shape.bounds[..], [bounds] if bounds.lower == Some(1)) => {
-                    sizes.vectors.extend(self.stable_vector_name(id, actual).map(|vector| (name(), vector)));
-                }
-                Some(_) => {}
-            }
-        }
-        Some(sizes)
+        ExtentEvaluator { sums: evaluator, declared, extents: RefCell::default() }
     }
 
     /// Returns the extents of the array operands of an expression that is assigned to `target`. Each operand has the
     /// shape of the expression. Returns `None` if the assignment cannot give `target` another shape: the expression is
     /// a scalar, or has `target` itself as an operand.
     pub(super) fn operand_extents(
-        &mut self,
+        &self,
         id: StatementId,
         target: &Reference,
         value: &Expression,
@@ -87,7 +57,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
 
     /// Returns the extents with which the local array `copy` is allocated, provided that its only other possible shape
     /// is the shape of `target`. This covers code that saves an array and restores it later.
-    fn copy_extents(&mut self, id: StatementId, target: &Reference, copy: &Reference) -> Option<KnownExtents> {
+    fn copy_extents(&self, id: StatementId, target: &Reference, copy: &Reference) -> Option<KnownExtents> {
         if target.as_name().is_none() || copy.as_name().is_none() {
             return None;
         }
@@ -98,35 +68,32 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
 
     /// Returns the operands of an elemental expression that may be arrays, or `None` if it is certainly a scalar.
     fn array_operands<'v>(&self, id: StatementId, value: &'v Expression) -> Option<Vec<&'v Expression>> {
-        let evaluator = self.sums;
-        let (mut pending, mut operands, mut is_scalar) = (vec![value], Vec::new(), true);
+        let context = self.sums.scan.context(id);
+        if context.is_scalar(value) {
+            return None;
+        }
+        let (mut pending, mut operands) = (vec![value], Vec::new());
         while let Some(operand) = pending.pop() {
-            let reference =
-                if let ExpressionKind::Reference(reference) = &operand.kind { Some(reference) } else { None };
-            match (&operand.kind, reference.and_then(|reference| evaluator.scan.context(id).intrinsic(reference))) {
-                (ExpressionKind::Parenthesised(subexpression) | ExpressionKind::Unary(_, subexpression), _) => {
-                    pending.push(subexpression)
-                }
+            match (&operand.kind, as_reference(operand).and_then(|reference| context.intrinsic(reference))) {
+                (ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner), _) => pending.push(inner),
                 (ExpressionKind::Binary(operations), _) => pending.extend(operations.operands()),
                 (_, Some((function, arguments))) if function.shape == ResultShape::Elemental => {
                     pending.extend(arguments.items.iter().filter_map(|argument| argument.expression()));
                 }
-                (_, Some((function, _))) => is_scalar &= function.shape == ResultShape::Scalar,
-                _ if evaluator.resolved.rank(evaluator.tree, id, operand) == Some(0) => {}
-                _ => {
-                    is_scalar = false;
-                    operands.push(operand);
-                }
+                (_, None) if !context.is_scalar(operand) => operands.push(operand),
+                _ => {}
             }
         }
-        (!is_scalar).then_some(operands)
+        Some(operands)
     }
 
     /// Returns the extents of a whole array that is a component of the same object as `target`, such as `g%b` for the
     /// target `g%a`.
     fn sibling_extents(&self, id: StatementId, target: &Reference, array: &Reference) -> Option<KnownExtents> {
         let evaluator = self.sums;
-        let (DataClass::Allocatable(name) | DataClass::Pointer(name)) = evaluator.class(id, array) else { return None };
+        let (DataClass::Allocatable(name) | DataClass::Pointer(name)) = evaluator.class(id, array)? else {
+            return None;
+        };
         if array.arguments().next().is_some() || evaluator.object(id, array) != evaluator.object(id, target) {
             return None;
         }
@@ -134,18 +101,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         Some((0..usize::from(rank)).map(|dimension| extent_of(SizeOperand::Sibling(name.clone()), dimension)).collect())
     }
 
-    /// Returns the name of an actual argument that is a local rank-1 array with lower bound 1, if the array does not
-    /// change from this statement on.
-    fn stable_vector_name(&self, id: StatementId, actual: &Expression) -> Option<String> {
-        let ExpressionKind::Reference(reference) = &actual.kind else { return None };
-        let (name, symbol) = (reference.as_name()?, self.sums.scan.symbol(id, reference)?);
-        let bounds = &self.sums.resolved.symbol(symbol).shape.as_ref()?.bounds;
-        let is_vector = matches!(bounds[..], [bounds] if bounds.lower == Some(1));
-        (is_vector && self.sums.is_unchanged_from(id, symbol)).then(|| self.sums.tree.names.text(name.name).to_owned())
-    }
-
     /// Returns the extents of a whole array or of a section of one.
-    fn extents(&mut self, id: StatementId, actual: &Expression) -> Option<KnownExtents> {
+    pub(in crate::program) fn extents(&self, id: StatementId, actual: &Expression) -> Option<KnownExtents> {
         let ExpressionKind::Reference(reference) = &actual.kind else { return None };
         let [part] = reference.parts.as_slice() else { return None };
         let whole_extents = self.whole_extents(id, reference).unwrap_or_default();
@@ -160,8 +117,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
                         _ => None,
                     })
                 }
-                ArgumentValue::Expression(subscript)
-                    if self.sums.resolved.rank(self.sums.tree, id, subscript) == Some(0) => {}
+                ArgumentValue::Expression(subscript) if self.sums.scan.context(id).is_scalar(subscript) => {}
                 _ => return None,
             }
         }
@@ -173,35 +129,36 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         bounds_distance(&lower, &self.sums.sum(id, upper)?)
     }
 
-    fn whole_extents(&mut self, id: StatementId, array: &Reference) -> Option<KnownExtents> {
+    fn whole_extents(&self, id: StatementId, array: &Reference) -> Option<KnownExtents> {
         let symbol = self.sums.scan.symbol(id, array)?;
         let rank = usize::from(self.sums.resolved.symbol(symbol).shape.as_ref()?.rank);
-        if let DataClass::Allocatable(name) | DataClass::Pointer(name) = self.sums.class(id, array) {
+        if let Some(DataClass::Allocatable(name) | DataClass::Pointer(name)) = self.sums.class(id, array) {
             let extent = |dimension| extent_of(SizeOperand::Variable(name.clone()), dimension);
             return Some((0..rank).map(extent).collect());
         }
         if !self.sums.is_own_variable(id, symbol) {
             return None;
         }
-        if !self.extents.contains_key(&symbol) {
-            // This entry breaks a cycle of allocations with MOLD=.
-            self.extents.insert(symbol, None);
-            let extents = self.local_extents(symbol);
-            self.extents.insert(symbol, extents);
+        if let Some(extents) = self.extents.borrow().get(&symbol) {
+            return extents.clone();
         }
-        self.extents.get(&symbol)?.clone()
+        // This entry breaks a cycle of allocations with MOLD=.
+        self.extents.borrow_mut().insert(symbol, None);
+        let extents = self.local_extents(symbol);
+        self.extents.borrow_mut().insert(symbol, extents.clone());
+        extents
     }
 
-    fn local_extents(&mut self, symbol: SymbolId) -> Option<KnownExtents> {
+    fn local_extents(&self, symbol: SymbolId) -> Option<KnownExtents> {
         let variable = self.sums.resolved.symbol(symbol);
         if variable.is_allocatable || variable.is_pointer {
             return self.allocated_extents(symbol, None);
         }
         let (id, spec) = self.declared.spec(symbol)?;
-        let name = self.sums.tree.names.text(variable.name);
+        let array = SizeOperand::Local(self.sums.resolved.identity(self.sums.tree, symbol).into(), None);
         let extent = |(dimension, spec): (usize, &DimensionSpec)| match spec {
             DimensionSpec::Explicit(lower, upper) => self.distance(id, lower.as_ref(), upper),
-            DimensionSpec::Colon(_) => extent_of(SizeOperand::Local(name.to_owned(), None), dimension),
+            DimensionSpec::Colon(_) => extent_of(array.clone(), dimension),
             DimensionSpec::Star(_) => None,
         };
         Some(spec.dimensions.iter().enumerate().map(extent).collect())
@@ -209,7 +166,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
 
     /// Returns the extents in the only ALLOCATE statement of a local array. Other statements may give the array only
     /// the bounds of the array `original`.
-    fn allocated_extents(&mut self, symbol: SymbolId, original: Option<SymbolId>) -> Option<KnownExtents> {
+    fn allocated_extents(&self, symbol: SymbolId, original: Option<SymbolId>) -> Option<KnownExtents> {
         let evaluator = self.sums;
         let variable = evaluator.resolved.symbol(symbol);
         let mut allocation = None;
@@ -257,11 +214,4 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
 
 fn extent_of(array: SizeOperand, dimension: usize) -> Option<SizeSum> {
     Some(SizeSum::atom(SizeOperand::Extent(Box::new(array), dimension)))
-}
-
-/// Returns whether a dummy argument may have an assumed shape. An interface does not distinguish `a(:)` from `a(n)`.
-fn may_assume_shape(dummy: &InterfaceDummy) -> bool {
-    let is_deferred = dummy.attributes.allocatable || dummy.attributes.pointer;
-    let shape = dummy.shape.as_ref().filter(|shape| !is_deferred && !shape.is_explicit && shape.rank > 0);
-    shape.is_some_and(|shape| shape.bounds.iter().all(|bounds| bounds.upper.is_none()))
 }
