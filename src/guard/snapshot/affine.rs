@@ -152,7 +152,7 @@ fn add_names<'a>(atom: &'a Atom, names: &mut Vec<&'a str>) {
 
 /// Returns the `%nx` of `grid%nx`, if an atom is a component.
 fn component_name(atom: &Atom) -> Option<&str> {
-    let Form::Component(path) = atom.form() else { return None };
+    let Form::Component { path, .. } = atom.form() else { return None };
     Some(&path[path.rfind('%')?..])
 }
 

@@ -60,8 +60,13 @@ pub enum Form {
     Conditional,
     /// A variable, a named constant or a function.
     Name(Box<str>),
-    /// A component of the only part, with the [path](ResolvedExpression::path) that ends in it.
-    Component(Box<str>),
+    /// A component of the only part.
+    Component {
+        /// The [path](ResolvedExpression::path) that ends in the component.
+        path: Box<str>,
+        /// The component's own name.
+        name: Box<str>,
+    },
     /// An array or a function, followed by its subscripts or arguments: `a(i,j)`.
     Reference,
     /// A coarray, followed by its cosubscripts: `a[p]`.
@@ -143,7 +148,7 @@ impl ResolvedExpression {
 
     fn classified(mut form: Form, mut parts: Vec<Self>, class: PartClass) -> Self {
         match &mut form {
-            Form::Component(path) => *path = format!("{}%{}", parts[0].path(), last_name(path)).into(),
+            Form::Component { path, name } => *path = format!("{}%{name}", parts[0].path()).into(),
             // `-i-1` must have one tree, whether it is built at once or from `-i`.
             Form::Operation(operators) if continues_chain(parts[0].form(), &operators[0]) => {
                 let first = parts.remove(0);
@@ -200,7 +205,7 @@ impl ResolvedExpression {
 
     /// Returns the component of this structure with a lower-case name.
     pub fn with_component(self, name: &str) -> Self {
-        ResolvedExpression::new(Form::Component(name.into()), vec![self])
+        ResolvedExpression::new(Form::Component { path: Box::default(), name: name.into() }, vec![self])
     }
 
     /// Returns the expression in parentheses.
@@ -236,9 +241,37 @@ impl ResolvedExpression {
     /// `grid(k)%dx(i)`. The result is empty for any other expression.
     pub fn path(&self) -> &str {
         match self.form() {
-            Form::Name(path) | Form::Component(path) => path,
+            Form::Name(path) | Form::Component { path, .. } => path,
             Form::Reference | Form::Image => self.parts()[0].path(),
             _ => "",
+        }
+    }
+
+    /// Returns the last name of the [path](Self::path): `dx` for `grid(k)%dx(i)`.
+    pub fn last_name(&self) -> &str {
+        match self.form() {
+            Form::Name(name) | Form::Component { name, .. } => name,
+            Form::Reference | Form::Image => self.parts()[0].last_name(),
+            _ => "",
+        }
+    }
+
+    /// Returns the names of the [path](Self::path), from left to right.
+    pub fn part_names(&self) -> Vec<&str> {
+        match self.form() {
+            Form::Name(name) => vec![name],
+            Form::Component { name, .. } => [self.parts()[0].part_names(), vec![name]].concat(),
+            Form::Reference | Form::Image => self.parts()[0].part_names(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns the designator without its subscripts: `grid%dx` for `grid(k)%dx(i)`.
+    pub fn without_subscripts(&self) -> Self {
+        match self.form() {
+            Form::Component { .. } => self.map_parts(ResolvedExpression::without_subscripts),
+            Form::Reference | Form::Image => self.parts()[0].without_subscripts(),
+            _ => self.clone(),
         }
     }
 
@@ -246,7 +279,7 @@ impl ResolvedExpression {
     pub fn as_variable(&self) -> Option<&str> {
         match self.form() {
             Form::Name(name) => Some(name),
-            Form::Component(path) => self.parts()[0].as_variable().and(Some(path)),
+            Form::Component { path, .. } => self.parts()[0].as_variable().and(Some(path)),
             _ => None,
         }
     }
@@ -296,7 +329,7 @@ impl ResolvedExpression {
     /// Returns the form of the operand with which the expression starts.
     pub fn leading_form(&self) -> &Form {
         match self.form() {
-            Form::Component(_) | Form::Reference | Form::Image | Form::Operation(_) | Form::Section | Form::Keyword => {
+            Form::Component { .. } | Form::Reference | Form::Image | Form::Operation(_) | Form::Section | Form::Keyword => {
                 self.parts()[0].leading_form()
             }
             form => form,
@@ -330,10 +363,6 @@ impl ResolvedExpression {
     pub fn replaced(&self, replacement: &dyn Fn(&Self) -> Option<Self>) -> Self {
         replacement(self).unwrap_or_else(|| self.map_parts(|part| part.replaced(replacement)))
     }
-}
-
-fn last_name(path: &str) -> &str {
-    path.rsplit('%').next().unwrap_or(path)
 }
 
 /// Returns whether an operator associates to the left, and has the precedence of the operation before it.

@@ -2,7 +2,7 @@
 
 use std::fmt::{Debug, Display, Formatter, Result};
 
-use super::{Form, Operator, ResolvedExpression, last_name};
+use super::{Form, Operator, ResolvedExpression};
 use crate::code::{CodeWriter, Fortran, write_joined};
 use crate::names::OperatorName;
 
@@ -20,10 +20,10 @@ impl Fortran for ResolvedExpression {
             Form::Logical(value) => write!(f, ".{value}."),
             Form::Real(text) | Form::Verbatim(text) => f.write_str(text),
             Form::Name(name) => f.write_name(name),
-            Form::Component(path) => {
+            Form::Component { name, .. } => {
                 parts[0].write_to(f)?;
                 f.write_str("%")?;
-                f.write_name(last_name(path))
+                f.write_name(name)
             }
             Form::Reference => {
                 parts[0].write_to(f)?;
