@@ -18,7 +18,7 @@ use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use crate::layout::callee_allocations::{IndirectAllocation, inline_allocations, report_indirect_allocations};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::contiguity::Contiguity;
-use crate::layout::edited_values::EditedValues;
+use crate::influence::{Influence, Layouts, Question, RecordedIntegers};
 use crate::layout::elements::ElementMaps;
 use crate::layout::halo_widths::substitute_widths;
 use crate::layout::headers::blame_headers;
@@ -36,7 +36,7 @@ use crate::layout::storage::report_storage_accesses;
 use crate::layout::{ChangedArrays, KeptArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::is_inquiry;
-use crate::snapshot::affine::{SymbolicSubscript, names_in_sum};
+use crate::snapshot::affine::{SymbolicSubscript, designators_in_sum};
 use crate::snapshot::{ArrayUse, Provenance, Snapshot};
 
 /// The result of comparing two programs.
@@ -213,7 +213,7 @@ impl ProgramComparison {
     ) -> ProgramComparison {
         let (old, new, correspondence) = (versions.old, versions.new, &self.correspondence);
         let mut arrays: FxHashMap<EntityId, ArrayReport> = changes.reports(new);
-        let edits = EditedValues::new(versions, changes, calls);
+        let edits = edited_integers(versions, changes, calls);
         let scalars = FormerScalars::new(versions, changes);
         let removed_uses = RemovedUses::new(versions, changes);
         let twins = &mut TwinIndex::new(new);
@@ -245,7 +245,7 @@ impl ProgramComparison {
             may_concern_users: !arrays.is_empty()
                 || has_lost_global_bounds(old, new)
                 || has_new_namesake(old, new)
-                || edits.redefines_global(new),
+                || edits.redefines_global(),
             wanted_words,
             arrays,
             other_edits,
@@ -259,6 +259,19 @@ impl ProgramComparison {
             kept: changes.kept.clone(),
         }
     }
+}
+
+/// Finds the integers whose values may have been adapted to the new layouts.
+fn edited_integers<'s>(versions: &AlignedVersions<'s>, changes: &ChangedArrays<'s>, calls: &ProceduresByName<'_, 's>) -> Influence {
+    let mut layouts = Layouts::default();
+    changes.changed_arrays().for_each(|(array, layout)| layouts.add(array, layout));
+    let integers = RecordedIntegers {
+        versions,
+        callee: &|side, caller, procedure| calls.callee_in(side, caller, procedure),
+        unchanged_constants: changes.unchanged_constants(versions),
+        sizes: changes.sizes_of_shifted_arrays(),
+    };
+    Influence::new(Question::Integers(integers), &layouts)
 }
 
 /// Returns the reports that are worth showing, in their final form.
@@ -293,7 +306,7 @@ fn report_uses<'s>(
     versions: &AlignedVersions<'s>,
     changes: &ChangedArrays<'s>,
     calls: &ProceduresByName<'_, 's>,
-    edits: &EditedValues<'s>,
+    edits: &Influence,
     scalars: &FormerScalars<'s>,
     removed_uses: &RemovedUses<'s>,
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
@@ -378,7 +391,7 @@ fn has_lost_global_bounds(old: &Snapshot, new: &Snapshot) -> bool {
 fn report_redefined_bounds(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
-    edits: &EditedValues<'_>,
+    edits: &Influence,
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) {
     let mut reported_names = FxHashSet::default();
@@ -390,8 +403,7 @@ fn report_redefined_bounds(
             }
 
             let lower_bounds = Vec::from_iter(bounds.iter().map(SymbolicSubscript::lower));
-            let names = Vec::from_iter(lower_bounds.iter().flat_map(names_in_sum));
-            if let Some(name) = edits.redefined_name(unit, &names)
+            if let Some(name) = edits.redefined_name(unit, lower_bounds.iter().flat_map(designators_in_sum))
                 && !reported_names.contains(name)
                 && changes.bounds(array).is_some()
             {

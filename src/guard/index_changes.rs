@@ -14,15 +14,15 @@ use camfort_semantics::identity::EntityId;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::record::tokens::name_tokens;
 use crate::align::correspondence::Correspondence;
 use crate::compare::ProgramComparison;
 use crate::record::RecordedVersions;
 use crate::rules::{RANGE_CHANGED, READS_CHANGED};
 use crate::scope::Scope;
-use crate::snapshot::affine::{SymbolicSubscript, names_in, names_in_list, names_in_sum, renamed_text};
-use crate::snapshot::designators::{last_name, parts};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, designators_in_list, designators_in_sum, names_in_list};
 use crate::snapshot::written::WrittenBounds;
-use crate::snapshot::{ArrayUse, Snapshot, Target, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayUse, IntegerDefinition, Snapshot, UnitSnapshot, UseKind};
 
 /// An edit that may explain many findings.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -121,8 +121,8 @@ impl IndexChanges {
         subjects: impl Iterator<Item = &'t str>,
         statement: &'t str,
     ) -> Option<&IndexChange> {
-        let mut names = subjects.chain([statement]).flat_map(names_in).flat_map(parts);
-        let by_name = names.find_map(|name| self.global_names.get(name.text()));
+        let mut names = subjects.chain([statement]).flat_map(|text| camfort_source::words(text.as_bytes()));
+        let by_name = names.find_map(|name| self.global_names.get(str::from_utf8(name).ok()?));
         let units = self.units.get(file);
         by_name.or_else(|| match unit {
             Some(unit) => units.and_then(|units| units.get(unit)).or(self.global_names.get(unit)),
@@ -150,7 +150,7 @@ impl IndexChanges {
 
     /// Returns the redefinition on which one of some integers depends.
     fn redefinition<'t>(&self, mut names: impl Iterator<Item = &'t str>) -> Option<IndexChange> {
-        names.find_map(|name| self.global_names.get(last_name(name))).cloned()
+        names.find_map(|name| self.global_names.get(name)).cloned()
     }
 
     /// Adds the global integers that are computed from the redefined ones, as in `first = 1 - nh`, and the units whose
@@ -162,8 +162,8 @@ impl IndexChanges {
             known_count = self.global_names.len();
             for unit in &program.units {
                 for definition in &unit.definitions {
-                    let Some(change) = self.redefinition(definition.names.iter().map(AsRef::as_ref)) else { continue };
-                    match global_name(unit, &definition.target) {
+                    let Some(change) = self.redefinition(definition.operands.iter().map(EntityId::name)) else { continue };
+                    match global_name(definition) {
                         Some(name) => self.add_name(name, &change),
                         None => units.push((unit, change)),
                     }
@@ -177,7 +177,7 @@ impl IndexChanges {
     fn dependent_arrays<'s>(&mut self, program: &'s Snapshot) -> BTreeMap<&'s EntityId, IndexChange> {
         let mut arrays = BTreeMap::new();
         for (array, bounds, written) in program.units.iter().flat_map(array_bounds) {
-            arrays.extend(self.redefinition(names_in_list(bounds)).map(|change| (array, change)));
+            arrays.extend(self.redefinition(designators_in_list(bounds).map(Atom::last_name)).map(|change| (array, change)));
             // The comparison has replaced each constant that is the width of a halo by its value.
             let constants = written.iter().flat_map(|written| &written.constants).map(|(name, _)| name.as_str());
             let replaced = constants.filter(|&constant| names_in_list(bounds).all(|name| name != constant));
@@ -189,7 +189,7 @@ impl IndexChanges {
                 // `nh` is a width in `a(1-nh:n)` and in `a(n+2*nh)`, but `n` is a size in `a(0:n+1)`.
                 let lower = dimension.lower();
                 let padded_upper = dimension.upper().filter(|upper| upper.atoms().count() > 1);
-                let width = self.redefinition([&lower].into_iter().chain(padded_upper).flat_map(names_in_sum));
+                let width = self.redefinition([&lower].into_iter().chain(padded_upper).flat_map(designators_in_sum).map(Atom::last_name));
                 self.halo_widths.extend(width);
             }
         }
@@ -222,13 +222,9 @@ impl IndexChanges {
     }
 }
 
-/// Returns the name of a variable that a unit defines, if other files can use it.
-fn global_name<'t>(unit: &UnitSnapshot, target: &'t Target) -> Option<&'t str> {
-    match target {
-        Target::Global(name) | Target::Component(name) => Some(name),
-        Target::Local(name) if unit.kind == UnitKind::Module => Some(name),
-        Target::Local(_) | Target::Host(_) | Target::Argument(..) | Target::CommonBlock(..) | Target::Tested(_) => None,
-    }
+/// Returns the name of the variable that a statement defines, if other files can use it.
+fn global_name(definition: &IntegerDefinition) -> Option<&str> {
+    definition.variable().filter(|variable| variable.unit().is_none()).map(EntityId::name)
 }
 
 /// Returns the global integers that have both lost and gained a definition.
@@ -238,7 +234,7 @@ fn redefined_globals<'s>(old: &[&'s UnitSnapshot], new: &[&'s UnitSnapshot]) -> 
         for unit in units {
             // Nothing can be proved about an opaque value.
             for definition in unit.definitions.iter().filter(|definition| !definition.is_opaque) {
-                definitions.extend(global_name(unit, &definition.target).map(|name| (name, &definition.text)));
+                definitions.extend(global_name(definition).map(|name| (name, &definition.text)));
             }
         }
         definitions
@@ -298,7 +294,7 @@ impl Correspondence {
         pairs.map(|pair| pair.files[Old].as_str()).chain([file])
     }
 
-    /// Returns a text from a unit in an old file, with the new names of its variables and of all procedures. `unit` is
+    /// Returns source text from a unit in an old file, with the new names of its variables and of all procedures. `unit` is
     /// the name without the hosts.
     pub fn with_new_names(&self, file: &str, unit: Option<&str>, text: &str) -> String {
         let (local_pairs, other_pairs): (Vec<_>, Vec<_>) = self.units.iter().partition(|pair| pair.files[Old] == file);
@@ -306,11 +302,17 @@ impl Correspondence {
         let renamed_elsewhere = other_pairs.iter().map(|pair| pair.names());
         let renamed_elsewhere = renamed_elsewhere.filter(|&[old, new]| old != new && unit != Some(old));
         let procedures = renamed_elsewhere.chain(local_pairs.iter().map(|pair| pair.names()));
-        let mut names = FxHashMap::from_iter(procedures.map(|[old, new]| (old.to_owned(), new.to_owned())));
+        let mut names = FxHashMap::from_iter(procedures.map(|[old, new]| (old, new)));
 
         for pair in local_pairs.iter().filter(|pair| unit == Some(pair.names()[Old])) {
-            names.extend(pair.new_names.clone());
+            names.extend(pair.new_names.iter().map(|(old, new)| (old.as_str(), new.path())));
         }
-        renamed_text(text, &names)
+        let mut renamed = text.to_owned();
+        for token in name_tokens(text.as_bytes()).into_iter().rev().filter(|token| !token.follows_percent) {
+            if let Some(new) = names.get(&text[token.range.clone()]) {
+                renamed.replace_range(token.range, new);
+            }
+        }
+        renamed
     }
 }

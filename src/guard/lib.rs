@@ -19,18 +19,19 @@
 //! 2. `snapshot`: the recorded data and its algebra.
 //! 3. `record`: builds the snapshots from files.
 //! 4. `align`: finds what was renamed or moved, and matches the units, statements and dimensions of the two versions.
-//! 5. `layout`: finds the changed arrays, classifies their uses (G001 to G006), and decides their replacements.
-//! 6. `footprint`: compares the reads, ranges and formulas of assignments (G008 to G011).
-//! 7. `compare`: runs steps 4 to 6 on two snapshots.
-//! 8. `account`: reports each occurrence of a changed array's name that the comparison has not covered.
-//! 9. `influence`: follows the author's other edits, and withholds the repairs that they make unsafe.
-//! 10. `comments`: finds and updates the specification comments that are out of date (G007).
-//! 11. `rewrite`: turns replacements into text, and interchanges loops.
-//! 12. `findings`: runs steps 7 to 11, and turns the results into findings.
-//! 13. `plan`: decides all edits of a repair before any is made ([`plan_repair`]).
-//! 14. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
-//! 15. `index_changes`: selects the code in which the command looks for new overruns.
-//! 16. [`pairing`]: exports the pairs of steps 4 and 5.
+//! 5. `influence`: finds the values and the statements that an edit may influence.
+//! 6. `layout`: finds the changed arrays, classifies their uses (G001 to G006), and decides their replacements.
+//! 7. `footprint`: compares the reads, ranges and formulas of assignments (G008 to G011).
+//! 8. `compare`: runs steps 4 to 7 on two snapshots.
+//! 9. `account`: reports each occurrence of a changed array's name that the comparison has not covered.
+//! 10. `other_edits`: withholds the repairs that the author's other edits make unsafe.
+//! 11. `comments`: finds and updates the specification comments that are out of date (G007).
+//! 12. `rewrite`: turns replacements into text, and interchanges loops.
+//! 13. `findings`: runs steps 8 to 12, and turns the results into findings.
+//! 14. `plan`: decides all edits of a repair before any is made ([`plan_repair`]).
+//! 15. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
+//! 16. `index_changes`: selects the code in which the command looks for new overruns.
+//! 17. [`pairing`]: exports the pairs of steps 4 and 6.
 
 mod account;
 mod align;
@@ -43,6 +44,7 @@ mod index_changes;
 mod influence;
 mod layout;
 mod message;
+mod other_edits;
 pub mod pairing;
 mod plan;
 mod record;

@@ -15,6 +15,4 @@ pub use crate::align::correspondence::{
     Caller, Correspondence, PairRecord, Place, SharedName, UnitPair, Unpaired, VariablePair,
 };
 pub use crate::layout::elements::{ElementMap, ElementMaps, KeptDimension, Mapping, Resizing};
-pub use crate::snapshot::affine::variable_of;
-pub use crate::snapshot::designators::last_name;
 pub use crate::snapshot::outline::{Designator, Lifetime, Step, path_of, text_of};

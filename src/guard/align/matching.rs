@@ -10,15 +10,15 @@ use std::hash::Hash;
 use std::ops::Range;
 use std::sync::Arc;
 
+use camfort_project::workspace::digest;
 use camfort_diagnostics::edit::differences;
-use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffOp};
 
 use super::Renamings;
 use super::correspondence::{Correspondence, UnitPair};
-use crate::snapshot::affine::renamed_text;
+use crate::snapshot::affine::NewNames;
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
 
@@ -99,7 +99,7 @@ struct StatementMatching<'s> {
     /// correctly.
     tokens: (&'s [u64], &'s [u64]),
     /// The new name of each array that was renamed.
-    renamings: &'s FxHashMap<String, String>,
+    renamings: &'s NewNames,
     pairs: Vec<(usize, usize)>,
     old_unmatched: Vec<usize>,
     new_unmatched: Vec<usize>,
@@ -121,7 +121,7 @@ enum AlignmentLevel {
 pub(super) fn match_statements(
     (old, old_tokens): (&[StatementSnapshot], &[u64]),
     (new, new_tokens): (&[StatementSnapshot], &[u64]),
-    renamings: &FxHashMap<String, String>,
+    renamings: &NewNames,
 ) -> Vec<(usize, usize)> {
     let tokens = (old_tokens, new_tokens);
     let pairs = Vec::new();
@@ -133,7 +133,7 @@ pub(super) fn match_statements(
     matching.pair_unmatched(|statement, names| {
         let arrays: Vec<&str> = statement.uses.iter().map(|array_use| array_use.array.name()).collect();
         let loops: Vec<&Arc<str>> = statement.loops.iter().map(|enclosing_loop| &enclosing_loop.variable).collect();
-        (renamed_text(&statement.head, names), arrays.join(","), loops)
+        (statement.head.renamed(names), arrays, loops)
     });
     matching.pair_copies();
     matching.pairs.sort_unstable_by_key(|&(_, new)| new);
@@ -149,7 +149,7 @@ impl<'s> StatementMatching<'s> {
             let key = |index: usize| match level {
                 AlignmentLevel::Token => tokens[index],
                 AlignmentLevel::Text => statements[index].hash,
-                AlignmentLevel::Head => fnv1a(renamed_text(&statements[index].head, names).as_bytes()) as u64,
+                AlignmentLevel::Head => digest(&statements[index].head.renamed(names)) as u64,
             };
             range.clone().map(key).collect::<Vec<u64>>()
         };
@@ -190,7 +190,7 @@ impl<'s> StatementMatching<'s> {
     }
 
     /// Pairs the old and new statements that are still unmatched and have equal keys, in order.
-    fn pair_unmatched<K: Hash + Eq>(&mut self, key: impl Fn(&'s StatementSnapshot, &FxHashMap<String, String>) -> K) {
+    fn pair_unmatched<K: Hash + Eq>(&mut self, key: impl Fn(&'s StatementSnapshot, &NewNames) -> K) {
         let no_names = FxHashMap::default();
         let key =
             |side: Side, &index: &usize| key(&[self.old, self.new][side][index], [self.renamings, &no_names][side]);

@@ -20,7 +20,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::correspondence::Correspondence;
 use self::dimensions::LayoutChange;
-use crate::snapshot::affine::plus_scaled;
+use crate::snapshot::affine::{Atom, NewNames, plus_scaled};
 use crate::snapshot::{ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text};
 
 /// For each statement in the new version of a program unit, the corresponding statement in the old version.
@@ -140,12 +140,12 @@ impl<'s> AlignedVersions<'s> {
             }
 
             let names = old_unit.uses().filter_map(|array_use| {
-                let new_name = self.renamings.arrays.get(&array_use.array)?;
-                Some((array_use.name.to_string(), new_name.name().to_owned()))
+                let new_name = self.renamings.arrays.get(&array_use.array).filter(|array| !array.is_component())?;
+                Some((array_use.name.to_string(), Atom::variable(new_name.name())))
             });
             let procedures =
-                self.renamings.units.iter().map(|(old, new)| [old, new].map(|unit| unit.name().to_owned()).into());
-            let names: FxHashMap<String, String> = procedures.chain(names).collect();
+                self.renamings.units.iter().map(|(old, new)| (old.name().to_owned(), Atom::variable(new.name())));
+            let names: NewNames = procedures.chain(names).collect();
 
             // If only unlike statements came or went, the order still determines the pairs of the others.
             let is_in_order =

@@ -12,7 +12,8 @@ use super::CommentChecker;
 use super::file_comments::{FileComments, SpecificationComment};
 use super::out_of_date::UseOutcomes;
 use crate::compare::ProgramComparison;
-use crate::influence::{Influence, Subject};
+use crate::influence::Subject;
+use crate::other_edits::influence_on;
 
 impl CommentChecker<'_> {
     /// Marks the claims that only a new layout can have broken, unless they are known to be out of date.
@@ -23,7 +24,7 @@ impl CommentChecker<'_> {
         outcomes: &UseOutcomes<'_>,
     ) {
         let influence =
-            LazyCell::new(|| Influence::new(self.driver, self.recordings, self.versions, comparison, Subject::Claims));
+            LazyCell::new(|| influence_on(Subject::Claims, self.driver, self.recordings, self.versions, comparison));
         let old_session = Session::new(&self.recordings.old_project, self.options.clone());
         for FileComments { path, comments, .. } in files {
             let old_file = LazyCell::new(|| {

@@ -17,6 +17,7 @@ use camfort_syntax::{ConstructKind, StatementId, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
 use super::out_of_date::UseOutcomes;
+use crate::snapshot::Head;
 use crate::record::branches::extend_with_new;
 use crate::record::heads::statement_head;
 use crate::record::units::FileRecorder;
@@ -42,7 +43,7 @@ pub(crate) struct FileComments {
 pub(crate) struct SpecificationComment {
     pub specification: Specification,
     /// The unit and a short description of the statement, by which the comment is found in the other version.
-    pub subject: (Option<UnitPath>, String),
+    pub subject: (Option<UnitPath>, Head),
     pub location: CommentLocation,
     pub mentioned_variables: FxHashSet<RegionVariableId>,
     /// The specified region, evaluated for an array of the maximum rank, or `None` if it is invalid.

@@ -16,7 +16,6 @@ use super::file_comments::{ArrayReads, CommentClaim, SpecificationComment};
 use crate::align::dimensions::LayoutChange;
 use crate::compare::ProgramComparison;
 use crate::layout::array_report::UseClass;
-use crate::snapshot::designators::last_name;
 use camfort_stencil::infer::{Approximation, subscript_scheme};
 
 /// The maximum number of computation steps for comparing two stencil regions.
@@ -116,7 +115,7 @@ impl<'c> UseOutcomes<'c> {
         if let Some(change) = self.read_change(read) {
             return Some(change);
         }
-        let layout = *self.finished_arrays.get(last_name(&read.name))?;
+        let layout = *self.finished_arrays.get(&*read.name)?;
         self.are_up_to_date(read).then(|| ReadChange { layout: layout.clone(), has_shift: false })
     }
 

@@ -24,7 +24,7 @@ use self::stencils::Origins;
 use crate::account::account_for_names;
 use crate::comments::CommentChecker;
 use crate::compare::{Goal, ProgramComparison, compare};
-use crate::influence::withhold_shifts;
+use crate::other_edits::withhold_shifts;
 use crate::layout::array_report::{UseClass, WRONG_HEADER};
 use crate::record::affected::Reach;
 use crate::record::spelling::Speller;

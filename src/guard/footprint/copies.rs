@@ -6,7 +6,7 @@ use camfort_stencil::formula::{Function, NodeId, Operation};
 use rustc_hash::FxHashSet;
 
 use super::pairing::{TargetFootprints, similarity};
-use crate::snapshot::footprints::{ElementRead, Footprint, FootprintFormula, choices};
+use crate::snapshot::footprints::{ElementRead, Footprint, Arithmetic, choices};
 
 /// The old and the new version of an assignment.
 type FootprintPair = (Footprint, Footprint);
@@ -24,7 +24,7 @@ pub(super) fn pair_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut Target
 /// Does the work of [`pair_copies`] in one direction. The first footprint of a pair is the original.
 fn add_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut Vec<Footprint>) {
     let mut candidates = Vec::new();
-    let fingerprint = |footprint: &Footprint| footprint.formula.as_ref().map(FootprintFormula::fingerprint);
+    let fingerprint = |footprint: &Footprint| footprint.formula.as_ref().map(Arithmetic::fingerprint);
     let moved_pairs =
         pairs.iter().enumerate().filter(|(_, (original, moved))| original.region_hash != moved.region_hash);
     for (pair, (original, _)) in moved_pairs {
@@ -91,6 +91,6 @@ fn in_region(original: &Footprint, region: u64, regions: &[u64]) -> Footprint {
     footprint
 }
 
-fn used_elements(formula: &FootprintFormula) -> FxHashSet<ElementRead> {
+fn used_elements(formula: &Arithmetic) -> FxHashSet<ElementRead> {
     formula.used_elements().cloned().collect()
 }

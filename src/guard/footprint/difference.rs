@@ -12,7 +12,7 @@ use super::pairing::{TargetFootprints, adjacent_union};
 use crate::message::{Message, fortran, message, quoted};
 use crate::record::spelling::Speller;
 use crate::rules::{RANGE_CHANGED, READS_CHANGED, SPECIFICATION_REMOVED};
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, names_in, replace_names};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum};
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, inquiry_atom, is_shifted_origin, range_ends, swept_over_origins,
 };
@@ -106,7 +106,7 @@ pub(super) fn quoted_list(items: impl Iterator<Item = impl Fortran>) -> Message 
 }
 
 /// Returns indices of an array in the terms of a statement, without the bounds that are the array's own.
-fn displayed_indices(statement: &Footprint, array: &str, indices: &[SymbolicSubscript]) -> Vec<SymbolicSubscript> {
+fn displayed_indices(statement: &Footprint, array: &Atom, indices: &[SymbolicSubscript]) -> Vec<SymbolicSubscript> {
     let mut indices: Vec<_> =
         indices.iter().map(|index| swept_over_origins(index, &statement.target_subscripts)).collect();
     for (dimension, index) in indices.iter_mut().enumerate() {
@@ -122,20 +122,19 @@ fn displayed_indices(statement: &Footprint, array: &str, indices: &[SymbolicSubs
     indices
 }
 
-/// Returns the key by which equal differences are merged. If one name replaces another, it is these two names.
-fn merging_key(old_texts: Vec<String>, new_texts: Vec<String>) -> Vec<String> {
-    let [old, new] =
-        [&old_texts, &new_texts].map(|texts| texts.iter().flat_map(|text| names_in(text)).collect::<BTreeSet<_>>());
-    let rename = |text: &str, old_name: &str, new_name: &str| {
-        replace_names(text, &|name| (name == old_name).then(|| new_name.to_owned()))
-    };
-    if let (Some(&old_name), Some(&new_name)) = (old.difference(&new).next(), new.difference(&old).next())
-        && new_name.starts_with(char::is_alphabetic)
-        && old_texts.iter().map(|text| rename(text, old_name, new_name)).eq(new_texts.iter().cloned())
+/// Returns the key by which equal differences are merged. If a name replaces one operand, it is these two.
+fn merging_key(old: &[Atom], new: &[Atom]) -> Vec<String> {
+    let [old_leaves, new_leaves] = [old, new].map(|expressions| {
+        BTreeSet::from_iter(expressions.iter().flat_map(Atom::descendants).filter(|part| part.parts().is_empty()))
+    });
+    if let (Some(&lost), Some(&gained)) = (old_leaves.difference(&new_leaves).next(), new_leaves.difference(&old_leaves).next())
+        && gained.as_variable().is_some()
+        && old.iter().map(|old| old.replaced(&|part| (part == lost).then(|| gained.clone()))).eq(new.iter().cloned())
     {
-        return vec![old_name.to_owned(), new_name.to_owned()];
+        return vec![lost.to_string(), gained.to_string()];
     }
-    [old_texts, vec![String::new()], new_texts].concat()
+    let texts = |expressions: &[Atom]| Vec::from_iter(expressions.iter().map(Atom::to_string));
+    [texts(old), vec![String::new()], texts(new)].concat()
 }
 
 /// Compares two paired footprints, together with the `leftovers` that are parts of them.
@@ -282,9 +281,9 @@ fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
         fortran(&subscripts_text(&new_range)),
         conditions
     );
-    let [old_texts, new_texts] = [old_range, new_range]
-        .map(|range| changed_dimensions.iter().map(|&dimension| range[dimension].to_string()).collect::<Vec<_>>());
-    let difference = [merging_key(old_texts, new_texts), vec![verb.to_owned()]].concat();
+    let [old_ranges, new_ranges] = [old_range, new_range]
+        .map(|range| changed_dimensions.iter().map(|&dimension| range[dimension].written()).collect::<Vec<_>>());
+    let difference = [merging_key(&old_ranges, &new_ranges), vec![verb.to_owned()]].concat();
     let change = FootprintChange::new(
         &RANGE_CHANGED,
         &new.location,
@@ -332,7 +331,7 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
     let mut lost_reads = unmatched_reads(old, new, &leftovers.new);
     let mut gained = unmatched_reads(new, old, &leftovers.old);
     let shared_arrays = &old.read_arrays() & &new.read_arrays();
-    let is_shared = |read: &ElementRead| shared_arrays.contains(read.name.as_str());
+    let is_shared = |read: &ElementRead| shared_arrays.contains(read.name.path());
     // No formula shows that a stencil lost its only neighbour, or that a pointwise reference names another array.
     let is_only_evidence =
         new.formula.is_none() && (old.formula.is_some() || old.reference_count == new.reference_count);
@@ -345,7 +344,7 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
     }
 
     let [old_arrays, new_arrays] =
-        [&lost_reads, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<FxHashSet<_>>());
+        [&lost_reads, &gained].map(|reads| reads.keys().map(|read| read.name.path()).collect::<FxHashSet<_>>());
     let dropped_arrays = &old_arrays - &new_arrays;
     let added_arrays = &new_arrays - &old_arrays;
     let names = |names: &FxHashSet<&str>| quoted_list(names.iter());
@@ -368,15 +367,18 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
     let sides = sides.iter().filter(|(_, reads)| !reads.is_empty());
     let clauses: Vec<_> =
         sides.map(|(prefix, reads)| message!(prefix, " ", quoted_list(reads.keys().map(text)))).collect();
-    let [lost_texts, gained_texts] =
-        [&lost_reads, &gained].map(|reads| reads.keys().map(|read| text(read).to_string()).collect());
-    let difference = merging_key(lost_texts, gained_texts);
+    let element = |read: &ElementRead| {
+        let indices = displayed_indices(new, &read.name, &read.indices);
+        read.name.clone().with_subscripts(indices.iter().map(SymbolicSubscript::written))
+    };
+    let [lost, gained_elements] = [&lost_reads, &gained].map(|reads| Vec::from_iter(reads.keys().map(element)));
+    let difference = merging_key(&lost, &gained_elements);
 
     // An array that only lost offsets has no new read to point at.
     let remaining_read = new
         .reads
         .iter()
-        .find(|(read, _)| dropped_arrays.contains(read.name.as_str()))
+        .find(|(read, _)| dropped_arrays.contains(read.name.path()))
         .map(|(_, provenance)| provenance);
     let first_gained = gained.values().min_by_key(|provenance| provenance.location());
     let provenance = first_gained.or_else(|| first_new_term(old, new)).or(remaining_read).unwrap_or(&new.location);
@@ -399,7 +401,7 @@ pub(super) fn changed_targets(unpaired: &TargetFootprints) -> Vec<FootprintChang
             && old.target != new.target
         {
             let message = message!(quoted(&new.target), " is written in place of ", quoted(&old.target));
-            let difference = vec![old.target.clone(), new.target.clone()];
+            let difference = vec![old.target.to_string(), new.target.to_string()];
             let remark = message!("the reads are the same");
             changes.push(
                 FootprintChange::new(&RANGE_CHANGED, &new.location, message, remark, difference).between(old, new),
@@ -425,7 +427,7 @@ fn read_keys(footprint: &Footprint) -> Vec<(u64, BTreeSet<ElementRead>)> {
 pub(super) fn compare_calls(old: &Footprint, new: &Footprint, bounds: &[String]) -> Option<FootprintChange> {
     let mut provenances = Vec::new();
     let mut clauses = Vec::new();
-    for (new_argument, provenance) in new.reads.iter().filter(|(argument, _)| bounds.contains(&argument.name)) {
+    for (new_argument, provenance) in new.reads.iter().filter(|(argument, _)| bounds.iter().any(|bound| bound == argument.name.path())) {
         let ElementRead { name, indices, .. } = new_argument;
         if let Some(old_argument) = old.reads.keys().find(|old| old.name == *name && old.indices != *indices) {
             clauses.push(message!(
@@ -445,12 +447,12 @@ pub(super) fn compare_calls(old: &Footprint, new: &Footprint, bounds: &[String])
 
 /// Reports a new temporary array that is read beyond every range for which it is written. It has no earlier range, but
 /// the scalars that it replaces were computed wherever they were needed.
-pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<FootprintChange> {
+pub(super) fn check_temporary(array: &Atom, footprints: &[Footprint]) -> Option<FootprintChange> {
     let assignments = || footprints.iter().filter(|footprint| footprint.kind == FootprintKind::ASSIGNMENT);
-    let writers: Vec<&Footprint> = assignments().filter(|assignment| assignment.target == array).collect();
+    let writers: Vec<&Footprint> = assignments().filter(|assignment| assignment.target == *array).collect();
     let first = writers.first()?;
     for reader in assignments().filter(|assignment| assignment.region_hash == first.region_hash) {
-        for (read, provenance) in reader.reads.iter().filter(|(read, _)| read.name == array && read.region_hash == 0) {
+        for (read, provenance) in reader.reads.iter().filter(|(read, _)| read.name == *array && read.region_hash == 0) {
             let read_range = read.map(|index| swept_over_origins(index, &reader.range)).indices;
             let is_exceeded = |&dimension: &usize| exceeds_all(&read_range[dimension], dimension, &writers);
             let Some(dimension) = (0..read_range.len()).find(is_exceeded) else { continue };
@@ -466,7 +468,7 @@ pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<F
             let read = subscripts_text(&displayed_indices(reader, array, &read_range));
             let remark = message!("written for ", fortran(&written_range), ", read for ", fortran(&read));
             let mut change =
-                FootprintChange::new(&RANGE_CHANGED, &first.location, message, remark, vec![array.to_owned()]);
+                FootprintChange::new(&RANGE_CHANGED, &first.location, message, remark, vec![array.to_string()]);
             change.digests = writers.iter().chain([&reader]).map(|footprint| footprint.digest()).collect();
             let change = change.with_citations(first.loops[dimension].iter(), "the range comes from this loop");
             return Some(change.with_citations([provenance].into_iter(), "read here"));

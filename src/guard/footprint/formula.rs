@@ -15,14 +15,14 @@ use crate::message::{Message, message, quoted};
 use crate::rules::FORMULA_CHANGED;
 use crate::snapshot::Provenance;
 use crate::snapshot::affine::SymbolicSubscript;
-use crate::snapshot::footprints::{ElementRead, Footprint, FootprintFormula, has_origin};
+use crate::snapshot::footprints::{ElementRead, Footprint, Arithmetic, has_origin};
 
 /// The maximum number of replacements of one name or number by another that are tried.
 const MAX_REPLACEMENTS: usize = 64;
 /// The maximum number of arrays whose operators a finding shows.
 const MAX_OPERATORS: usize = 2;
 
-impl FootprintFormula {
+impl Arithmetic {
     /// Returns the text of a number, a scalar, an array or a function.
     fn label(&self, node: &Node) -> Option<Code> {
         match &node.operation {
@@ -56,7 +56,7 @@ impl FootprintFormula {
         let mut seen = BTreeSet::new();
         while let Some(id) = pending.pop() {
             match &self.formula.nodes[id].operation {
-                Operation::Element(element) => return Some(&self.elements[*element].name),
+                Operation::Element(element) => return Some(self.elements[*element].name.path()),
                 operation => {
                     for operand in operation.operands().into_iter().rev() {
                         let is_new = seen.insert(operand);
@@ -84,7 +84,7 @@ impl FootprintFormula {
             });
             let next = fields.len();
             Sample {
-                array: Some(element.name.as_str().into()),
+                array: Some(element.name.path().into()),
                 field: *fields.entry(field).or_insert(next),
                 offsets: element.indices.iter().map(offset).collect(),
                 ..Sample::default()
@@ -98,7 +98,7 @@ impl FootprintFormula {
             fixed_indices: Point::from_slice(&[*field as i64]),
         };
         let reads: Vec<GridRead> =
-            samples.iter_enumerated().filter(|(id, _)| self.elements[*id].name == array).map(read).collect();
+            samples.iter_enumerated().filter(|(id, _)| self.elements[*id].name.path() == array).map(read).collect();
         let has_one_rank = reads.iter().all(|read| read.offsets.len() == reads[0].offsets.len());
         if reads.is_empty() || !has_one_rank {
             return None;
@@ -128,7 +128,7 @@ pub(super) fn compare_formulas(old: &Footprint, new: &Footprint) -> Option<Footp
     let difference = vec![remark.plain_text()];
     let mut change = FootprintChange::new(&FORMULA_CHANGED, provenance, message, remark, difference);
 
-    let arrays: BTreeSet<&str> = old_elements.iter().map(|element| element.name.as_str()).collect();
+    let arrays: BTreeSet<&str> = old_elements.iter().map(|element| element.name.path()).collect();
     change.remarks.extend(arrays.into_iter().filter_map(|array| operator_change(old, new, array)).take(MAX_OPERATORS));
 
     let is_elsewhere = provenance.location().start.line < new.location.location().start.line;
@@ -163,7 +163,7 @@ fn operator_change(old: &Footprint, new: &Footprint, array: &str) -> Option<Mess
 pub(super) fn first_new_term<'f>(old: &Footprint, new: &'f Footprint) -> Option<&'f Provenance> {
     let old_formula = old.formula_for_comparison(new)?;
     let new_formula = new.formula_for_comparison(old)?;
-    let [old_values, new_values] = [&old_formula, &new_formula].map(FootprintFormula::fingerprints);
+    let [old_values, new_values] = [&old_formula, &new_formula].map(Arithmetic::fingerprints);
     let old_values = FxHashSet::from_iter(old_values);
     let (id, _) = new_formula.formula.used_nodes().find(|&(id, _)| !old_values.contains(&new_values[id]))?;
     Some(&new.formula.as_ref()?.locations[id])
@@ -177,7 +177,7 @@ fn surplus_labels(nodes: &BTreeMap<Code, Vec<NodeId>>, other: &BTreeMap<Code, Ve
 
 /// Describes the difference between two formulas, by one sign or one replacement if that explains all of it. Also
 /// returns the node of the new formula that differs, if there is one.
-fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Option<NodeId>, Message) {
+fn smallest_difference(old: &Arithmetic, new: &Arithmetic) -> (Option<NodeId>, Message) {
     let old_fingerprint = old.fingerprint();
     let hashes = new.element_hashes();
     let restores =

@@ -37,7 +37,7 @@ use crate::layout::calls::ProceduresByName;
 use crate::rules::FORMULA_CHANGED;
 use crate::snapshot::UnitSnapshot;
 use crate::snapshot::affine::{
-    Atom, SymbolicSubscript, SymbolicSum, last_index, names_in, names_in_list, new_name, plus_scaled, renamed_text,
+    Atom, SymbolicSubscript, SymbolicSum, last_index, names_in_list, new_name, plus_scaled, renamed, NewNames,
     shifted,
 };
 use crate::snapshot::footprints::{
@@ -94,7 +94,7 @@ fn compare_unit(
     let reconfigured_arrays: FxHashSet<&str> =
         arrays_of(units[New]).filter(|(_, array)| arrays.is_reconfigured(array)).map(|(name, _)| name).collect();
     old.footprints.retain(|footprint| {
-        footprint.kind != FootprintKind::Bounds || !reconfigured_arrays.contains(footprint.target.as_str())
+        footprint.kind != FootprintKind::Bounds || !reconfigured_arrays.contains(footprint.target.path())
     });
 
     let mut changes = UnitVersions { units, old: &old, new, reshaped_arrays, calls, correspondence }.changes();
@@ -109,25 +109,25 @@ fn compare_unit(
 /// Returns the local name and the identity of each array that a unit declares or uses.
 fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &EntityId)> {
     let uses = unit.uses();
-    let used_arrays = uses.map(|array_use| (&*array_use.name, &array_use.array));
+    let used_arrays = uses.map(|array_use| (array_use.name.path(), &array_use.array));
     unit.arrays.iter().map(|declaration| (declaration.array.name(), &declaration.array)).chain(used_arrays)
 }
 
-/// Returns the new text of each name in the old version of a unit that has changed.
-fn new_names(correspondence: &Correspondence, unit: &UnitSnapshot) -> FxHashMap<String, String> {
+/// Returns the new designator for each name in the old version of a unit that has changed.
+fn new_names(correspondence: &Correspondence, unit: &UnitSnapshot) -> NewNames {
     let pair = correspondence.unit(Old, &unit.path.with_file(None), &unit.file);
-    pair.into_iter().flat_map(|pair| pair.new_names.clone()).collect()
+    pair.map(|pair| pair.new_names.clone()).unwrap_or_default()
 }
 
-fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) -> UnitFootprints {
+fn renamed_footprints(unit: &UnitFootprints, names: &NewNames) -> UnitFootprints {
     let value = |name: &Atom| new_name(name, names).map(SymbolicSum::atom);
-    let rename = |(array, bounds): (&String, &Vec<SymbolicSubscript>)| {
-        (renamed_text(array, names), bounds.iter().map(|dimension| substituted_subscript(dimension, &value)).collect())
+    let rename = |(array, bounds): (&Atom, &Vec<SymbolicSubscript>)| {
+        (renamed(array, names), bounds.iter().map(|dimension| substituted_subscript(dimension, &value)).collect())
     };
     let mut unit = UnitFootprints { bounds: unit.bounds.iter().map(rename).collect(), ..unit.clone() };
     for footprint in &mut unit.footprints {
         footprint.substitute(&value);
-        footprint.target = renamed_text(&footprint.target, names);
+        footprint.target = renamed(&footprint.target, names);
         if matches!(footprint.kind, FootprintKind::Root(_)) {
             rename_reads(footprint, names);
             if !names.is_empty()
@@ -140,8 +140,8 @@ fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) 
     unit
 }
 
-fn rename_reads(footprint: &mut Footprint, names: &FxHashMap<String, String>) {
-    let rename = |read: ElementRead| ElementRead { name: renamed_text(&read.name, names), ..read };
+fn rename_reads(footprint: &mut Footprint, names: &NewNames) {
+    let rename = |read: ElementRead| ElementRead { name: renamed(&read.name, names), ..read };
     for reads in [&mut footprint.reads, &mut footprint.sections] {
         *reads = std::mem::take(reads).into_iter().map(|(read, provenance)| (rename(read), provenance)).collect();
     }
@@ -183,12 +183,12 @@ impl UnitVersions<'_, '_> {
                 let mut paired = BTreeSet::new();
                 for in_configuration in footprints.by_configuration() {
                     let candidates = in_configuration.identities();
-                    let rest = self.compare_target(kind, &target, in_configuration, &mut changes);
+                    let rest = self.compare_target(kind, target.path(), in_configuration, &mut changes);
                     paired.append(&mut (&candidates - &rest.identities()));
                 }
                 footprints.remove(&paired);
             }
-            let mut rest = self.compare_target(kind, &target, footprints, &mut changes);
+            let mut rest = self.compare_target(kind, target.path(), footprints, &mut changes);
             unpaired.old.append(&mut rest.old);
             unpaired.new.append(&mut rest.new);
         }
@@ -243,10 +243,10 @@ impl UnitVersions<'_, '_> {
         let Some([old_callee, new_callee]) = self.calls.callees(self.units, procedure) else { return Vec::new() };
         let names = new_names(self.correspondence, old_callee);
         for call in &mut calls.old {
-            call.bind_arguments(|position| Some(renamed_text(old_callee.dummy_at(position)?, &names)));
+            call.bind_arguments(|position| Some(renamed(&Atom::variable(old_callee.dummy_at(position)?), &names)));
         }
         for call in &mut calls.new {
-            call.bind_arguments(|position| new_callee.dummy_at(position).cloned());
+            call.bind_arguments(|position| Some(Atom::variable(new_callee.dummy_at(position)?)));
         }
         let compare = |(old, new): (Footprint, Footprint)| {
             Some(difference::compare_calls(&old, &new, &new_callee.bound_dummies)?.between(&old, &new))
@@ -261,7 +261,7 @@ impl UnitVersions<'_, '_> {
         let mut arrays: Vec<_> = self.old.bounds.iter().chain(&self.new.bounds).collect();
         // Later entries replace earlier ones, so `a(n)` prevails over `a(:)`, and otherwise the new bounds prevail.
         arrays.sort_by_key(|(_, bounds)| bounds.iter().all(|dimension| dimension.upper().is_some()));
-        for (array, bounds) in arrays.into_iter().filter(|(array, _)| !self.reshaped_arrays.contains(array.as_str())) {
+        for (array, bounds) in arrays.into_iter().filter(|(array, _)| !self.reshaped_arrays.contains(array.path())) {
             for (dimension, range) in bounds.iter().enumerate() {
                 let SymbolicSubscript::Section(Some(lower), upper, _) = range else { continue };
                 let [lbound, ubound, size] =
@@ -269,7 +269,7 @@ impl UnitVersions<'_, '_> {
                 let upper = upper.clone().unwrap_or_else(|| last_index(lower, &SymbolicSum::atom(size.clone())));
                 let extent = plus_scaled(&shifted(&upper, 1), -1, lower);
                 if bounds.len() == 1 {
-                    values.insert(Atom::intrinsic_call("size", [Atom::variable(array)]), extent.clone());
+                    values.insert(Atom::intrinsic_call("size", [array.clone()]), extent.clone());
                 }
                 values.extend([(lbound, lower.clone()), (ubound, upper), (size, extent)]);
             }
@@ -292,7 +292,7 @@ impl UnitVersions<'_, '_> {
         let is_reshaped = |name: &str| self.reshaped_arrays.contains(name);
         let mut footprints = version.footprints.clone();
         footprints
-            .retain(|footprint| !names_in(&footprint.target).chain(names_in_list(&footprint.range)).any(is_reshaped));
+            .retain(|footprint| ![footprint.target.path()].into_iter().chain(names_in_list(&footprint.range)).any(is_reshaped));
 
         for footprint in &mut footprints {
             footprint.reads.retain(|read, _| !read.names().any(is_reshaped));

@@ -11,7 +11,7 @@ use rustc_hash::FxHashSet;
 
 use crate::align::matching::take_equal_pairs;
 use crate::snapshot::affine::SymbolicSubscript;
-use crate::snapshot::footprints::{ConfigurationId, Footprint, FootprintFormula, FootprintKind, contiguous_union};
+use crate::snapshot::footprints::{ConfigurationId, Footprint, Arithmetic, FootprintKind, contiguous_union};
 
 /// The maximum number of changed footprints of one target that are all compared with each other.
 const MAX_CANDIDATES: usize = 64;
@@ -151,7 +151,7 @@ impl TargetFootprints {
             let details = match agreement {
                 Agreement::Reads => None,
                 Agreement::ReadsAndFormula => {
-                    let fingerprint = footprint.formula.as_ref().map(FootprintFormula::fingerprint);
+                    let fingerprint = footprint.formula.as_ref().map(Arithmetic::fingerprint);
                     Some((fingerprint, Vec::from_iter(footprint.sections.keys().cloned())))
                 }
             };

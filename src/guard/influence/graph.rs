@@ -15,7 +15,6 @@ use camfort_source::LineColumn;
 use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffTag};
 
-use super::Subject;
 use crate::snapshot::footprints::ConfigurationId;
 use crate::snapshot::{ArgumentPosition, Provenance};
 
@@ -43,18 +42,18 @@ pub(super) enum Node {
     Text(StepId),
     /// The values that a step computes.
     Value(StepId),
-    /// The values that are assigned to a variable.
+    /// The values that are assigned to a variable, or to all components with a name.
     Variable(EntityId),
     /// The values that are assigned to the integers of a COMMON block, or to its other members.
     Common { block: Arc<str>, is_integer: bool },
     /// The value of a named constant.
     Constant(EntityId),
-    /// The values that are assigned to all components with a name.
-    Component(Arc<str>),
     /// The values of all components, on which a whole structure may depend.
     AnyComponent,
     /// The values that the callers pass to a dummy argument.
     Passed(EntityId),
+    /// The values of a unit's variable that its conditions let pass.
+    Tested(EntityId),
     /// The value of an argument at the start of a procedure.
     Input(Arc<str>, ArgumentPosition),
     /// The value that a procedure assigns to an argument.
@@ -97,7 +96,7 @@ pub(super) enum Node {
 
 impl Node {
     /// Returns whether `check` makes no assumption about this node, so that no claim depends on it.
-    fn is_opaque_to_claims(&self) -> bool {
+    pub(super) fn is_opaque_to_claims(&self) -> bool {
         use Node::{Bounds, Calls, Files, Input, Returns, StandardInput, UnknownInput, Unrecorded};
         matches!(self, Bounds | Calls(_) | Files | Input(..) | Returns(_) | StandardInput | UnknownInput | Unrecorded)
     }
@@ -112,11 +111,42 @@ enum Flow {
     ToUnrecorded,
 }
 
+/// The nodes that depend on an edit, each with the location of the nearest edit in the new version, if that is known.
+pub(super) type InfluencedNodes = FxHashMap<Node, Option<Provenance>>;
+
+/// The nodes that depend directly on each node.
+pub(super) struct Dependents(FxHashMap<Node, Vec<Node>>);
+
+impl Dependents {
+    /// Returns some edits with the nodes that depend on them, along the edges that `follows` accepts.
+    pub(super) fn reachable_from(
+        &self,
+        mut pending: VecDeque<(Node, Option<Provenance>)>,
+        follows: &dyn Fn(&Node, &Node) -> bool,
+    ) -> InfluencedNodes {
+        let mut influenced = InfluencedNodes::default();
+        while let Some((node, edit)) = pending.pop_front() {
+            if !influenced.contains_key(&node) {
+                let targets = self.0.get(&node).into_iter().flatten().filter(|target| follows(&node, target));
+                pending.extend(targets.map(|target| (target.clone(), edit.clone())));
+                influenced.insert(node, edit);
+            }
+        }
+        influenced
+    }
+}
+
 #[derive(Default)]
 pub(super) struct DependenceGraph {
     /// The old and the new steps of each unit.
     pub steps: BTreeMap<(UnitPath, ConfigurationId), [Vec<Step>; 2]>,
     pub edges: Vec<Edge>,
+    /// The nodes that are known to be edited, apart from the steps that only one version has.
+    pub edited: Vec<Node>,
+    /// Those of them that have lost a definition.
+    pub replaced: Vec<Node>,
+    /// The words of the files whose steps are missing, if values are followed through them.
+    pub unrecorded_words: Option<FileWords>,
     /// The statements and subscripts whose dependences are in the graph.
     pub analysed: FxHashSet<Node>,
     /// The procedures whose statements are in the graph.
@@ -144,36 +174,27 @@ impl DependenceGraph {
         self.indirect_call_edges.extend(other.indirect_call_edges);
     }
 
-    /// Returns the nodes that depend on an edit, each with the location of the nearest edit in the new version.
-    pub(super) fn influenced_nodes(
-        mut self,
-        subject: Subject,
-        unrecorded_words: &FileWords,
-    ) -> FxHashMap<Node, Option<Provenance>> {
-        let mut pending = self.align_steps();
-        pending.extend(pending.front().map(|(_, edit)| (Node::AnyText, edit.clone())));
-        pending.push_back((Node::Bounds, None));
+    /// Returns the edited nodes, each with its location in the new version, and the complete dependences.
+    pub(super) fn finish(mut self) -> (VecDeque<(Node, Option<Provenance>)>, Dependents) {
+        let mut edits = self.align_steps();
+        edits.extend(edits.front().map(|(_, edit)| (Node::AnyText, edit.clone())));
+        edits.extend(self.edited.drain(..).chain([Node::Bounds]).map(|node| (node, None)));
 
         let unknown = self.unknown_call_edges.drain(..).filter(|(name, _)| !self.known_procedures.contains(name));
         let indirect = self.indirect_call_edges.drain(..).filter(|(name, _)| self.indirect_procedures.contains(name));
         self.edges.extend(unknown.chain(indirect).map(|(_, edge)| edge));
-        self.connect_unrecorded(unrecorded_words);
-        let mut dependents: FxHashMap<Node, Vec<Node>> = FxHashMap::default();
-        for (source, target) in self.edges {
-            if matches!(target, Node::Component(_)) {
-                dependents.entry(target.clone()).or_default().push(Node::AnyComponent);
-            }
-            if subject == Subject::Subscripts || !source.is_opaque_to_claims() {
-                dependents.entry(source).or_default().push(target);
-            }
+        if let Some(words) = self.unrecorded_words.take() {
+            self.connect_unrecorded(&words);
         }
 
-        let mut influenced = FxHashMap::default();
-        while let Some((node, edit)) = pending.pop_front() {
-            pending.extend(dependents.remove(&node).into_iter().flatten().map(|target| (target, edit.clone())));
-            influenced.entry(node).or_insert(edit);
+        let mut dependents: FxHashMap<Node, Vec<Node>> = FxHashMap::default();
+        for (source, target) in self.edges {
+            if matches!(&target, Node::Variable(variable) if variable.is_component()) {
+                dependents.entry(target.clone()).or_default().push(Node::AnyComponent);
+            }
+            dependents.entry(source).or_default().push(target);
         }
-        influenced
+        (edits, Dependents(dependents))
     }
 
     /// Lets the unrecorded files pass a value between any two entities that they mention. Parsing these files would
@@ -200,10 +221,10 @@ impl DependenceGraph {
         let is_callee = |name: &str| !self.known_procedures.contains(name) && (name.is_empty() || words.defines(name));
         let is_called = |name: &str| self.known_procedures.contains(name) && words.contains(name);
         match node {
+            Node::Variable(component) if component.is_component() => words.contains(component.name()),
             Node::Variable(variable) => !self.known_procedures.contains(variable.owner_name()) && is_named(variable),
             Node::Common { block, .. } => words.contains("common") && (block.is_empty() || words.contains(block)),
             Node::Constant(constant) => is_read && is_named(constant),
-            Node::Component(name) => words.contains(name),
             Node::Input(name, _) | Node::Calls(name) => {
                 if is_read {
                     is_callee(name)
@@ -220,7 +241,7 @@ impl DependenceGraph {
             }
             Node::Files | Node::StandardInput => words.contains("read") || !is_read && words.contains("write"),
             Node::AnyAppended => is_read && words.contains("rewind"),
-            Node::Text(_) | Node::Value(_) | Node::Passed(_) => false,
+            Node::Text(_) | Node::Value(_) | Node::Passed(_) | Node::Tested(_) => false,
             Node::StatementText(..) | Node::Statement(..) | Node::Subscripts(_) => false,
             Node::Paths(_) | Node::Returns(_) | Node::Labels(_) | Node::Appended(_) | Node::Bounds => false,
             Node::AnyComponent | Node::AnyText | Node::UnknownInput | Node::UnknownOutput | Node::Unrecorded => false,

@@ -1,33 +1,40 @@
-//! Finds the statements and subscripts that an edit by the author may influence. A fix must leave these alone: a
-//! subscript that looks stale may be right, because its index was adapted where it is computed.
+//! Finds the values and the statements that an edit by the author may influence. A subscript that looks stale may be
+//! right, because its index was adapted elsewhere: in an earlier statement, a named constant, an index array or a caller.
 //!
 //! Entry point: [`Influence::new`].
 //!
-//! Both versions are divided into *steps*, which form one dependence [`graph`]. A step counts as edited unless the
-//! other version has the same text in the same order and in the same constructs. The only differences that are ignored
-//! are the bounds of the changed arrays and the subscripts that follow them, so an earlier repair is not an edit.
-//!
-//! [`crate::layout::edited_values`] compares only the definitions of integers, which suits a verdict on code that is
-//! being rewritten by hand. This analysis decides whether text may be changed, so it follows all values and conditions.
-//! It reads the recorded files again, and therefore runs only if a fix depends on it.
+//! The edited parts of both versions are followed through one dependence [`graph`]. The [`Question`] decides what the
+//! graph contains. A verdict on code that is being rewritten by hand needs only the definitions of [`integers`], which
+//! the snapshots have. A fix changes text, so it follows all values and conditions. For that, the recorded files are
+//! read again and divided into [`steps`]. A step counts as edited unless the other version has the same text in the same
+//! order and in the same constructs. The bounds of the changed arrays, and the subscripts that follow them, are never
+//! edits, so an earlier repair is not an edit either.
 
 mod graph;
+mod integers;
 mod names;
 mod steps;
 
 use camfort_diagnostics::Location;
 use camfort_project::workspace::program::{SourceFile, Versions};
 use camfort_project::workspace::{Driver, Side, digest};
-use camfort_semantics::identity::{EntityId, Owner};
+use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use self::graph::{DependenceGraph, Node};
+use self::graph::{DependenceGraph, InfluencedNodes, Node};
+use self::integers::IntegerFacts;
+pub(crate) use self::integers::RecordedIntegers;
 use crate::align::dimensions::LayoutChange;
-use crate::compare::ProgramComparison;
-use crate::layout::array_report::{ComparedUse, Doubt, UseClass};
-use crate::message::{message, quoted};
 use crate::record::RecordedVersions;
 use crate::snapshot::{ArrayUse, Provenance, UseKind};
+
+/// The part of a program about which an [`Influence`] can tell.
+pub(crate) enum Question<'q, 's> {
+    /// The integers of the new version. Neither the order of statements nor the conditions around them count.
+    Integers(RecordedIntegers<'q, 's>),
+    /// The text that a fix would change, in the recorded files.
+    Text { subject: Subject, driver: &'q Driver, recordings: &'q RecordedVersions, versions: &'q Versions },
+}
 
 /// The text that a fix would change.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -38,67 +45,46 @@ pub(crate) enum Subject {
     Claims,
 }
 
-impl Subject {
-    /// Returns whether a use of a changed array counts as an edit.
-    fn is_edit(self, array_use: &ComparedUse) -> bool {
-        match array_use.class {
-            UseClass::UnexplainedChange => true,
-            UseClass::NotCompared => self == Subject::Claims || array_use.has_stale_subscripts(),
-            UseClass::Stale | UseClass::ArgumentMismatch => self == Subject::Claims,
-            UseClass::UpToDate => false,
-        }
-    }
-}
-
 /// The parts of the new version that an edit may influence.
 pub(crate) struct Influence {
-    /// The influenced nodes, each with the location of an edit if that is known.
-    edits: FxHashMap<Node, Option<Provenance>>,
+    edits: InfluencedNodes,
+    /// The variables with a definition that was replaced, and those that are computed from them.
+    redefined: InfluencedNodes,
     /// The statements and subscripts whose dependences are known. Any edit may influence the others.
     analysed: FxHashSet<Node>,
+    integers: IntegerFacts,
 }
 
 impl Influence {
-    /// Follows the edits through the recorded files. If one is unreadable, everything counts as influenced.
-    pub(crate) fn new(
-        driver: &Driver,
-        recordings: &RecordedVersions,
-        versions: &Versions,
-        comparison: &ProgramComparison,
-        subject: Subject,
-    ) -> Self {
-        let layouts = Layouts::new(comparison, subject);
-        let mut graph = DependenceGraph::default();
-        let programs = [(&versions.old, &recordings.old_project), (&versions.new, &recordings.project)];
-        for (side, (program, project)) in Side::enumerate(programs) {
-            let files = Vec::from_iter(program.files.iter().filter(|file| recordings.contains(file)));
-            let file_graph = |file: &&SourceFile| {
-                let mut graph = DependenceGraph::default();
-                let view = recordings.new.counterpart(file, &project.read(&file.path).ok()?);
-                for (number, view) in view.all_builds().iter().enumerate() {
-                    steps::add_steps(view, side, digest(&(side, &file.name, number)), subject, &layouts, &mut graph);
-                }
-                Some(graph)
-            };
-            for part in driver.map(&files, file_graph) {
-                let Some(part) = part else {
-                    let edits = FxHashMap::from_iter([(Node::AnyText, None)]);
-                    return Influence { edits, analysed: FxHashSet::default() };
-                };
-                graph.merge(part);
+    /// Follows the edits that some new layouts do not explain.
+    pub(crate) fn new(question: Question<'_, '_>, layouts: &Layouts<'_>) -> Self {
+        let (mut graph, integers, subject) = match question {
+            Question::Integers(recorded) => {
+                let (graph, integers) = recorded.graph(layouts);
+                (graph, integers, Subject::Subscripts)
             }
-        }
+            Question::Text { subject, driver, recordings, versions } => {
+                (graph_of_files(driver, recordings, versions, subject, layouts), IntegerFacts::default(), subject)
+            }
+        };
 
-        let mut analysed = std::mem::take(&mut graph.analysed);
-        // Declared bounds follow the layout, whatever the values of their names.
-        let declarations = recordings.new.snapshot.units.iter().flat_map(|unit| &unit.arrays);
-        analysed.extend(declarations.map(|array| Node::Subscripts(array.provenance.location())));
-        Influence { edits: graph.influenced_nodes(subject, &recordings.unrecorded_words), analysed }
+        let (analysed, replaced) = (std::mem::take(&mut graph.analysed), std::mem::take(&mut graph.replaced));
+        let (edits, dependents) = graph.finish();
+        let follows = |source: &Node, _: &Node| subject == Subject::Subscripts || !source.is_opaque_to_claims();
+        // A caller or a COMMON block only passes a value on.
+        let is_computed = |_: &Node, target: &Node| matches!(target, Node::Variable(_));
+        let redefined = dependents.reachable_from(replaced.into_iter().map(|node| (node, None)).collect(), &is_computed);
+        Influence { edits: dependents.reachable_from(edits, &follows), redefined, analysed, integers }
     }
 
     /// Returns an edit that may influence a statement or some subscripts.
     fn edit(&self, node: &Node) -> Option<&Option<Provenance>> {
         self.edits.get(if self.analysed.contains(node) { node } else { &Node::AnyText })
+    }
+
+    /// Returns an edit that may influence the subscripts of a use, with its location if that is known.
+    pub(crate) fn edit_of_subscripts(&self, array_use: Location) -> Option<&Option<Provenance>> {
+        self.edit(&Node::Subscripts(array_use))
     }
 
     /// Returns whether a statement itself was edited or moved.
@@ -112,57 +98,50 @@ impl Influence {
     }
 }
 
-/// Leaves each use for review whose repair would shift a subscript that an edit may influence.
-pub(crate) fn withhold_shifts(
+/// Returns the graph of all steps in the recorded files. If one is unreadable, everything counts as edited.
+fn graph_of_files(
     driver: &Driver,
     recordings: &RecordedVersions,
     versions: &Versions,
-    comparison: &mut ProgramComparison,
-) {
-    let is_repaired = |array_use: &ComparedUse| matches!(array_use.repair, Some(Ok(_)));
-    if !comparison.arrays.iter().any(|array| array.layout.shifts_indices() && array.uses.iter().any(is_repaired)) {
-        return;
-    }
-
-    let influence = Influence::new(driver, recordings, versions, comparison, Subject::Subscripts);
-    for array in comparison.arrays.iter_mut().filter(|array| array.layout.shifts_indices()) {
-        for stale in array.uses.iter_mut().filter(|array_use| is_repaired(array_use)) {
-            let Some(edit) = influence.edit(&Node::Subscripts(stale.location.location())) else { continue };
-            let message = message!(
-                "The subscripts of ",
-                quoted(array.array.name()),
-                " depend on edited code, so they may already suit the new bounds"
-            );
-            *stale = ComparedUse {
-                evidence: Vec::from_iter(edit.clone().map(|edit| (edit, message!("edited or moved")))),
-                statement_location: stale.statement_location.clone(),
-                ..ComparedUse::not_compared(Doubt::Subscripts, &stale.location, &stale.unit, message)
+    subject: Subject,
+    layouts: &Layouts<'_>,
+) -> DependenceGraph {
+        let mut graph = DependenceGraph::default();
+        let programs = [(&versions.old, &recordings.old_project), (&versions.new, &recordings.project)];
+        for (side, (program, project)) in Side::enumerate(programs) {
+            let files = Vec::from_iter(program.files.iter().filter(|file| recordings.contains(file)));
+            let file_graph = |file: &&SourceFile| {
+                let mut graph = DependenceGraph::default();
+                let view = recordings.new.counterpart(file, &project.read(&file.path).ok()?);
+                for (number, view) in view.all_builds().iter().enumerate() {
+                    steps::add_steps(view, side, digest(&(side, &file.name, number)), subject, layouts, &mut graph);
+                }
+                Some(graph)
             };
+            for part in driver.map(&files, file_graph) {
+let Some(part) = part else { return DependenceGraph { edited: vec![Node::AnyText], ..DependenceGraph::default() } };
+                graph.merge(part);
+            }
         }
-        array.uses.sort_by_key(|array_use| array_use.class);
-    }
+
+    // Declared bounds follow the layout, whatever the values of their names.
+    let declarations = recordings.new.snapshot.units.iter().flat_map(|unit| &unit.arrays);
+    graph.analysed.extend(declarations.map(|array| Node::Subscripts(array.provenance.location())));
+    graph.unrecorded_words = Some(recordings.unrecorded_words.clone());
+    graph
 }
 
 /// The changes of layout, which explain some differences between the two versions.
-struct Layouts<'c> {
+#[derive(Default)]
+pub(crate) struct Layouts<'c> {
     by_array: FxHashMap<EntityId, &'c LayoutChange>,
     /// The uses in the new version that count as edits.
-    edited_uses: FxHashSet<Location>,
+    pub edited_uses: FxHashSet<Location>,
 }
 
 impl<'c> Layouts<'c> {
-    fn new(comparison: &'c ProgramComparison, subject: Subject) -> Self {
-        let ProgramComparison { arrays, correspondence, .. } = comparison;
-        let mut by_array = FxHashMap::default();
-        for array in arrays.iter().filter(|array| array.is_changed()) {
-            let names = array.old_declaration.iter().map(|old| &old.array).chain([&array.array]);
-            for key in names.map(array_key) {
-                by_array.extend(correspondence.moved_types.old_identities(&key).map(|old| (old, &array.layout)));
-                by_array.insert(key, &array.layout);
-            }
-        }
-        let edited_uses = arrays.iter().flat_map(|array| &array.uses).filter(|array_use| subject.is_edit(array_use));
-        Layouts { by_array, edited_uses: edited_uses.map(|array_use| array_use.location.location()).collect() }
+    pub(crate) fn add(&mut self, array: &EntityId, layout: &'c LayoutChange) {
+        self.by_array.insert(array_key(array), layout);
     }
 
     fn get(&self, array: &EntityId) -> Option<&'c LayoutChange> {
@@ -186,5 +165,5 @@ impl<'c> Layouts<'c> {
 
 /// Returns the identity of an array without the parts that the comparison may have extended to make it unique.
 fn array_key(array: &EntityId) -> EntityId {
-    if array.is_in_common() { EntityId::new(Owner::Unknown, array.name()) } else { array.with_file(None) }
+    if array.is_in_common() { array.without_owner() } else { array.with_file(None) }
 }

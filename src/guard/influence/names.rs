@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use camfort_semantics::flow::{canonical_symbol, names_in_text, selector_of};
-use camfort_semantics::identity::{EntityId, Owner, UnitPath};
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{PartClass, Symbol, SymbolId, SymbolKind};
 use camfort_source::Span;
 use camfort_syntax::forms::as_reference;
@@ -84,7 +84,7 @@ struct OccurrenceCollector<'r, 't> {
 
 impl<'t> OccurrenceCollector<'_, 't> {
     fn component(&self, name: Name) -> Node {
-        Node::Component(self.file.texts.intern(self.file.text(name)))
+        Node::Variable(EntityId::unresolved(self.file.text(name), true))
     }
 
     /// Returns the node that an assignment to a designator defines. `z%re` and `z%im` stand for `z`.
@@ -112,7 +112,7 @@ impl<'t> OccurrenceCollector<'_, 't> {
             Node::Common { block: file.texts.intern(block), is_integer }
         } else if symbol.is_doubtful {
             // The name may come from a missing module.
-            Node::Variable(EntityId::new(Owner::Unknown, file.text(symbol.name)))
+            Node::Variable(entity.without_owner())
         } else {
             Node::Variable(entity)
         }

@@ -6,7 +6,7 @@ use rustc_hash::FxHashSet;
 
 use super::calls::{Dummy, ProceduresByName};
 use crate::snapshot::affine::{SymbolicSubscript, names_in_list, names_in_sum};
-use crate::snapshot::{ArrayUse, DeclarationKind, StatementSnapshot, Target, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayUse, DeclarationKind, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of further procedures through which a dummy array is followed.
 const MAX_CALL_DEPTH: usize = 3;
@@ -123,10 +123,10 @@ fn dependent_names<'s>(units: &[&'s UnitSnapshot], names: &[&'s str]) -> FxHashS
     loop {
         let previous_count = dependents.len();
         for definition in units.iter().flat_map(|unit| &unit.definitions) {
-            if let Target::Local(target) | Target::Host(target) = &definition.target
-                && definition.names.iter().any(|name| dependents.contains(&**name))
+            if let Some(target) = definition.variable().filter(|variable| variable.unit().is_some())
+                && definition.operands.iter().any(|operand| !operand.is_component() && dependents.contains(operand.name()))
             {
-                dependents.insert(target);
+                dependents.insert(target.name());
             }
         }
         if dependents.len() == previous_count {

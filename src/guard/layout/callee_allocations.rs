@@ -16,7 +16,7 @@ use super::calls::{Procedures, callee_of, find_designated, procedures_by_name};
 use crate::align::Renamings;
 use crate::align::dimensions::deduce_layout;
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{Atom, SymbolicSubscript, names_in_list, variable_of};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, designators_in_list};
 use crate::snapshot::footprints::{ResolvedCall, substituted_subscript};
 use crate::snapshot::{ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind};
 
@@ -148,18 +148,18 @@ fn allocated_arrays(
     callee: &UnitSnapshot,
     call: &ResolvedCall,
 ) -> BTreeMap<EntityId, BTreeSet<Option<Vec<SymbolicSubscript>>>> {
-    let is_unknown = |name: &str| {
-        let base = variable_of(name);
+    let is_unknown = |size: &Atom| {
+        let base = size.leading_name().unwrap_or_default();
         callee.arrays.iter().any(|declaration| declaration.array.name() == base)
             || callee.defines(base)
-            || callee.has_dummy(base) && !call.integers.contains_key(name)
+            || callee.has_dummy(base) && !call.integers.contains_key(size.path())
     };
 
     let value = |name: &Atom| call.integers.get(name.as_variable()?).cloned();
     let mut arrays: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     for (allocation, bounds) in allocations(callee) {
         let bounds = allocation.values.as_deref().unwrap_or(bounds);
-        let is_known = !names_in_list(bounds).any(is_unknown);
+        let is_known = !designators_in_list(bounds).any(is_unknown);
         let in_caller = is_known.then(|| bounds.iter().map(|bounds| substituted_subscript(bounds, &value)).collect());
         arrays.entry(allocation.array.clone()).or_default().insert(in_caller);
     }

@@ -71,11 +71,11 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns the procedure that a unit of one version calls.
-    pub(super) fn callee_in(
+    pub(crate) fn callee_in(
         &self,
         side: Side,
         caller: &UnitSnapshot,
-        procedure: &PartName,
+        procedure: PartName<&str>,
     ) -> Option<&'s UnitSnapshot> {
         find_callee([&self.old, &self.new][side], caller, procedure)
     }

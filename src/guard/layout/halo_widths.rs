@@ -11,7 +11,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
-use crate::snapshot::{ArrayUse, Snapshot, Target, UnitSnapshot, subscripts_text};
+use crate::snapshot::{ArrayUse, Snapshot, UnitSnapshot, subscripts_text};
 
 /// Replaces the edited widths of halos by their values, in all declarations and allocations of both versions.
 pub(crate) fn substitute_widths(old: &mut Snapshot, new: &mut Snapshot) {
@@ -56,12 +56,8 @@ fn edited_widths(versions: [&Snapshot; 2]) -> FxHashSet<String> {
         let definitions = version.units.iter().flat_map(|unit| &unit.definitions);
         FxHashSet::from_iter(definitions)
     });
-    let mut redefined_names = FxHashSet::default();
-    for definition in old_definitions.difference(&new_definitions) {
-        if let Target::Global(name) | Target::Local(name) = &definition.target {
-            redefined_names.insert(&**name);
-        }
-    }
+    let redefined = old_definitions.difference(&new_definitions).filter_map(|definition| definition.variable());
+    let redefined_names = FxHashSet::from_iter(redefined.map(EntityId::name));
 
     let [old_values, new_values] = versions.map(|version| {
         let mut values = FxHashMap::default();

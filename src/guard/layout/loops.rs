@@ -7,11 +7,12 @@ use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
 use super::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
-use super::edited_values::EditedValues;
+use crate::influence::Influence;
 use super::subscripts::LoopChange;
+use crate::snapshot::affine::designators_in_sum;
 use crate::align::{Renamings, StatementPairs};
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{Atom, SymbolicSum, map_atoms, names_in_sum};
+use crate::snapshot::affine::{Atom, SymbolicSum, map_atoms};
 use crate::snapshot::footprints::CounterTerm;
 use crate::snapshot::{ArrayUse, LoopBounds, UnitSnapshot};
 
@@ -157,7 +158,7 @@ impl<'a, 's> UnitLoops<'a, 's> {
     /// Returns whether a term with a loop variable was edited, as if for a shift of its loop. The subscripts of the
     /// arrays in a term do not count, because they are compared themselves.
     pub(super) fn has_edited_terms(&self) -> bool {
-        let without_subscripts = |part: &Atom| part.as_array_element().map(Atom::variable);
+        let without_subscripts = |part: &Atom| part.as_array_element().and(Some(part)).map(Atom::without_subscripts);
         let terms = |unit: &UnitSnapshot| {
             let erased = |term: &CounterTerm| CounterTerm {
                 sum: map_atoms(&term.sum, |atom| SymbolicSum::atom(atom.replaced(&without_subscripts))),
@@ -169,7 +170,7 @@ impl<'a, 's> UnitLoops<'a, 's> {
     }
 
     /// Reports the terms outside subscripts that no longer have their old values, because their loop was shifted.
-    pub(crate) fn report_counter_terms(&self, edits: &EditedValues<'_>, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
+    pub(crate) fn report_counter_terms(&self, edits: &Influence, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
         let Some((old, _)) = &self.old else { return };
         if self.shifted_loops.is_empty() {
             return;
@@ -200,10 +201,10 @@ impl<'a, 's> UnitLoops<'a, 's> {
                 let is_unchanged =
                     old.unit.counter_terms().iter().any(|old| follows(old, term, &LoopChange::default()));
                 // An unchanged `k == n` is stale, unless `n` may have been adapted to the shift.
-                let names = Vec::from_iter(names_in_sum(&term.sum));
+                let operands = Vec::from_iter(designators_in_sum(&term.sum));
                 let is_stale = is_unchanged
                     && term.comparison.is_some()
-                    && edits.changed_value(unit, &names, &self.around(header), &change).is_none();
+                    && edits.changed_value(unit, &operands, &self.around(header), &change.shift).is_none();
 
                 let variable = first_change.shift.keys().next().map_or("", String::as_str);
                 let cause = message!(

@@ -5,7 +5,7 @@
 //!
 //! 1. [`callee_allocations`] and [`halo_widths`] prepare the bounds, and [`changes`] deduces the layout of each array.
 //! 2. A use is up to date only if four checks show it: the values of its subscripts follow the layout
-//!    ([`subscripts`]), no other edit may have changed these values ([`edited_values`]), its consumer accepts its new
+//!    ([`subscripts`]), no other edit may have changed these values ([`crate::influence`]), its consumer accepts its new
 //!    shape ([`shape`]), and the arrays that it meets still have that shape ([`agreement`]). [`loops`], [`sections`]
 //!    and [`new_dimensions`] cover the edits of loops that go with a new layout. [`contiguity`] checks the sections
 //!    that are now strided.
@@ -25,7 +25,6 @@ mod changes;
 mod constants;
 pub(crate) mod contiguity;
 mod directives;
-pub(crate) mod edited_values;
 pub(crate) mod elements;
 pub(crate) mod halo_widths;
 pub(crate) mod headers;

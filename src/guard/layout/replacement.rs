@@ -8,7 +8,7 @@ use std::sync::Arc;
 use camfort_semantics::identity::EntityId;
 
 use crate::align::dimensions::LayoutChange;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero, minus, names_in_sum, plus_scaled, variable_of};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero, minus, plus_scaled, variables_in_sum};
 use crate::snapshot::{ArrayUse, Provenance, StorageUse, UseKind};
 
 /// The reason why a place is not repaired. It completes the sentence "No automatic fix:".
@@ -107,7 +107,7 @@ impl Replacement {
             NewSubscript::Moved { additions, .. } => additions.each_ref().map(Option::as_ref),
             NewSubscript::Added(subscript) => subscript.ends(),
         });
-        sums.flatten().flat_map(names_in_sum).map(variable_of)
+        sums.flatten().flat_map(variables_in_sum)
     }
 
     pub(super) fn is_empty(&self) -> bool {

@@ -314,7 +314,7 @@ impl<'s> UsePair<'s> {
             let Some((function, [array, number])) = atom.as_intrinsic_call() else { return false };
             function == BOUND_INQUIRIES[end]
                 && array.as_array_element().is_none()
-                && array.path() == &*self.new.name
+                && array.path() == self.new.name.path()
                 && number.as_integer() == Some(dimension as i64 + 1)
         };
         let bound = SymbolicSum::atom(index.atoms().find(is_bound)?.clone());

@@ -1,8 +1,8 @@
 //! Records the definitions of the variables that may be integers, so that an edit of an index can be detected.
 
 use std::cell::OnceCell;
-use std::sync::Arc;
 
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::{PartClass, SymbolKind, SymbolType, TypeCategory};
 use camfort_source::Span;
@@ -13,8 +13,8 @@ use thin_vec::ThinVec;
 
 use super::collect::{argument_position, callee_name};
 use super::units::FileRecorder;
-use crate::snapshot::affine::{names_in_sum, sum_of};
-use crate::snapshot::designators::PartName;
+use crate::snapshot::affine::{Atom, designators_in_sum, sum_of};
+use crate::snapshot::designators::{PartName, parts};
 use crate::snapshot::{IntegerDefinition, LoopBounds, Target, collect_exact};
 
 /// Returns the definitions in a statement, given its loops and the spans of its subscripts.
@@ -30,13 +30,14 @@ pub(super) fn integer_definitions(
     let mut recorder =
         DefinitionRecorder { file, id, masked_spans, references: OnceCell::new(), definitions: Vec::new() };
     for LoopBounds { variable, bounds } in loops {
-        recorder.add(names.get(variable).and_then(|name| recorder.variable(name)), &bounds.to_string(), bounds.names());
+        let counter = names.get(variable).and_then(|name| recorder.variable(name));
+        recorder.add(counter.map(Target::Variable), &bounds.to_string(), recorder.operands(bounds.designators()));
     }
 
     match &statement.kind {
         StatementKind::TypeDeclaration(declaration) => {
             for entity in declaration.entities.iter().filter(|entity| entity.initial.is_some()) {
-                let target = recorder.variable(entity.name.name);
+                let target = recorder.variable(entity.name.name).map(Target::Variable);
                 match entity.initial.as_deref() {
                     Some(Initializer::Value(value)) => recorder.add_value(target, entity.span, value),
                     _ => recorder.add_span(target, entity.span),
@@ -45,7 +46,7 @@ pub(super) fn integer_definitions(
         }
         StatementKind::Parameter(constants) => {
             for (name, value) in constants {
-                recorder.add_value(recorder.variable(name.name), value.span, value);
+                recorder.add_value(recorder.variable(name.name).map(Target::Variable), value.span, value);
             }
         }
         StatementKind::Enumerator(constants) => {
@@ -53,14 +54,15 @@ pub(super) fn integer_definitions(
         }
         StatementKind::Associate(associations) => {
             for Association { name, selector, .. } in associations {
-                let target = Target::Local(file.texts.intern(file.text(name.name)));
+                let target = file.tree.unit_of[id].map(|unit| Target::Variable(recorder.entity(IntegerOwner::Unit(unit), name.name)));
                 let text = file.context(id).resolve(selector).to_string();
-                recorder.add(Some(target), &text, names_in_sum(&sum_of(selector, file.context(id))));
+                recorder.add(target, &text, recorder.operands(designators_in_sum(&sum_of(selector, file.context(id)))));
             }
         }
         StatementKind::Use { items, .. } => {
             for (local, remote) in items.iter().filter_map(UseItem::renaming) {
-                recorder.add_name(recorder.variable(local.name), remote.name);
+                let original = recorder.entity(IntegerOwner::Unknown, remote.name);
+                recorder.add(recorder.variable(local.name).map(Target::Variable), file.text(remote.name), vec![original]);
             }
         }
         StatementKind::Common(groups) => groups.iter().for_each(|group| recorder.share_storage(group)),
@@ -93,28 +95,33 @@ pub(super) fn integer_definitions(
     recorder.definitions
 }
 
+/// The owner by which [definitions](Target) know a name.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) enum IntegerOwner {
+    Unit(UnitId),
+    AnyType,
+    Unknown,
+}
+
 struct DefinitionRecorder<'r, 't> {
     file: &'r FileRecorder<'t>,
     id: StatementId,
     masked_spans: &'r [Span],
-    /// The offset and the name of each reference outside the subscripts, which are found on first use.
-    references: OnceCell<Vec<(u32, Arc<str>)>>,
+    /// The offset and the entity of each name outside the subscripts, which are found on first use.
+    references: OnceCell<Vec<(u32, EntityId)>>,
     definitions: Vec<IntegerDefinition>,
 }
 
 impl DefinitionRecorder<'_, '_> {
-    fn add<'n>(&mut self, target: Option<Target>, text: &str, names: impl IntoIterator<Item = &'n str>) {
+    fn add(&mut self, target: Option<Target>, text: &str, operands: Vec<EntityId>) {
         let Some(target) = target else { return };
-        let texts = &self.file.texts;
-        let names = collect_exact(Vec::from_iter(names).into_iter().map(|name| texts.intern(name)));
-        let text = texts.intern(text);
-        self.definitions.push(IntegerDefinition { target, text, names, value: None, is_opaque: false });
+        let (text, operands) = (self.file.texts.intern(text), collect_exact(operands.into_iter()));
+        self.definitions.push(IntegerDefinition { target, text, operands, value: None, is_opaque: false });
     }
 
     /// Records that a variable gets the value of another name.
     fn add_name(&mut self, target: Option<Target>, name: Name) {
-        let name = self.file.text(name);
-        self.add(target, name, [name]);
+        self.add(target, self.file.text(name), vec![self.operand(name)]);
     }
 
     /// Records that a COMMON block and each member define each other: `common /c/ i` and `common /c/ k` share storage.
@@ -123,18 +130,18 @@ impl DefinitionRecorder<'_, '_> {
         let block = group.name.map_or("", |name| file.text(name.name));
         for name in group.entities.iter().map(|entity| entity.name.name) {
             let Some(member) = self.variable(name) else { continue };
-            self.add_name(Some(Target::CommonBlock(file.texts.intern(block), Box::new(member.clone()))), name);
-            self.add(Some(member), block, []);
+            self.add_name(Some(Target::CommonBlock(file.texts.intern(block), member.clone())), name);
+            self.add(Some(Target::Variable(member)), block, Vec::new());
         }
     }
 
     /// Records that a variable gets a value whose origin is unknown.
-    fn add_opaque(&mut self, target: Option<Target>) {
+    fn add_opaque(&mut self, variable: Option<EntityId>) {
         let text = self.file.texts.intern("");
-        self.definitions.extend(target.map(|target| IntegerDefinition {
-            target,
+        self.definitions.extend(variable.map(|variable| IntegerDefinition {
+            target: Target::Variable(variable),
             text,
-            names: ThinVec::new(),
+            operands: ThinVec::new(),
             value: None,
             is_opaque: true,
         }));
@@ -146,7 +153,7 @@ impl DefinitionRecorder<'_, '_> {
         let tables =
             type_.into_iter().flat_map(|type_| resolved.contained_types(type_)).flat_map(|id| resolved.ancestors(id));
         for component in tables.flat_map(|table| &table.components) {
-            self.add_opaque(Some(self.component(&component.name)));
+            self.add_opaque(Some(EntityId::unresolved(&component.name, true)));
         }
     }
 
@@ -167,7 +174,7 @@ impl DefinitionRecorder<'_, '_> {
 
     /// Records that the text in a span determines a variable.
     fn define(&mut self, name: Name, span: Span) {
-        self.add_span(self.variable(name), span);
+        self.add_span(self.variable(name).map(Target::Variable), span);
     }
 
     /// Records that the text in a span restricts the scalars in an expression, except those in subscripts.
@@ -187,7 +194,7 @@ impl DefinitionRecorder<'_, '_> {
         let type_ = resolved.type_of(tree, self.id, constructor).and_then(|type_| type_.derived());
         for component in type_.into_iter().flat_map(|id| resolved.ancestors(id)).flat_map(|table| &table.components) {
             if component.type_.is_some_and(|type_| type_.is_integer()) {
-                self.add_span(Some(self.component(&component.name)), constructor.span());
+                self.add_span(Some(Target::Variable(EntityId::unresolved(&component.name, true))), constructor.span());
             }
         }
     }
@@ -200,17 +207,19 @@ impl DefinitionRecorder<'_, '_> {
         let text = String::from_utf8_lossy(&self.file.unmasked_text(self.id, masks)).to_ascii_lowercase();
         let references = self.references.get_or_init(|| self.unmasked_references()).iter();
         let references = references.filter(|(offset, _)| (span.start..span.end).contains(offset));
-        let names = Vec::from_iter(references.map(|(_, name)| Arc::clone(name)));
-        self.add(target, &text, names.iter().map(Arc::as_ref));
+        let operands = references.map(|(_, operand)| operand.clone()).collect();
+        self.add(target, &text, operands);
     }
 
-    fn unmasked_references(&self) -> Vec<(u32, Arc<str>)> {
+    fn unmasked_references(&self) -> Vec<(u32, EntityId)> {
         let file = self.file;
         let mut references = Vec::new();
         walk_references(&file.tree.names, &file.tree.statements[self.id].kind, &mut |reference, _| {
             let span = reference.span();
             if !self.masked_spans.iter().any(|mask| mask.encloses(span)) {
-                references.push((span.start, file.texts.intern(file.path(&reference.parts))));
+                let components = reference.parts[1..].iter().map(|part| self.entity(IntegerOwner::AnyType, part.name.name));
+                let operands = [self.operand(reference.parts[0].name.name)].into_iter().chain(components);
+                references.extend(operands.map(|operand| (span.start, operand)));
             }
         });
         references
@@ -251,7 +260,7 @@ impl DefinitionRecorder<'_, '_> {
             kind => access == Access::Initialized || access == Access::Assigned && assignment_of(kind).is_some(),
         };
         if is_defined {
-            let target = self.designator(reference);
+            let target = self.designator(reference).map(Target::Variable);
             match assignment_of(&statement.kind) {
                 Some((_, value, _)) => self.add_value(target, statement.span, value),
                 None => self.add_span(target, statement.span),
@@ -292,14 +301,14 @@ impl DefinitionRecorder<'_, '_> {
                 continue;
             }
             let variable = argument.reference();
-            let output = variable.and_then(|variable| self.designator(variable)).map(Box::new);
+            let output = variable.and_then(|variable| self.designator(variable));
             let target = Some(Target::Argument(procedure.clone(), argument_position(file, index, argument), output));
             self.add_value(target, variable.map_or(value.span, Reference::span), value);
         }
     }
 
     /// Returns the variable or component that a reference denotes, unless it is a constant or not an integer.
-    fn designator(&self, reference: &Reference) -> Option<Target> {
+    fn designator(&self, reference: &Reference) -> Option<EntityId> {
         let symbol = self.file.symbol(self.id, reference.parts.first()?.name.name);
         if symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Parameter(_))) {
             return None;
@@ -308,38 +317,51 @@ impl DefinitionRecorder<'_, '_> {
         match reference.parts.as_slice() {
             [part] => self.variable(part.name.name),
             [.., part] if type_.is_none_or(|type_| type_.is_integer()) => {
-                Some(self.component(self.file.text(part.name.name)))
+                Some(self.entity(IntegerOwner::AnyType, part.name.name))
             }
             _ => None,
         }
     }
 
-    fn component(&self, name: &str) -> Target {
-        Target::Component(self.file.texts.intern(name))
+    /// Returns the variable with a name, unless it cannot be an integer.
+    fn variable(&self, name: Name) -> Option<EntityId> {
+        if self.file.defined_type(self.id).is_some() {
+            return Some(self.entity(IntegerOwner::AnyType, name));
+        }
+        let symbol = self.file.symbol(self.id, name)?;
+        // A doubtful name may come from a missing module, so it may be a global integer whatever its implicit type.
+        let may_be_integer = symbol.is_doubtful || symbol.type_.is_none_or(|type_| type_.is_integer());
+        may_be_integer.then(|| self.operand(name))
     }
 
-    /// Returns the variable with a name, unless it cannot be an integer.
-    fn variable(&self, name: Name) -> Option<Target> {
-        let file = self.file;
-        let text = self.file.texts.intern(self.file.text(name));
-        if file.defined_type(self.id).is_some() {
-            return Some(self.component(&text));
+    /// Returns the entity that a name denotes. The result of a function stands for that function.
+    fn operand(&self, name: Name) -> EntityId {
+        let FileRecorder { tree, resolved, .. } = *self.file;
+        let Some(symbol) = self.file.symbol(self.id, name) else { return self.entity(IntegerOwner::Unknown, name) };
+        let unit = resolved.unit_of_scope(symbol.scope);
+        let is_variable = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_) | SymbolKind::AssociateName { .. });
+        let is_global = symbol.use_associated || symbol.in_common || symbol.is_doubtful;
+        match unit {
+            Some(unit) if symbol.is_result => self.entity(IntegerOwner::Unknown, tree.unit_name(unit).unwrap_or(name)),
+            Some(unit) if is_variable && !is_global => self.entity(IntegerOwner::Unit(unit), name),
+            _ => self.entity(IntegerOwner::Unknown, name),
         }
-        let id = file.resolved.symbol_at(self.id, name)?;
-        let symbol = file.resolved.symbol(id);
-        // A doubtful name may come from a missing module, so it may be a global integer whatever its implicit type.
-        if !symbol.is_doubtful && symbol.type_.is_some_and(|type_| !type_.is_integer()) {
-            return None;
-        }
-        let unit = &file.units[file.tree.unit_of[self.id]?];
-        Some(if symbol.is_result {
-            Target::Global(file.texts.intern(unit.name()))
-        } else if symbol.use_associated || symbol.in_common || symbol.is_doubtful {
-            Target::Global(text)
-        } else if file.identity(id).unit().is_some_and(|owner| unit.encloses(owner)) {
-            Target::Local(text)
-        } else {
-            Target::Host(text)
-        })
+    }
+
+    /// Returns the entities in some designators.
+    fn operands<'a>(&self, designators: impl Iterator<Item = &'a Atom>) -> Vec<EntityId> {
+        let entity = |part: PartName<&str>| {
+            let name = self.file.tree.names.get(part.text())?;
+            Some(if part.is_component() { self.entity(IntegerOwner::AnyType, name) } else { self.operand(name) })
+        };
+        designators.flat_map(parts).filter_map(entity).collect()
+    }
+
+    fn entity(&self, owner: IntegerOwner, name: Name) -> EntityId {
+        let create = || match owner {
+            IntegerOwner::Unit(unit) => self.file.units[unit].entity(self.file.text(name)),
+            _ => EntityId::unresolved(self.file.text(name), owner == IntegerOwner::AnyType),
+        };
+        self.file.integers.borrow_mut().entry((owner, name)).or_insert_with(create).clone()
     }
 }

@@ -1,9 +1,9 @@
 //! Describes the kind of a statement.
 
-use camfort_syntax::{Reference, StatementKind};
+use camfort_syntax::StatementKind;
 
 use super::units::FileRecorder;
-use crate::snapshot::Action;
+use crate::snapshot::{Action, Head};
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "the comparison treats all other statements alike")]
 pub(super) fn statement_action(kind: &StatementKind) -> Action {
@@ -24,25 +24,23 @@ pub(super) fn opens_loop(kind: &StatementKind) -> bool {
 
 /// Returns a short description of a statement, such as `b=`, `call step` or `do`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements")]
-pub(crate) fn statement_head(kind: &StatementKind, file: &FileRecorder<'_>) -> String {
-    let path = |reference: &Reference| file.path(&reference.parts);
-    match kind {
-        StatementKind::Assignment { target, .. } => format!("{}=", path(target)),
-        StatementKind::PointerAssignment { target, .. } => format!("{}=>", path(target)),
-        StatementKind::Call { procedure, .. } => format!("call {}", path(procedure)),
-        StatementKind::Allocate { objects, .. } => {
-            format!("allocate {}", objects.first().map(path).unwrap_or_default())
-        }
-        StatementKind::If { action, .. } => format!("if {}", statement_head(&action.kind, file)),
-        StatementKind::Where { action, .. } => format!("where {}", statement_head(&action.kind, file)),
-        StatementKind::Forall { action, .. } => format!("forall {}", statement_head(&action.kind, file)),
-        StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => "do".to_owned(),
-        StatementKind::IfThen(_) => "if".to_owned(),
-        StatementKind::ElseIf(..) => "else if".to_owned(),
-        StatementKind::InputOutput(statement) => statement.operation.keywords().to_owned(),
-        StatementKind::Deallocate { .. } => "deallocate".to_owned(),
-        StatementKind::Nullify { .. } => "nullify".to_owned(),
-        StatementKind::Data(_) => "data".to_owned(),
-        _ => "other".to_owned(),
-    }
+pub(crate) fn statement_head(kind: &StatementKind, file: &FileRecorder<'_>) -> Head {
+    let (keywords, subject) = match kind {
+        StatementKind::If { action, .. } => return Head { control: "if", ..statement_head(&action.kind, file) },
+        StatementKind::Where { action, .. } => return Head { control: "where", ..statement_head(&action.kind, file) },
+        StatementKind::Forall { action, .. } => return Head { control: "forall", ..statement_head(&action.kind, file) },
+        StatementKind::Assignment { target, .. } => ("=", Some(target)),
+        StatementKind::PointerAssignment { target, .. } => ("=>", Some(target)),
+        StatementKind::Call { procedure, .. } => ("call", Some(procedure)),
+        StatementKind::Allocate { objects, .. } => ("allocate", objects.first()),
+        StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => ("do", None),
+        StatementKind::IfThen(_) => ("if", None),
+        StatementKind::ElseIf(..) => ("else if", None),
+        StatementKind::InputOutput(statement) => (statement.operation.keywords(), None),
+        StatementKind::Deallocate { .. } => ("deallocate", None),
+        StatementKind::Nullify { .. } => ("nullify", None),
+        StatementKind::Data(_) => ("data", None),
+        _ => ("other", None),
+    };
+    Head { control: "", keywords, subject: subject.map(|subject| file.path(&subject.parts)) }
 }

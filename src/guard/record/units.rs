@@ -23,15 +23,15 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::callees::public_path;
 use super::collect::{IndexEvaluator, UseCollector};
-use super::definitions::integer_definitions;
+use super::definitions::{IntegerOwner, integer_definitions};
 use super::directives::add_directives;
 use super::footprints::{UnitValues, comparison_context, comparison_flow};
 use super::heads::{opens_loop, statement_action, statement_head};
 use super::written::Branches;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, names_in_list, names_in_sum, sum_of, variable_of};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, designators_in_list, designators_in_sum, sum_of};
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, Block, Blocks, DeclarationKind, IntegerDefinition, Interner, Provenance,
-    StatementSnapshot, Target, UnitSnapshot, collect_exact,
+    StatementSnapshot, UnitSnapshot, collect_exact,
 };
 
 /// Records the program units of a file. `file` is the name by which the comparison knows the file.
@@ -113,6 +113,10 @@ pub(crate) struct FileRecorder<'t> {
     /// The identities that all uses of a symbol or a component share.
     identities: RefCell<FxHashMap<SymbolId, EntityId>>,
     components: Interner<EntityId>,
+    /// The designators, by their parents and their last names.
+    designators: RefCell<FxHashMap<(Option<Atom>, Name), Atom>>,
+    /// The identities of the names in [integer definitions](super::definitions), by their owners.
+    pub(super) integers: RefCell<FxHashMap<(IntegerOwner, Name), EntityId>>,
     contiguous_names: OnceCell<FxHashSet<(ScopeId, Name)>>,
 }
 
@@ -138,6 +142,8 @@ impl<'t> FileRecorder<'t> {
             units,
             identities,
             components,
+            designators: RefCell::default(),
+            integers: RefCell::default(),
             contiguous_names: OnceCell::new(),
         }
     }
@@ -167,9 +173,19 @@ impl<'t> FileRecorder<'t> {
         self.tree.names.text(name)
     }
 
-    /// Returns the names in some parts of a reference, without their subscripts: `grid%t`.
-    pub(crate) fn path(&self, parts: &[Part]) -> String {
-        Vec::from_iter(parts.iter().map(|part| self.text(part.name.name))).join("%")
+    /// Returns some parts of a reference without their subscripts: `grid%t`.
+    pub(crate) fn path(&self, parts: &[Part]) -> Atom {
+        self.designator(parts[0].name.name, parts[1..].iter().map(|part| part.name.name))
+    }
+
+    /// Returns a variable with some components. Equal designators share their memory.
+    pub(crate) fn designator(&self, variable: Name, components: impl IntoIterator<Item = Name>) -> Atom {
+        let mut designators = self.designators.borrow_mut();
+        let variable = designators.entry((None, variable)).or_insert_with(|| Atom::variable(self.text(variable))).clone();
+        components.into_iter().fold(variable, |parent, name| {
+            let entry = designators.entry((Some(parent.clone()), name));
+            entry.or_insert_with(|| parent.with_component(self.text(name))).clone()
+        })
     }
 
     /// Returns the entity that a name denotes in a statement.
@@ -348,8 +364,8 @@ impl<'t> FileRecorder<'t> {
     }
 
     /// Records whether a name on which a shape may depend is a constant or a variable, if that is known.
-    fn record_size(&self, id: StatementId, name: &str, unit: &mut UnitSnapshot) {
-        let variable = variable_of(name);
+    fn record_size(&self, id: StatementId, designator: &Atom, unit: &mut UnitSnapshot) {
+        let Some(variable) = designator.leading_name() else { return };
         if unit.variables.contains(variable) {
             return;
         }
@@ -364,7 +380,7 @@ impl<'t> FileRecorder<'t> {
         {
             unit.constant_arrays.insert(variable.to_owned(), Arc::clone(elements));
         }
-        unit.constants.extend(self.integer_constant(id, name));
+        unit.constants.extend(self.integer_constant(id, designator.path()));
     }
 
     /// Adds a statement to its unit.
@@ -375,13 +391,10 @@ impl<'t> FileRecorder<'t> {
         unit.mentions.extend(mentions);
         let definitions = integer_definitions(self, id, &loops, &masked_spans);
         let arrays = self.declarations(id);
-        let in_bounds = arrays.iter().flat_map(|array| names_in_list(&array.bounds));
+        let in_bounds = arrays.iter().flat_map(|array| designators_in_list(&array.bounds));
         in_bounds.chain(size_names(&uses, &definitions)).for_each(|name| self.record_size(id, name, unit));
-        for definition in &definitions {
-            if let Target::Local(name) | Target::Global(name) = &definition.target {
-                unit.constants.extend(self.integer_constant(id, name));
-            }
-        }
+        let variables = definitions.iter().filter_map(IntegerDefinition::variable).filter(|variable| !variable.is_component());
+        unit.constants.extend(variables.filter_map(|variable| self.integer_constant(id, variable.name())));
         unit.arrays.extend(arrays);
         unit.definitions.extend(definitions);
 
@@ -390,7 +403,7 @@ impl<'t> FileRecorder<'t> {
         }
         let has_shape = uses.iter().any(|array_use| array_use.spanned_dimensions != 0);
         Arc::make_mut(&mut unit.statements).push(StatementSnapshot {
-            head: self.texts.intern(statement_head(&statement.kind, self)),
+            head: statement_head(&statement.kind, self),
             action: statement_action(&statement.kind),
             opens_loop: opens_loop(&statement.kind),
             hash: fnv1a(&self.unmasked_text(id, masked_spans)) as u64,
@@ -445,10 +458,10 @@ fn contiguous_names(tree: &Tree, resolved: &Resolved) -> FxHashSet<(ScopeId, Nam
 }
 
 /// Returns the names in a statement on which a shape may depend. The definitions include the integer arguments.
-fn size_names<'s>(uses: &'s [ArrayUse], definitions: &'s [IntegerDefinition]) -> impl Iterator<Item = &'s str> {
+fn size_names<'s>(uses: &'s [ArrayUse], definitions: &'s [IntegerDefinition]) -> impl Iterator<Item = &'s Atom> {
     let sections = uses.iter().filter(|array_use| array_use.spanned_dimensions != 0);
-    let in_sections = sections.filter_map(|section| section.subscripts.as_deref()).flat_map(names_in_list);
-    in_sections.chain(definitions.iter().filter_map(|definition| definition.value.as_deref()).flat_map(names_in_sum))
+    let in_sections = sections.filter_map(|section| section.subscripts.as_deref()).flat_map(designators_in_list);
+    in_sections.chain(definitions.iter().filter_map(|definition| definition.value.as_deref()).flat_map(designators_in_sum))
 }
 
 /// Returns the bounds of a dimension as `lower:upper`, if both are constant.

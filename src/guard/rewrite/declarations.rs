@@ -7,7 +7,7 @@ use super::lists::{Item, List, item_spans};
 use super::text::EditedText;
 use super::{CONTAINS_MACRO, Change, Draft, FileWriter};
 use crate::layout::replacement::{Obstacle, UseEdit};
-use crate::snapshot::affine::{SymbolicSum, names_in, variable_of};
+use crate::snapshot::affine::{SymbolicSum, Atom, SymbolicSubscript, designators_in_list, sum_of};
 
 /// An array in a DIMENSION attribute, with the text of its new bounds if it has any.
 type SharingArray<'t> = (&'t Entity, Option<String>);
@@ -50,7 +50,7 @@ impl FileWriter<'_> {
         if spans.len() != shape.dimensions.len() {
             return Err(CONTAINS_MACRO);
         }
-        self.check_new_names(id, text.original(shape.span)?, edit)?;
+        self.check_new_names(id, shape, edit)?;
 
         let items =
             spans.into_iter().zip(&shape.dimensions).map(|(span, dimension)| Item::of_dimension(span, dimension));
@@ -59,10 +59,11 @@ impl FileWriter<'_> {
         Ok((list.span().ok_or(CONTAINS_MACRO)?, list.rewritten(&edit.replacement.list, &print)?))
     }
 
-    /// Checks that a declaration can use the names that an edit adds to its `bounds`, such as the width of a halo.
-    fn check_new_names(&self, id: StatementId, bounds: &str, edit: &UseEdit) -> Result<(), Obstacle> {
-        let bounds = bounds.to_ascii_lowercase();
-        let old_names = Vec::from_iter(names_in(&bounds).map(variable_of));
+    /// Checks that a declaration can use the names that an edit adds to its bounds, such as the width of a halo.
+    fn check_new_names(&self, id: StatementId, shape: &ArraySpec, edit: &UseEdit) -> Result<(), Obstacle> {
+        let evaluate = |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, self.recorder.context(id)));
+        let bounds = Vec::from_iter(shape.dimensions.iter().map(evaluate));
+        let old_names = Vec::from_iter(designators_in_list(&bounds).filter_map(Atom::leading_name));
         for name in edit.replacement.names().filter(|name| !old_names.contains(name)) {
             self.check_name(id, name)?;
             // Some compilers accept that order, and a program may already rely on it.

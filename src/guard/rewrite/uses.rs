@@ -17,7 +17,7 @@ use super::{CONTAINS_MACRO, Change, Draft, FileWriter};
 use crate::layout::replacement::{Conversion, LoopedDimension, Obstacle, UseEdit};
 use crate::record::collect::listed_values;
 use crate::record::directives::clause_references;
-use crate::snapshot::affine::{Atom, SymbolicSum, is_inquiry, map_atoms, names_in_sum, variable_of, written};
+use crate::snapshot::affine::{Atom, SymbolicSum, is_inquiry, map_atoms, variables_in_sum, written};
 
 /// The intrinsic functions that a conversion may call.
 pub(super) const CONVERTING_FUNCTIONS: [&str; 3] = ["transpose", "reshape", "size"];
@@ -151,13 +151,13 @@ impl<'w> FileWriter<'w> {
     fn sum_in_use(&self, sum: &SymbolicSum, edited: EditedUse<'_>, text: &EditedText<'_>) -> Result<String, Obstacle> {
         let path = self.recorder.path(&edited.reference.parts[..=edited.position]);
         let sum = map_atoms(sum, |atom| match atom.as_intrinsic_call() {
-            Some((function, [array, dimension])) if is_inquiry(function) && array.as_variable() == Some(&path) => {
+            Some((function, [array, dimension])) if is_inquiry(function) && *array == path => {
                 let inquiry = || Atom::intrinsic_call(function, [Atom::variable(THIS_ARRAY), dimension.clone()]);
                 self.written_bound(edited, function, dimension).unwrap_or_else(|| SymbolicSum::atom(inquiry()))
             }
             _ => SymbolicSum::atom(atom.clone()),
         });
-        for name in names_in_sum(&sum).filter(|&name| name != THIS_ARRAY) {
+        for name in variables_in_sum(&sum).filter(|&name| name != THIS_ARRAY) {
             self.check_name(edited.id, name)?;
         }
         Ok(self.sum_text(&sum, edited.edit, &text.current(edited.array_span())?))
@@ -174,7 +174,7 @@ impl<'w> FileWriter<'w> {
     /// Checks that a statement can use a name that an edit adds: an inquiry function, or the width of a halo.
     pub(super) fn check_name(&self, id: StatementId, name: &str) -> Result<(), Obstacle> {
         let names = &self.recorder.tree.names;
-        let Some(interned) = names.get(variable_of(name)) else { return Ok(()) };
+        let Some(interned) = names.get(name) else { return Ok(()) };
         if is_inquiry(name) || CONVERTING_FUNCTIONS.contains(&name) {
             let is_hidden = self.recorder.referent(id, interned, true).entity().is_some();
             if is_hidden {

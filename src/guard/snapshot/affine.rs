@@ -103,14 +103,22 @@ pub(crate) fn is_offset_from(sum: &SymbolicSum, variable: &str) -> bool {
     sum.single_term().is_some_and(|(atom, coefficient)| atom.as_variable() == Some(variable) && coefficient == 1)
 }
 
+/// The designators that take the place of some variables.
+pub(crate) type NewNames = FxHashMap<String, Atom>;
+
 /// Renames the variables of a sum simultaneously, so that two names can be swapped.
 pub(crate) fn renamed_sum(sum: &SymbolicSum, names: &FxHashMap<String, String>) -> SymbolicSum {
-    replace_atoms(sum, &|atom| new_name(atom, names))
+    replace_atoms(sum, &|atom| Some(Atom::variable(names.get(atom.as_variable()?)?)))
 }
 
 /// Returns the new name of an atom, if it is a variable that has one.
-pub(crate) fn new_name(atom: &Atom, names: &FxHashMap<String, String>) -> Option<Atom> {
-    Some(Atom::variable(names.get(atom.as_variable()?)?))
+pub(crate) fn new_name(atom: &Atom, names: &NewNames) -> Option<Atom> {
+    names.get(atom.as_variable()?).cloned()
+}
+
+/// Renames the variables of an expression simultaneously.
+pub(crate) fn renamed(expression: &Atom, names: &NewNames) -> Atom {
+    expression.replaced(&|part| new_name(part, names))
 }
 
 /// Replaces whole references in a sum simultaneously. Each replacement is an old and a new reference.
@@ -124,36 +132,36 @@ pub(crate) fn replace_atoms(sum: &SymbolicSum, replacement: &dyn Fn(&Atom) -> Op
     result.ok().flatten().unwrap_or_else(|| sum.clone())
 }
 
-/// Replaces whole names in an expression's text simultaneously, so that two names can be swapped.
-pub(crate) fn renamed_text(text: &str, names: &FxHashMap<String, String>) -> String {
-    if names.is_empty() { text.to_owned() } else { replace_names(text, &|name| names.get(name).cloned()) }
+/// Returns the variables, components and functions in a sum, from left to right: `grid%nx` for itself, but `tile`, `k`
+/// and `tile(k)%nx` for `tile(k)%nx`.
+pub(crate) fn designators_in_sum(sum: &SymbolicSum) -> impl Iterator<Item = &Atom> {
+    let mut designators = Vec::new();
+    sum.atoms().for_each(|atom| add_designators(atom, &mut designators));
+    designators.into_iter()
 }
 
-/// Returns the names and numbers in an expression's text. A name includes its components: `grid%nx`.
-pub(crate) fn names_in(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|character: char| !(character.is_ascii_alphanumeric() || matches!(character, '_' | '$' | '%')))
-}
-
-/// Returns the names in the atoms of a sum, from left to right. A name includes its components: `grid%nx`.
-pub(crate) fn names_in_sum(sum: &SymbolicSum) -> impl Iterator<Item = &str> {
-    let mut names = Vec::new();
-    sum.atoms().for_each(|atom| add_names(atom, &mut names));
-    names.into_iter()
-}
-
-/// Appends the names from left to right: `grid%nx` for itself, but `tile`, `k` and `%nx` for `tile(k)%nx`.
-fn add_names<'a>(atom: &'a Atom, names: &mut Vec<&'a str>) {
-    if let Some(path) = atom.as_variable() {
-        return names.push(path);
+fn add_designators<'a>(atom: &'a Atom, designators: &mut Vec<&'a Atom>) {
+    if atom.as_variable().is_none() {
+        atom.parts().iter().for_each(|part| add_designators(part, designators));
     }
-    atom.parts().iter().for_each(|part| add_names(part, names));
-    names.extend(component_name(atom));
+    if let Form::Name(_) | Form::Component { .. } = atom.form() {
+        designators.push(atom);
+    }
 }
 
-/// Returns the `%nx` of `grid%nx`, if an atom is a component.
-fn component_name(atom: &Atom) -> Option<&str> {
-    let Form::Component { path, .. } = atom.form() else { return None };
-    Some(&path[path.rfind('%')?..])
+/// Returns the designators in a list of subscripts or bounds, from left to right.
+pub(crate) fn designators_in_list(subscripts: &[SymbolicSubscript]) -> impl Iterator<Item = &Atom> {
+    subscripts.iter().flat_map(SymbolicSubscript::designators)
+}
+
+/// Returns the [paths](Atom::path) of the designators in a sum, by which tables know them.
+pub(crate) fn names_in_sum(sum: &SymbolicSum) -> impl Iterator<Item = &str> {
+    designators_in_sum(sum).map(Atom::path)
+}
+
+/// Returns the first name of each designator in a sum: `grid` for `grid%nx`.
+pub(crate) fn variables_in_sum(sum: &SymbolicSum) -> impl Iterator<Item = &str> {
+    designators_in_sum(sum).filter_map(Atom::leading_name)
 }
 
 /// Returns the names in a list of subscripts or bounds, from left to right.
@@ -161,32 +169,9 @@ pub(crate) fn names_in_list(subscripts: &[SymbolicSubscript]) -> impl Iterator<I
     subscripts.iter().flat_map(SymbolicSubscript::names)
 }
 
-/// Returns the variable of a name with components: `grid` for `grid%nx`.
-pub fn variable_of(name: &str) -> &str {
-    name.split('%').next().unwrap_or(name)
-}
-
 /// Returns whether a name is that of an intrinsic function that inquires about a dimension.
 pub(crate) fn is_inquiry(name: &str) -> bool {
     matches!(name, "size" | "lbound" | "ubound")
-}
-
-/// Replaces each name in an expression's text for which there is a `replacement`.
-pub(crate) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<String>) -> String {
-    let is_part = |character: char| character.is_ascii_alphanumeric() || character == '_' || character == '$';
-    let mut result = String::with_capacity(text.len());
-    let mut rest = text;
-    while !rest.is_empty() {
-        let word_length = rest.find(|character| !is_part(character)).unwrap_or(rest.len());
-        let length = if word_length == 0 { rest.chars().next().map_or(1, char::len_utf8) } else { word_length };
-        let (token, tail) = rest.split_at(length);
-        // A component name is unrelated to a variable with the same name.
-        let is_component = result.ends_with('%');
-        let new_name = if is_component { None } else { replacement(token) };
-        result.push_str(new_name.as_deref().unwrap_or(token));
-        rest = tail;
-    }
-    result
 }
 
 /// Writes a sum as one expression, with the constant last unless only that avoids a leading minus: `2*i+n-1`, but
@@ -300,9 +285,14 @@ impl SymbolicSubscript {
         SymbolicSubscript::Section(Some(self.lower()), self.upper().cloned(), None)
     }
 
-    /// Returns the names in the index, or in the bounds and the stride, from left to right.
+    /// Returns the designators in the index, or in the bounds and the stride, from left to right.
+    pub(crate) fn designators(&self) -> impl Iterator<Item = &Atom> {
+        self.sums().flat_map(designators_in_sum)
+    }
+
+    /// Returns the [paths](Atom::path) of these designators.
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
-        self.sums().flat_map(names_in_sum)
+        self.designators().map(Atom::path)
     }
 
     /// Returns the counters anywhere in the subscript.

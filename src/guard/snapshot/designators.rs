@@ -2,7 +2,10 @@
 
 use std::sync::Arc;
 
+use camfort_semantics::expression::Form;
 use camfort_semantics::identity::EntityId;
+
+use super::affine::Atom;
 
 /// The lower-case name of one part of a designator. A component is unrelated to a variable with the same name.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -71,18 +74,12 @@ impl<'n> From<&'n EntityId> for PartName<&'n str> {
     }
 }
 
-/// Returns the names in the text of a designator. The text may start after a subscript, as `%nx` does in `tile(k)%nx`.
-pub(crate) fn parts(designator: &str) -> impl Iterator<Item = PartName<&str>> {
-    let names = designator.split('%').enumerate().filter(|(_, name)| !name.is_empty());
-    names.map(|(position, name)| PartName::new(name, position > 0))
+/// Returns the names in a designator, from left to right.
+pub(crate) fn parts(designator: &Atom) -> impl Iterator<Item = PartName<&str>> {
+    designator.part_names().into_iter().enumerate().map(|(position, name)| PartName::new(name, position > 0))
 }
 
 /// Returns the component `nx` for `grid%nx`, and the variable `n` for itself.
-pub(crate) fn last_part(designator: &str) -> PartName<&str> {
-    parts(designator).last().unwrap_or(PartName::Plain(designator))
-}
-
-/// Returns the last name in the text of a designator: `dx` for `g%dx`.
-pub fn last_name(designator: &str) -> &str {
-    last_part(designator).text()
+pub(crate) fn last_part(designator: &Atom) -> PartName<&str> {
+    PartName::new(designator.last_name(), matches!(designator.form(), Form::Component { .. }))
 }

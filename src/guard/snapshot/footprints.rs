@@ -14,10 +14,10 @@ use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::affine::{
-    Atom, SymbolicSubscript, SymbolicSum, map_atoms, minus, names_in, names_in_list, new_name, plus_scaled,
-    renamed_text, written_operand,
+    Atom, SymbolicSubscript, SymbolicSum, map_atoms, minus, names_in_list, plus_scaled,
+    renamed, NewNames, written_operand,
 };
-use super::{ArgumentPosition, Provenance};
+use super::{ArgumentPosition, Head, Provenance};
 use crate::message::{Message, message, quoted};
 
 /// The footprints of a program unit, with the facts that are needed to compare them.
@@ -29,9 +29,9 @@ pub(crate) struct UnitFootprints {
     /// The values of the named constants in the footprints.
     pub(crate) constants: FxHashMap<String, i64>,
     /// The bounds of the arrays that the unit mentions, as far as they are known.
-    pub(crate) bounds: BTreeMap<String, Vec<SymbolicSubscript>>,
+    pub(crate) bounds: BTreeMap<Atom, Vec<SymbolicSubscript>>,
     /// The local arrays that only assignments define.
-    pub(crate) temporaries: FxHashSet<String>,
+    pub(crate) temporaries: FxHashSet<Atom>,
     pub(crate) counter_terms: Vec<CounterTerm>,
     pub(crate) calls: Vec<ResolvedCall>,
 }
@@ -39,8 +39,7 @@ pub(crate) struct UnitFootprints {
 /// A sum or a comparison with a loop variable that is not in a subscript: `i - 0.5` or `k == n`.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct CounterTerm {
-    /// The description of the statement, as in [`super::StatementSnapshot::head`].
-    pub head: String,
+    pub head: Head,
     pub comparison: Option<BinaryOperator>,
     /// The value without its numbers. For a comparison, it is the left side minus the right side.
     pub sum: SymbolicSum,
@@ -77,7 +76,7 @@ impl UnitFootprints {
         self.text_hashes.values().copied().collect()
     }
 
-    pub(crate) fn formulas(&self) -> impl Iterator<Item = &FootprintFormula> {
+    pub(crate) fn formulas(&self) -> impl Iterator<Item = &Arithmetic> {
         self.footprints.iter().flat_map(|footprint| &footprint.formula)
     }
 }
@@ -102,8 +101,8 @@ impl FootprintKind {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Footprint {
     pub kind: FootprintKind,
-    /// The variable or procedure, without subscripts: `grid%t`. For operands, it is a phrase such as `condition`.
-    pub target: String,
+    /// The variable or procedure, without subscripts: `grid%t`. For operands, it is a verbatim phrase such as `condition`.
+    pub target: Atom,
     /// The procedure, if the operands are those of a CALL.
     pub callee: Option<String>,
     /// The arguments of a [`FootprintKind::Call`].
@@ -120,7 +119,7 @@ pub(crate) struct Footprint {
     /// The number of array references that make the reads.
     pub reference_count: usize,
     /// The arithmetic of a statement that may read a neighbour.
-    pub formula: Option<FootprintFormula>,
+    pub formula: Option<Arithmetic>,
     /// The arrays that a specification comment describes for the assignment.
     pub specified_arrays: Vec<String>,
     /// A hash of the conditions that the range does not express, or 0 if there are none.
@@ -151,7 +150,7 @@ pub(crate) struct ActualArgument {
 /// An element or section that flows into an assignment.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct ElementRead {
-    pub name: String,
+    pub name: Atom,
     pub indices: Vec<SymbolicSubscript>,
     /// The region of the scalar assignment that reads the element, or 0 if it is the footprint's own.
     pub region_hash: u64,
@@ -164,13 +163,13 @@ impl ElementRead {
 
     /// Returns the name of the array, followed by the names in the indices.
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
-        names_in(&self.name).chain(names_in_list(&self.indices))
+        [self.name.path()].into_iter().chain(names_in_list(&self.indices))
     }
 }
 
-/// The formula of an assignment, with its elements in terms of the origins.
+/// The formula of an assignment, together with its elements in terms of the origins.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct FootprintFormula {
+pub(crate) struct Arithmetic {
     pub formula: Arc<Formula>,
     pub elements: IndexVec<ElementId, ElementRead>,
     pub locations: Arc<IndexVec<NodeId, Provenance>>,
@@ -178,7 +177,7 @@ pub(crate) struct FootprintFormula {
     pub regions: FxHashMap<NodeId, u64>,
 }
 
-impl FootprintFormula {
+impl Arithmetic {
     /// Returns a number that is equal for formulas that compute the same function of the same elements.
     pub(crate) fn fingerprint(&self) -> u64 {
         self.fingerprints().last().copied().unwrap_or(0)
@@ -204,7 +203,7 @@ impl FootprintFormula {
     }
 
     /// Returns whether two formulas differ, and not because one has a function inlined that the other only names.
-    pub(crate) fn has_other_arithmetic(&self, other: &FootprintFormula) -> bool {
+    pub(crate) fn has_other_arithmetic(&self, other: &Arithmetic) -> bool {
         self.formula != other.formula
             && self.functions() == other.functions()
             && self.fingerprint() != other.fingerprint()
@@ -219,13 +218,13 @@ impl FootprintFormula {
     }
 
     /// Renames the arrays and the scalars.
-    pub(crate) fn rename(&mut self, names: &FxHashMap<String, String>) {
-        self.elements.iter_mut().for_each(|element| element.name = renamed_text(&element.name, names));
+    pub(crate) fn rename(&mut self, names: &NewNames) {
+        self.elements.iter_mut().for_each(|element| element.name = renamed(&element.name, names));
         for node in Arc::make_mut(&mut self.formula).nodes.iter_mut() {
             if let Operation::Symbol(Symbol::Written(name))
             | Operation::Opaque(Function::Named(Symbol::Written(name)), _) = &mut node.operation
             {
-                *name = name.replaced(&|part| new_name(part, names));
+                *name = renamed(name, names);
             }
         }
     }
@@ -244,7 +243,7 @@ impl Footprint {
     pub(crate) fn digest(&self) -> u128 {
         let reads = [&self.reads, &self.sections].map(|reads| Vec::from_iter(reads.keys()));
         let arguments = Vec::from_iter(self.arguments.iter().map(|argument| &argument.value));
-        let formula = self.formula.as_ref().map(FootprintFormula::fingerprint);
+        let formula = self.formula.as_ref().map(Arithmetic::fingerprint);
         digest(&(&self.target, &self.range, reads, arguments, formula, self.region_hash))
     }
 
@@ -268,7 +267,7 @@ impl Footprint {
     }
 
     /// Turns each argument into a read, with its dummy argument as the name and its value as the index.
-    pub(crate) fn bind_arguments(&mut self, dummy_at: impl Fn(&ArgumentPosition) -> Option<String>) {
+    pub(crate) fn bind_arguments(&mut self, dummy_at: impl Fn(&ArgumentPosition) -> Option<Atom>) {
         for ActualArgument { position, value, location } in self.arguments.drain(..) {
             if let Some(name) = dummy_at(&position) {
                 self.reads.insert(ElementRead { name, indices: vec![value], region_hash: 0 }, location);
@@ -302,7 +301,7 @@ impl Footprint {
     }
 
     /// Returns the formula, with its elements in the form of [`Self::reads_for_comparison`].
-    pub(crate) fn formula_for_comparison(&self, other: &Footprint) -> Option<FootprintFormula> {
+    pub(crate) fn formula_for_comparison(&self, other: &Footprint) -> Option<Arithmetic> {
         let mut formula = self.formula.clone()?;
         let values = self.origin_values(other);
         for element in &mut formula.elements {
@@ -330,7 +329,7 @@ impl Footprint {
 
     /// Returns the names of the arrays that are read.
     pub(crate) fn read_arrays(&self) -> FxHashSet<&str> {
-        self.reads.keys().map(|read| read.name.as_str()).collect()
+        self.reads.keys().map(|read| read.name.path()).collect()
     }
 }
 
@@ -352,8 +351,8 @@ pub(crate) fn is_shifted_origin(index: &SymbolicSubscript) -> bool {
 }
 
 /// Returns the atom for LBOUND, UBOUND or SIZE of a dimension, counted from 0.
-pub(crate) fn inquiry_atom(function: &str, array: &str, dimension: usize) -> Atom {
-    Atom::intrinsic_call(function, [Atom::variable(array), Atom::natural(dimension as u64 + 1)])
+pub(crate) fn inquiry_atom(function: &str, array: &Atom, dimension: usize) -> Atom {
+    Atom::intrinsic_call(function, [array.clone(), Atom::natural(dimension as u64 + 1)])
 }
 
 /// Returns the indices `first:last:step`. A step of 1 or -1 is omitted, and the lower end then comes first.

@@ -33,7 +33,7 @@ use self::footprints::{CounterTerm, UnitFootprints};
 pub(crate) use self::mentions::{Mention, MentionKind};
 use self::outline::UnitOutline;
 pub(crate) use self::sharing::{Interner, collect_exact};
-pub(crate) use self::statements::{Action, Block, Blocks, ImpliedLoop, LoopBounds, StatementSnapshot};
+pub(crate) use self::statements::{Action, Block, Blocks, Head, ImpliedLoop, LoopBounds, StatementSnapshot};
 use self::written::{UnexpandedSource, WrittenBounds};
 use crate::snapshot::designators::PartName;
 
@@ -133,7 +133,20 @@ impl UnitSnapshot {
 
     /// Returns whether a statement of the unit gives a value to one of its integer variables or constants.
     pub(crate) fn defines(&self, name: &str) -> bool {
-        self.definitions.iter().any(|definition| matches!(&definition.target, Target::Local(local) if **local == *name))
+        let mut variables = self.definitions.iter().filter_map(IntegerDefinition::variable);
+        variables.any(|variable| variable.name() == name && variable.owner_name() == self.path.name())
+    }
+
+    /// Returns a variable in the unit's [definitions](Target) with the file that tells its owner from namesakes.
+    pub(crate) fn qualified(&self, variable: &EntityId) -> EntityId {
+        if variable.unit().is_some() { variable.with_file(self.path.file()) } else { variable.clone() }
+    }
+
+    /// Returns the variables of [definitions](Target) that a name may denote in the unit, innermost first.
+    pub(crate) fn meanings(&self, name: PartName<&str>) -> Vec<EntityId> {
+        let scopes = self.path.ancestors().take(if name.is_component() { 0 } else { 2 });
+        let global = EntityId::unresolved(name.text(), name.is_component());
+        scopes.map(|scope| scope.entity(name.text())).chain([global]).collect()
     }
 
     /// Returns whether a name is that of a dummy argument, or of an integer that the unit defines.
@@ -251,7 +264,7 @@ pub(crate) struct ArrayUse {
     pub role: UseKind,
     pub array: EntityId,
     /// The array's name as written, with the components that lead to it: `d%y`.
-    pub name: Arc<str>,
+    pub name: Atom,
     /// The subscripts, or `None` if the whole array is used.
     pub subscripts: Option<Arc<[SymbolicSubscript]>>,
     /// The subscripts with the values of index scalars in place of their names: `i-1` for `im1`.
@@ -374,7 +387,7 @@ pub(crate) enum ArgumentPosition {
 }
 
 /// Prints an array with its subscripts or bounds: `temp(i,j)`.
-pub(crate) fn subscripted(array: &str, subscripts: &[impl Fortran]) -> Code {
+pub(crate) fn subscripted(array: impl Fortran, subscripts: &[impl Fortran]) -> Code {
     Code::new(array).then(Code::list(subscripts))
 }
 

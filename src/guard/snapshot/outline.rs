@@ -11,6 +11,7 @@ use camfort_semantics::names::{
 };
 use camfort_syntax::{Part, UnitKind};
 
+use super::affine::Atom;
 use super::Provenance;
 
 /// The outline of a program unit or a procedure. For an unchanged file, it has only the `members` and the calls.
@@ -186,7 +187,12 @@ pub fn path_of(steps: &[Step]) -> EntityPath {
     EntityPath { root: steps[0].id.clone(), components: steps[1..].iter().map(|step| step.name().into()).collect() }
 }
 
-/// Joins the steps as a statement writes them: `variable%component`.
+/// Returns one or more steps as a statement writes them: `variable%component`.
+pub(crate) fn expression_of(steps: &[Step]) -> Atom {
+    steps[1..].iter().fold(Atom::variable(steps[0].name()), |parent, step| parent.with_component(step.name()))
+}
+
+/// Prints [`expression_of`] some steps.
 pub fn text_of(steps: &[Step]) -> String {
-    Vec::from_iter(steps.iter().map(Step::name)).join("%")
+    expression_of(steps).to_string()
 }

@@ -4,14 +4,13 @@ use std::sync::Arc;
 
 use thin_vec::ThinVec;
 
-use super::affine::SymbolicSubscript;
+use super::affine::{Atom, NewNames, SymbolicSubscript, renamed};
 use super::{ArrayUse, Provenance};
 
 /// A statement that uses arrays or opens a loop.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct StatementSnapshot {
-    /// A short description of the statement: `b=`, `call step`, `do`.
-    pub head: Arc<str>,
+    pub head: Head,
     pub action: Action,
     /// Whether this is a DO or FORALL statement.
     pub opens_loop: bool,
@@ -28,6 +27,23 @@ pub(crate) struct StatementSnapshot {
     /// The array uses in the statement, from left to right.
     pub uses: ThinVec<ArrayUse>,
     pub provenance: Provenance,
+}
+
+/// A short description of a statement, such as `b=`, `call step` or `do`, by which its other version is found.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Head {
+    /// The keyword of an IF, WHERE or FORALL statement around the action. It is empty for any other statement.
+    pub control: &'static str,
+    /// The keywords of the action, or the sign of an assignment.
+    pub keywords: &'static str,
+    /// The variable that is assigned or allocated, or the procedure that is called.
+    pub subject: Option<Atom>,
+}
+
+impl Head {
+    pub(crate) fn renamed(&self, names: &NewNames) -> Head {
+        Head { subject: self.subject.as_ref().map(|subject| renamed(subject, names)), ..*self }
+    }
 }
 
 /// The kind of a statement, or of the action of an IF, WHERE or FORALL statement.

@@ -1,5 +1,6 @@
 //! Identifies arrays, so that their lower bounds can be tracked.
 
+use camfort_semantics::expression::ResolvedExpression;
 use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, TypeId};
 use camfort_semantics::values::ArrayKey;
@@ -40,23 +41,21 @@ pub struct TrackedArray {
     pub key: TrackedArrayKey,
     /// The variable that contains the array. It distinguishes `a%x` from `b%x`.
     symbol: SymbolId,
-    /// The subscripts and components that lead from that variable to the array, such as `(i)%x`.
-    path: String,
+    /// The designator of the array, such as `a(i)%x`.
+    path: ResolvedExpression,
 }
 
 impl TrackedArray {
     /// Returns the array that a reference names, without the final subscripts: `a(i)%b` for `a(i)%b(j)`.
     pub fn new(context: ExpressionContext<'_>, reference: &Reference) -> Option<Self> {
         let symbol = canonical_symbol(context.resolved, context.first_symbol(reference)?);
-        let mut path = String::new();
-        let last = reference.parts.len() - 1;
-        for (position, part) in reference.parts.iter().enumerate() {
-            if position > 0 {
-                path += &format!("%{}", context.tree.names.text(part.name.name));
+        let name = |name| context.tree.names.text(name);
+        let mut path = ResolvedExpression::variable(name(context.resolved.symbol(symbol).name));
+        for (object, component) in reference.parts.iter().zip(&reference.parts[1..]) {
+            for list in &object.lists {
+                path = path.with_subscripts(list.items.iter().map(|subscript| context.resolve_argument(subscript)));
             }
-            if position < last {
-                part.lists.iter().for_each(|subscripts| path += &context.text(subscripts.span));
-            }
+            path = path.with_component(name(component.name.name));
         }
         Some(TrackedArray { key: TrackedArrayKey::new(context, reference)?, symbol, path })
     }

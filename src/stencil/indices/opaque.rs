@@ -18,8 +18,8 @@ pub enum OpaqueKey {
     Scalar(SymbolId, FlowPosition),
     /// The value of a scalar on entry to a host of the unit.
     OnEntry(SymbolId, Option<UnitId>),
-    /// The lower bound of a dimension of an array, which is a variable and the text of the components after it.
-    LowerBound(SymbolId, String, usize),
+    /// The lower bound of a dimension of an array, with the variable that contains the array.
+    LowerBound(SymbolId, ResolvedExpression, usize),
     /// A lower bound that a statement sets, by its text.
     WrittenBound(String, StatementId),
     /// An index that the named function reads, whatever its arguments.

@@ -27,7 +27,9 @@ use self::declarations::Declarations;
 pub use self::report::PairRecord;
 pub use self::units::{UnitPair, Unpaired};
 use super::types::MovedTypes;
-use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline, path_of, text_of};
+use crate::snapshot::outline::expression_of;
+use crate::snapshot::affine::NewNames;
+use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline, path_of};
 use crate::snapshot::{Snapshot, UnitSnapshot};
 
 /// A variable with some of its components, or some components of every object of a type.
@@ -293,12 +295,12 @@ impl Correspondence {
             .collect()
     }
 
-    /// Returns the new text of each plain name in an old unit that has changed.
-    fn new_names(&self, unit: &UnitOutline) -> BTreeMap<String, String> {
+    /// Returns the new designator for each plain name in an old unit that has changed.
+    fn new_names(&self, unit: &UnitOutline) -> NewNames {
         let rename = |designator: &Designator| {
             let [variable] = &designator.steps[..] else { return None };
-            let new = text_of(&self.pair(Old, &unit.path, &variable.id.clone().into())?.places[New].steps);
-            (new != variable.name()).then(|| (variable.name().to_owned(), new))
+            let new = expression_of(&self.pair(Old, &unit.path, &variable.id.clone().into())?.places[New].steps);
+            (new.path() != variable.name()).then(|| (variable.name().to_owned(), new))
         };
         unit.mentions.iter().chain(&unit.variables).filter_map(rename).collect()
     }

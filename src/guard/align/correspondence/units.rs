@@ -10,6 +10,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::take_best_pairs;
+use crate::snapshot::affine::{Atom, NewNames};
 use crate::snapshot::outline::UnitOutline;
 
 /// The share of their features, in thousandths, that two procedures must have in common to be paired.
@@ -22,7 +23,7 @@ pub struct UnitPair {
     pub paths: [UnitPath; 2],
     pub files: [String; 2],
     /// The new text of each name in the old version that has changed, such as `grid%dx` for `dx`.
-    pub(crate) new_names: BTreeMap<String, String>,
+    pub(crate) new_names: NewNames,
     /// Whether the lists of dummy arguments differ.
     pub has_other_arguments: bool,
     /// Whether a dummy argument now stands before one that it used to follow.
@@ -30,9 +31,9 @@ pub struct UnitPair {
 }
 
 impl UnitPair {
-    pub(super) fn new(units @ [old, new]: [&UnitOutline; 2], new_names: BTreeMap<String, String>) -> Self {
+    pub(super) fn new(units @ [old, new]: [&UnitOutline; 2], new_names: NewNames) -> Self {
         let position =
-            |name: &String| new.dummies.iter().position(|dummy| dummy == new_names.get(name).unwrap_or(name));
+            |name: &String| new.dummies.iter().position(|dummy| dummy == new_names.get(name).map_or(&**name, Atom::path));
         UnitPair {
             paths: units.map(|unit| unit.path.clone()),
             files: units.map(|unit| unit.file.clone()),

@@ -1,15 +1,17 @@
 //! Compares two arrays that meet, for one declaration or allocation of each.
 
+use camfort_semantics::identity::EntityId;
 use camfort_project::workspace::Side::{self, New, Old};
 
 use super::shapes::{Origin, Shape};
 use super::sizes::{Relation, SizeContext};
 use super::{Meeting, ShapeComparer};
+use crate::snapshot::affine::{Atom, designators_in_list, designators_in_sum};
 use crate::layout::allocations;
 use crate::layout::shape::AxisChange;
 use crate::message::{Message, fortran, message, quoted};
 use crate::snapshot::affine::{
-    SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in_list, names_in_sum, plus_scaled,
+    SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in_sum, plus_scaled,
 };
 use crate::snapshot::footprints::substituted;
 use crate::snapshot::{ArrayUse, Provenance, Target, subscripts_text};
@@ -190,8 +192,7 @@ impl<'s> Case<'_, 's> {
     }
 
     fn is_edited(&self, sum: &SymbolicSum) -> bool {
-        let names = Vec::from_iter(names_in_sum(sum));
-        self.context(New).units.iter().any(|unit| self.comparer.edits.may_change(unit, &names))
+        self.context(New).units.iter().any(|unit| self.comparer.edits.may_change(unit, designators_in_sum(sum)))
     }
 
     /// Returns whether a condition may make a difference 0, as in `if (halo == 0) call copy(a, n)`.
@@ -201,10 +202,10 @@ impl<'s> Case<'_, 's> {
         let has_new_condition = new.statement().blocks.0.len() > old.statement().blocks.0.len();
         let trusts_any_test = has_new_condition || !self.meeting.has_changed_layout;
 
-        let is_named = |tested: &str| names_in_sum(difference).any(|name| name == tested);
+        let is_named = |name: &str| designators_in_sum(difference).any(|size| size.last_name() == name);
         new.unit.definitions.iter().any(|definition| {
             let Target::Tested(tested) = &definition.target else { return false };
-            let relates_two_names = definition.names.iter().any(|other| other != tested && is_named(other));
+            let relates_two_names = definition.operands.iter().map(EntityId::name).any(|other| other != &**tested && is_named(other));
             is_named(tested) && (trusts_any_test || relates_two_names)
         })
     }
@@ -215,25 +216,25 @@ impl<'s> Case<'_, 's> {
         // A halo that only one of the arrays has is a difference, whichever value its width had.
         let width =
             difference.single_term().filter(|&(atom, factor)| factor.abs() == 2 && self.context(New).is_width(atom));
-        let is_reassigned = |name: &str, unit| {
-            width.and_then(|(atom, _)| atom.as_variable()) != Some(name)
-                && self.comparer.sizes(New).is_reassigned(name, &[unit])
+        let is_reassigned = |size: &Atom, unit| {
+            width.is_none_or(|(width, _)| width != size) && self.comparer.sizes(New).is_reassigned(size, &[unit])
         };
         let arrays = self.meeting.parties.iter().zip(self.shapes(New)).filter(|(party, _)| party.dummy.is_none());
         for origin in arrays.flat_map(|(_, shape)| &shape.origin) {
-            for name in names_in_list(&origin.bounds) {
+            for size in designators_in_list(&origin.bounds) {
+ let name = size.path();
                 // The `n` of `subroutine create(n)` was taken for the `n` here, but the call may now pass `n+1`.
                 let is_namesake = !std::ptr::eq(origin.unit, unit)
                     && origin.unit.has_dummy(name)
                     && names_in_sum(difference).all(|other| other != name);
-                if is_namesake && self.comparer.edits.may_change(origin.unit, &[name])
-                    || is_reassigned(name, origin.unit)
+                if is_namesake && self.comparer.edits.may_change(origin.unit, [size])
+                    || is_reassigned(size, origin.unit)
                 {
                     return true;
                 }
             }
         }
-        names_in_sum(difference).any(|name| is_reassigned(name, unit))
+        designators_in_sum(difference).any(|size| is_reassigned(size, unit))
     }
 
     /// Returns whether this case matters although the arrays agree in another.

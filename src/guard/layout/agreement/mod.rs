@@ -22,7 +22,7 @@ use self::shapes::{Shape, Shapes, in_terms_of_caller};
 pub(super) use self::sizes::SizeContext;
 use self::sizes::Sizes;
 use super::calls::Dummy;
-use super::edited_values::EditedValues;
+use crate::influence::Influence;
 use super::shape::{AxisChange, ShapeChange};
 use super::subscripts::LoopChange;
 use crate::message::Message;
@@ -93,13 +93,13 @@ pub(super) struct Meeting<'m, 's> {
 /// use.
 pub(crate) struct ShapeComparer<'a, 's> {
     programs: [&'s Snapshot; 2],
-    edits: &'a EditedValues<'s>,
+    edits: &'a Influence,
     shapes: [OnceCell<Shapes<'s>>; 2],
     sizes: [OnceCell<Sizes<'s>>; 2],
 }
 
 impl<'a, 's> ShapeComparer<'a, 's> {
-    pub(crate) fn new(programs: [&'s Snapshot; 2], edits: &'a EditedValues<'s>) -> Self {
+    pub(crate) fn new(programs: [&'s Snapshot; 2], edits: &'a Influence) -> Self {
         ShapeComparer { programs, edits, shapes: Default::default(), sizes: Default::default() }
     }
 

@@ -84,7 +84,7 @@ impl<'s> Shape<'s> {
                 dimensions.push(selected_elements(subscript, &lower, &upper));
             }
             if rank == 1 {
-                inquiries.insert(Atom::intrinsic_call("size", [Atom::variable(name)]), count(&lower, &upper));
+                inquiries.insert(Atom::intrinsic_call("size", [name.clone()]), count(&lower, &upper));
             }
             inquiries.insert(inquiry("size"), count(&lower, &upper));
             inquiries.insert(inquiry("lbound"), lower);
@@ -278,7 +278,7 @@ impl<'s> Shapes<'s> {
         if let Some(bounds) = &target.subscripts {
             // After `allocate(g%t(g%n))`, the bound of `grid%t` is `grid%n`.
             let [there, here] =
-                [target, site.array_use].map(|array| Atom::variable(&array.name).parts().first().cloned());
+                [target, site.array_use].map(|array| array.name.parts().first().cloned());
             let renaming = there.zip(here).map(<[Atom; 2]>::from);
             let rename = |bound: &SymbolicSum| replace_references(bound, renaming.as_slice());
             return vec![origin(bounds.iter().map(|bounds| bounds.map(&rename)).collect())];

@@ -4,10 +4,9 @@
 //! order of the statements is ignored, and module variables and components are known by their names alone.
 
 use std::cell::RefCell;
-use std::sync::Arc;
 
 use camfort_math::symbolic::Affine;
-use camfort_semantics::identity::UnitPath;
+use camfort_semantics::identity::EntityId;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -78,15 +77,14 @@ impl SizeContext<'_> {
     }
 }
 
-/// A variable or a component.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Variable<'s> {
-    /// The procedure that declares the variable, unless it is global.
-    owner: Option<&'s UnitPath>,
-    name: PartName,
+/// A value that cannot be replaced by a sum of others.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Operand {
+    Variable(EntityId),
+    Expression(Atom),
 }
 
-/// The source of a value that cannot be replaced by a sum of others.
+/// The source of an [`Operand`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Source {
     /// The value is read from a file.
@@ -98,61 +96,55 @@ enum Source {
 }
 
 #[derive(Clone, PartialEq)]
-struct Value<'s> {
-    sum: Affine<(Source, Variable<'s>)>,
+struct Value {
+    sum: Affine<(Source, Operand)>,
     /// Whether the sum rests on a default such as `integer :: nx = 0`, which code that was not recorded may replace.
     is_default: bool,
 }
 
-impl<'s> Value<'s> {
+impl Value {
     fn constant(number: i64) -> Self {
         Value { sum: Affine::constant(number), is_default: false }
     }
 
-    fn variable(source: Source, variable: Variable<'s>) -> Self {
-        Value { sum: Affine::atom((source, variable)), is_default: false }
+    fn variable(source: Source, variable: EntityId) -> Self {
+        Value { sum: Affine::atom((source, Operand::Variable(variable))), is_default: false }
+    }
+
+    fn expression(source: Source, expression: &Atom) -> Self {
+        Value { sum: Affine::atom((source, Operand::Expression(expression.clone()))), is_default: false }
     }
 }
 
 /// The definitions of the integers in one version of a program.
+#[derive(Default)]
 pub(crate) struct Sizes<'s> {
-    modules: FxHashSet<&'s UnitPath>,
     /// The definitions of each variable, each with the unit that contains it.
-    definitions: FxHashMap<Variable<'s>, Vec<(&'s UnitSnapshot, &'s IntegerDefinition)>>,
-    dummies: FxHashSet<Variable<'s>>,
+    definitions: FxHashMap<EntityId, Vec<(&'s UnitSnapshot, &'s IntegerDefinition)>>,
+    dummies: FxHashSet<EntityId>,
     /// The variables that are actual arguments, each with its dummy arguments. `None` is that of an unknown procedure.
-    passed_to: FxHashMap<Variable<'s>, Vec<Option<Variable<'s>>>>,
+    passed_to: FxHashMap<EntityId, Vec<Option<EntityId>>>,
     /// Those of them that a callee is likely to define, as in `call get_option('nx', nx)`.
-    outputs: FxHashSet<Variable<'s>>,
-    values: RefCell<FxHashMap<Variable<'s>, Value<'s>>>,
+    outputs: FxHashSet<EntityId>,
+    values: RefCell<FxHashMap<EntityId, Value>>,
 }
 
 impl<'s> Sizes<'s> {
     pub(super) fn new(program: &'s Snapshot) -> Self {
-        let mut sizes = Sizes {
-            modules: program.modules().map(|module| &module.path).collect(),
-            definitions: FxHashMap::default(),
-            dummies: FxHashSet::default(),
-            passed_to: FxHashMap::default(),
-            outputs: FxHashSet::default(),
-            values: RefCell::default(),
-        };
-
+        let mut sizes = Sizes::default();
         let procedures = procedures_by_name(program);
         for unit in &program.units {
-            for name in &unit.dummies {
-                sizes.dummies.insert(sizes.variable(Some(&unit.path), name.as_str()));
-            }
+            sizes.dummies.extend(unit.dummies.iter().map(|name| unit.path.entity(name)));
             for definition in &unit.definitions {
-                let mut variable = sizes.assigned_variable(unit, &definition.target);
+                let mut variable = definition.variable().map(|variable| unit.qualified(variable));
                 if let Target::Argument(procedure, position, actual) = &definition.target {
                     let callee = find_callee(&procedures, unit, procedure);
                     let dummy = callee.and_then(|callee| Some((callee, callee.dummy_at(position)?)));
-                    let actual = actual.as_ref().and_then(|actual| sizes.assigned_variable(unit, actual));
+                    let actual = actual.as_ref().map(|actual| unit.qualified(actual));
                     if dummy.is_none_or(|(callee, dummy)| callee.defines(dummy)) {
                         sizes.outputs.extend(actual.clone());
                     }
-                    variable = dummy.map(|(callee, dummy)| sizes.variable(Some(&callee.path), dummy.as_str()));
+                    variable = dummy.map(|(callee, dummy)| callee.path.entity(dummy));
                     if let Some(actual) = actual {
                         sizes.passed_to.entry(actual).or_default().push(variable.clone());
                     }
@@ -197,7 +189,7 @@ impl<'s> Sizes<'s> {
         let unit = context.units[0];
         let is_in_scope = |name: &str| {
             unit.has_dummy(name)
-                || self.find(PartName::Plain(name), &context.units).is_some_and(|found| found.owner.is_none())
+                || self.find(PartName::Plain(name), &context.units).is_some_and(|found| found.unit().is_none())
         };
         let has_two_widths =
             has_only_widths && difference.atoms().all(|atom| atom.as_variable().is_some_and(is_in_scope));
@@ -231,7 +223,7 @@ impl<'s> Sizes<'s> {
 
     /// Returns whether a name is a dummy argument of a unit that keeps its value throughout a call.
     pub(crate) fn is_fixed_argument(&self, unit: &'s UnitSnapshot, name: &str) -> bool {
-        let mut pending = vec![self.variable(Some(&unit.path), name)];
+        let mut pending = vec![unit.path.entity(name)];
         let mut seen = FxHashSet::default();
         while let Some(variable) = pending.pop() {
             if !self.dummies.contains(&variable) || self.assignments(&variable).next().is_some() {
@@ -246,24 +238,24 @@ impl<'s> Sizes<'s> {
     }
 
     /// Returns whether a size may change after an array has been allocated with it, as in `n = n + 1`.
-    pub(super) fn is_reassigned(&self, name: &str, units: &[&'s UnitSnapshot]) -> bool {
-        let Some(variable) = self.find(last_part(name), units) else { return false };
+    pub(super) fn is_reassigned(&self, size: &Atom, units: &[&'s UnitSnapshot]) -> bool {
+        let Some(variable) = self.find(last_part(size), units) else { return false };
         let values = Vec::from_iter(
             self.assignments(&variable)
                 .filter(|assignment| !assignment.is_opaque)
                 .map(|assignment| assignment.value.as_deref()),
         );
         let is_counter = values.iter().flatten().any(|value| {
-            value.atoms().any(|atom| atom.as_variable().is_some_and(|path| last_part(path) == variable.name.borrowed()))
+            value.atoms().any(|atom| atom.as_variable().is_some() && last_part(atom) == last_part(size))
         });
         // Several numbers are usually the choices of a set-up, such as the width of the halo for each scheme.
         let is_computed = values.iter().any(|value| value.and_then(SymbolicSum::as_constant).is_none());
         let count = values.len() + usize::from(self.dummies.contains(&variable));
-        is_counter || is_computed && count > 1 && variable.owner.is_some()
+        is_counter || is_computed && count > 1 && variable.unit().is_some()
     }
 
     /// Returns the definitions of a variable other than the arguments that callers pass for it.
-    fn assignments(&self, variable: &Variable<'s>) -> impl Iterator<Item = &'s IntegerDefinition> {
+    fn assignments(&self, variable: &EntityId) -> impl Iterator<Item = &'s IntegerDefinition> {
         let definitions = self.definitions.get(variable).into_iter().flatten().map(|&(_, definition)| definition);
         definitions.filter(|definition| !matches!(definition.target, Target::Argument(..)))
     }
@@ -274,25 +266,10 @@ impl<'s> Sizes<'s> {
         value.sum.as_constant().filter(|&number| number == 0 || !value.is_default)
     }
 
-    fn variable<'n>(&self, unit: Option<&'s UnitPath>, name: impl Into<PartName<&'n str>>) -> Variable<'s> {
-        Variable { owner: unit.filter(|unit| !self.modules.contains(unit)), name: name.into().map(Arc::from) }
-    }
-
-    fn assigned_variable(&self, unit: &'s UnitSnapshot, target: &Target) -> Option<Variable<'s>> {
-        match target {
-            Target::Local(name) => Some(self.variable(Some(&unit.path), &**name)),
-            Target::Host(name) => Some(self.variable(unit.path.host(), &**name)),
-            Target::Global(name) => Some(self.variable(None, &**name)),
-            Target::Component(name) => Some(self.variable(None, PartName::Component(&**name))),
-            Target::Argument(..) | Target::CommonBlock(..) | Target::Tested(_) => None,
-        }
-    }
-
     /// Returns the variable that a name denotes in the first of some units that has one, or else the global one.
-    fn find(&self, name: PartName<&str>, units: &[&'s UnitSnapshot]) -> Option<Variable<'s>> {
-        let scopes = units.iter().flat_map(|unit| unit.path.ancestors().take(2));
-        let procedures = scopes.filter(|scope| !self.modules.contains(scope));
-        procedures.map(Some).chain([None]).map(|scope| self.variable(scope, name)).find(|variable| {
+    fn find(&self, name: PartName<&str>, units: &[&'s UnitSnapshot]) -> Option<EntityId> {
+        let (locals, globals): (Vec<_>, Vec<_>) = units.iter().flat_map(|unit| unit.meanings(name)).partition(|variable| variable.unit().is_some());
+        locals.into_iter().chain(globals).find(|variable| {
             self.definitions.contains_key(variable)
                 || self.dummies.contains(variable)
                 || self.outputs.contains(variable)
@@ -300,7 +277,7 @@ impl<'s> Sizes<'s> {
     }
 
     /// Returns the value of a sum, unless a number overflows.
-    fn evaluate(&self, sum: &SymbolicSum, units: &[&'s UnitSnapshot], depth: usize) -> Option<Value<'s>> {
+    fn evaluate(&self, sum: &SymbolicSum, units: &[&'s UnitSnapshot], depth: usize) -> Option<Value> {
         let mut total = Value::constant(sum.constant_term());
         for (atom, coefficient) in sum.terms() {
             let value = self.evaluate_atom(atom, units, depth);
@@ -310,12 +287,12 @@ impl<'s> Sizes<'s> {
         Some(total)
     }
 
-    fn evaluate_atom(&self, atom: &Atom, units: &[&'s UnitSnapshot], depth: usize) -> Value<'s> {
-        let text = &*atom.to_string();
-        if let Some(&number) = units.iter().find_map(|unit| unit.constants.get(text)) {
+    fn evaluate_atom(&self, atom: &Atom, units: &[&'s UnitSnapshot], depth: usize) -> Value {
+        if let Some(&number) = units.iter().find_map(|unit| unit.constants.get(atom.as_variable()?)) {
             return Value::constant(number);
         }
-        if let Some(name) = atom.as_variable().map(last_part)
+        let name = last_part(atom);
+        if atom.as_variable().is_some()
             && let Some(variable) = self.find(name, units)
         {
             let value = self.value_of(variable, depth);
@@ -323,7 +300,7 @@ impl<'s> Sizes<'s> {
             if !name.is_component() || value.sum.as_constant().is_some() {
                 return value;
             }
-            return Value::variable(Source::Computed, self.variable(None, text));
+            return Value::expression(Source::Computed, atom);
         }
 
         // `halo(1)`, `grid%halo` and `max(halo, 1)` may vary although no definition of them was recorded.
@@ -331,10 +308,10 @@ impl<'s> Sizes<'s> {
         let mut variables = operands.iter().filter_map(Atom::leading_name);
         let is_variable =
             variables.any(|name| units.iter().any(|unit| unit.has_dummy(name) || unit.variables.contains(name)));
-        Value::variable(if is_variable { Source::Computed } else { Source::Unknown }, self.variable(None, text))
+        Value::expression(if is_variable { Source::Computed } else { Source::Unknown }, atom)
     }
 
-    fn value_of(&self, variable: Variable<'s>, depth: usize) -> Value<'s> {
+    fn value_of(&self, variable: EntityId, depth: usize) -> Value {
         if let Some(value) = self.values.borrow().get(&variable) {
             return value.clone();
         }
@@ -351,7 +328,7 @@ impl<'s> Sizes<'s> {
     }
 
     /// Returns the value on which all definitions of a variable agree.
-    fn defined_value(&self, variable: &Variable<'s>, depth: usize) -> Option<Value<'s>> {
+    fn defined_value(&self, variable: &EntityId, depth: usize) -> Option<Value> {
         let mut is_read = false;
         let mut values = Vec::new();
         for &(unit, definition) in self.definitions.get(variable)? {
@@ -371,7 +348,7 @@ impl<'s> Sizes<'s> {
         if values.iter().any(|other| *other != value) {
             return None;
         }
-        let may_be_replaced = variable.owner.is_none() || self.outputs.contains(variable);
+        let may_be_replaced = variable.unit().is_none() || self.outputs.contains(variable);
         value.is_default |= may_be_replaced && value.sum.as_constant().is_some();
         Some(value)
     }

@@ -2,11 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_semantics::expression::Form;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::identity::{EntityId, Owner};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::written::SourceVersions;
+use crate::snapshot::IntegerDefinition;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 use crate::layout::constants::Constants;
@@ -14,11 +16,11 @@ use crate::layout::replacement::{BoundsOrigin, UseEdit};
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{
-    Atom, SymbolicSubscript, SymbolicSum, is_zero, minus, names_in, names_in_list, names_in_sum, replace_references,
+    Atom, SymbolicSubscript, SymbolicSum, is_zero, minus, names_in_list, names_in_sum, replace_references,
 };
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
-use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, Target, UnitSnapshot, subscripts_text};
+use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, UnitSnapshot, subscripts_text};
 
 /// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
 /// declaration per unit.
@@ -120,11 +122,13 @@ impl<'s> DeclarationPair<'s> {
         let scopes = self.new.units.iter().copied().chain(program.modules());
         let mut lost_names = names_in_list(old).filter(|&name| names_in_list(new).all(|other| other != name));
         lost_names.any(|name| {
-            let is_shared =
-                |target: &Target| matches!(target, Target::Host(shared) | Target::Global(shared) if **shared == *name);
-            let mut definitions = program.units.iter().flat_map(|unit| &unit.definitions);
+            let mut variables = program.units.iter().flat_map(|unit| &unit.definitions).filter_map(IntegerDefinition::variable);
+            let is_visible = |variable: &EntityId| match variable.unit() {
+                Some(owner) => self.new.units.iter().any(|unit| owner.encloses(&unit.path.with_file(None))),
+                None => !variable.is_component(),
+            };
             scopes.clone().any(|unit| unit.has_local(name) || unit.constants.contains_key(name))
-                || definitions.any(|definition| is_shared(&definition.target))
+                || variables.any(|variable| variable.name() == name && is_visible(variable))
         })
     }
 
@@ -322,14 +326,25 @@ impl<'a> BoundNames<'a> {
     /// Returns whether two bounds differ only in variables that the whole scope has replaced by new ones.
     pub(super) fn is_renaming(&self, array: &EntityId, bounds: BoundsPair<'_>) -> bool {
         let [old_names, new_names] = &self.0[array.owner()];
-        let [old, new] = bounds.map(|bounds| subscripts_text(bounds).to_string());
-        let is_renamed = |(old, new): (&str, &str)| {
+        let is_renamed = |old: &str, new: &str| {
             let is_replaced = old_names.contains(old) && !new_names.contains(old);
             old == new || is_replaced && new_names.contains(new) && !old_names.contains(new)
         };
-        let punctuation = |text: &str| String::from_iter(text.matches(['(', ')', ',', ':', '+', '-', '*', '/']));
-        punctuation(&old) == punctuation(&new) && names_in(&old).zip(names_in(&new)).all(is_renamed)
+        let [old, new] = bounds.map(|bounds| Atom::new(Form::Parentheses, bounds.iter().map(SymbolicSubscript::written).collect()));
+        differ_in_names([&old, &new], &is_renamed)
     }
+}
+
+/// Returns whether two expressions are equal, except for pairs of variables that `is_renamed` accepts.
+fn differ_in_names([old, new]: [&Atom; 2], is_renamed: &dyn Fn(&str, &str) -> bool) -> bool {
+    if let (Some(old), Some(new)) = (old.as_variable(), new.as_variable()) {
+        return is_renamed(old, new);
+    }
+    let is_component = |expression: &Atom| matches!(expression.form(), Form::Component { .. });
+    let has_same_form = old.form() == new.form() || is_component(old) && is_component(new) && is_renamed(old.path(), new.path());
+    has_same_form
+        && old.parts().len() == new.parts().len()
+        && old.parts().iter().zip(new.parts()).all(|parts| differ_in_names(parts.into(), is_renamed))
 }
 
 /// Adds the declarations of one program version, keyed by the current names of the arrays.

@@ -23,7 +23,7 @@ use crate::layout::array_report::UseClass;
 use crate::layout::calls::Dummy;
 use crate::layout::shape::ShapeChange;
 use crate::layout::subscripts::{LoopChange, UsePair};
-use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_zero, names_in_sum, renamed_sum, variable_of};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_zero, renamed_sum, variables_in_sum};
 use crate::snapshot::footprints::substituted;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, UnitSnapshot, UseKind};
 
@@ -470,15 +470,11 @@ fn amounts(layout: &mut LayoutChange) -> impl Iterator<Item = &mut SymbolicSum> 
     layout.bounds.iter_mut().flat_map(|change| change.growth.iter_mut().chain([&mut change.shift]))
 }
 
-fn variables_in(sum: &SymbolicSum) -> impl Iterator<Item = &str> {
-    names_in_sum(sum).map(variable_of).filter(|name| name.starts_with(char::is_alphabetic))
-}
-
 /// Writes the change of an actual argument with the callee's names. Returns `None` if it has no name for a width.
 fn in_terms_of_callee(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSnapshot) -> Option<LayoutChange> {
     for amount in amounts(&mut layout) {
         let mut names = FxHashMap::default();
-        for name in variables_in(amount) {
+        for name in variables_in_sum(amount) {
             let value = SymbolicSum::atom(Atom::variable(name));
             let dummy =
                 callee.dummies.iter().find(|dummy| call.first[New].actual_argument(callee, dummy) == Some(&value));
@@ -501,7 +497,7 @@ fn in_terms_of_callee(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSna
 fn in_terms_of_caller(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSnapshot) -> Option<LayoutChange> {
     let argument = call.first[New];
     for amount in amounts(&mut layout) {
-        if variables_in(amount).any(|name| callee.has_local(name) && argument.actual_argument(callee, name).is_none()) {
+        if variables_in_sum(amount).any(|name| callee.has_local(name) && argument.actual_argument(callee, name).is_none()) {
             return None;
         }
         *amount = substituted(amount, &|name| argument.actual_argument(callee, name.as_variable()?).cloned());
@@ -512,7 +508,7 @@ fn in_terms_of_caller(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSna
             }
             false => call.unit.constants.contains_key(name) || callee.constants.contains_key(name),
         };
-        if !variables_in(amount).all(is_usable) {
+        if !variables_in_sum(amount).all(is_usable) {
             return None;
         }
     }

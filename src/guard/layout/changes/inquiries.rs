@@ -7,6 +7,8 @@ use camfort_semantics::identity::EntityId;
 use super::ChangedArrays;
 use super::followers::Lead;
 use super::votes::count_votes;
+use crate::snapshot::Head;
+use crate::snapshot::affine::designators_in_list;
 use crate::align::dimensions::{LayoutChange, deduce_layout};
 use crate::align::{AlignedVersions, StatementPairs};
 use crate::layout::all_bounds;
@@ -83,10 +85,10 @@ impl<'s> ChangedArrays<'s> {
         bounds: &'s [SymbolicSubscript],
     ) -> Inquiries<'s> {
         let mut inquiries = Inquiries::default();
-        for name in names_in_list(bounds) {
-            let head = format!("{name}=");
+        for size in designators_in_list(bounds) {
+            let (name, head) = (size.path(), Head { control: "", keywords: "=", subject: Some(size.clone()) });
             for (index, statement) in
-                unit.statements.iter().enumerate().filter(|(_, statement)| *statement.head == head)
+                unit.statements.iter().enumerate().filter(|(_, statement)| statement.head == head)
             {
                 if let [inquiry @ ArrayUse { role: UseKind::Inquiry(function, number @ 1..), .. }] = &statement.uses[..]
                     && self.is_inquiry_about_swap(inquiry)
@@ -114,7 +116,7 @@ impl<'s> ChangedArrays<'s> {
         let statement = unit.statements.iter().find(|statement| statement.provenance.location().encloses(&location));
         let mut inquiries = Vec::from_iter(statement.into_iter().flat_map(|statement| &statement.uses));
         inquiries.retain(|inquiry| {
-            self.is_inquiry_about_swap(inquiry) && names_in_list(bounds).any(|name| *name == *inquiry.name)
+            self.is_inquiry_about_swap(inquiry) && names_in_list(bounds).any(|name| *name == *inquiry.name.path())
         });
 
         // If the bounds follow the name, the other inquiries belong to other arrays. A DIMENSION attribute precedes it.

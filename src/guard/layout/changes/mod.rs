@@ -34,10 +34,10 @@ use super::BoundsPair;
 use super::array_report::ArrayReport;
 use super::constants::Constants;
 use super::replacement::BoundsOrigin;
+use crate::snapshot::affine::designators_in_list;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, MatchedUse, Renamings};
 use crate::snapshot::affine::{Atom, is_zero, names_in_list};
-use crate::snapshot::designators::last_name;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
 
 /// The maximum number of times that layouts are passed on through all links and bounds.
@@ -195,11 +195,21 @@ impl<'s> ChangedArrays<'s> {
         self.layouts.get(array).is_some_and(LayoutChange::shifts_indices)
     }
 
+    /// Returns the constants that have the same value in both versions of a unit, as entities of the new unit.
+    pub(crate) fn unchanged_constants(&self, versions: &AlignedVersions<'_>) -> FxHashSet<EntityId> {
+        let mut constants = FxHashSet::default();
+        for &(old, new) in &versions.units {
+            let units = [&versions.old.units[old], &versions.new.units[new]];
+            constants.extend(self.constants.unchanged(units).map(|name| units[1].path.entity(name)));
+        }
+        constants
+    }
+
     /// Returns the variables and the components, without their parents, in the bounds of the shifted arrays.
-    pub(super) fn sizes_of_shifted_arrays(&self) -> FxHashSet<String> {
+    pub(crate) fn sizes_of_shifted_arrays(&self) -> FxHashSet<String> {
         let shifted_arrays = self.layouts.keys().filter(|array| self.shifts_indices(array));
         let bounds = shifted_arrays.filter_map(|array| self.bounds(array)).flatten();
-        bounds.flat_map(names_in_list).map(|name| last_name(name).to_owned()).collect()
+        bounds.flat_map(designators_in_list).map(|size| size.last_name().to_owned()).collect()
     }
 
     /// Returns the bounds of an array's declaration or allocation in both versions.

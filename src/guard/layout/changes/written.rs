@@ -1,10 +1,9 @@
 //! Decides whether bounds that differ after preprocessing were edited, or were only read in other configurations.
 
+use camfort_source::words;
 use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashSet;
 
-use crate::snapshot::affine::names_in;
-use crate::snapshot::designators::parts;
 use crate::snapshot::written::{UnexpandedSource, WrittenBounds};
 
 /// The unexpanded source text of the old and the new version.
@@ -49,6 +48,7 @@ impl<'s> SourceVersions<'s> {
     }
 }
 
+/// Returns whether source text, which is not parsed before its macros are expanded, has one of some names.
 fn mentions_any(text: &str, names: &FxHashSet<&str>) -> bool {
-    names_in(text).flat_map(parts).any(|name| names.contains(name.text()))
+    words(text.as_bytes()).any(|word| str::from_utf8(word).is_ok_and(|word| names.contains(word)))
 }

@@ -89,7 +89,7 @@ impl<'s> AddressSearch<'s> {
             (StorageUse::Value, _) => {}
             (StorageUse::Selector(associate_name), _) => {
                 self.wanted_words.insert(unit.path.name());
-                for other in located_uses(unit).filter(|other| other.array_use.name == *associate_name) {
+                for other in located_uses(unit).filter(|other| other.array_use.name.path() == &**associate_name) {
                     self.follow(&other.array_use.array, memory);
                 }
             }

@@ -64,12 +64,12 @@ impl ComparedStatement<'_, '_> {
                 && self.statement.uses.iter().filter(is_anchor).any(|new| new.is_indexed_by(variable))
         };
 
-        let mut names = Vec::from_iter(index.names());
+        let mut names = Vec::from_iter(index.designators());
         for around @ LoopBounds { variable, bounds } in context.new_loops.iter().rev() {
-            if names.contains(&&**variable) && !(context.old_loops.contains(around) && keeps_meaning(variable)) {
-                names.extend(bounds.names());
+            if names.iter().any(|name| name.path() == &**variable) && !(context.old_loops.contains(around) && keeps_meaning(variable)) {
+                names.extend(bounds.designators());
             }
         }
-        self.edits.changed_value(self.unit, &names, &context.new_loops, &context.loop_change)
+        self.edits.changed_value(self.unit, &names, &context.new_loops, &context.loop_change.shift)
     }
 }

@@ -5,8 +5,7 @@ use camfort_project::workspace::Side::{self, New, Old};
 use super::{ComparedStatement, UseContext};
 use crate::layout::array_report::UseClass;
 use crate::layout::subscripts::{UsePair, UseVerdict};
-use crate::snapshot::affine::{Atom, SymbolicSubscript, names_in_list, replace_atoms};
-use crate::snapshot::designators::last_name;
+use crate::snapshot::affine::{Atom, SymbolicSubscript, designators_in_list, replace_atoms};
 use crate::snapshot::footprints::range_ends;
 use crate::snapshot::{ArrayUse, UnitSnapshot};
 
@@ -48,16 +47,16 @@ impl ComparedStatement<'_, '_> {
 
     /// Returns whether a function in the subscripts reads an edited variable that is not among its arguments.
     fn has_edited_hidden_input(&self, array_use: &ArrayUse, context: &UseContext<'_>) -> bool {
-        let names = names_in_list(array_use.inlined_values.as_deref().unwrap_or_default());
-        let hidden_names = Vec::from_iter(names.filter(|name| !array_use.is_indexed_by(name)));
-        self.edits.changed_value(self.unit, &hidden_names, &context.new_loops, &context.loop_change).is_some()
+        let names = designators_in_list(array_use.inlined_values.as_deref().unwrap_or_default());
+        let hidden_names = Vec::from_iter(names.filter(|input| !array_use.is_indexed_by(input.path())));
+        self.edits.changed_value(self.unit, &hidden_names, &context.new_loops, &context.loop_change.shift).is_some()
     }
 
     /// Returns whether the value of a subscript reads a changed array, so that its text cannot be compared.
     fn is_indexed_by_changed_array(&self, array_use: &ArrayUse) -> bool {
         let values = array_use.inlined_values.as_deref().or(array_use.values.as_deref());
-        let is_changed = |name: &str| self.changes.changed_arrays().any(|(array, _)| array.name() == last_name(name));
-        names_in_list(values.unwrap_or_default()).any(is_changed)
+        let is_changed = |index: &Atom| self.changes.changed_arrays().any(|(array, _)| array.name() == index.last_name());
+        designators_in_list(values.unwrap_or_default()).any(is_changed)
     }
 
     /// Returns a use with the values of its constants, and with the arguments of its functions in their new order.
@@ -82,6 +81,6 @@ impl ComparedStatement<'_, '_> {
         }
         let argument = |dummy| arguments.get(old.dummies.iter().position(|name| name == dummy)?).cloned();
         let arguments: Vec<Atom> = new.dummies.iter().map(argument).collect::<Option<_>>()?;
-        Some(Atom::variable(call.path()).with_subscripts(arguments))
+        Some(call.without_subscripts().with_subscripts(arguments))
     }
 }

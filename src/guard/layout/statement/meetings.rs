@@ -7,6 +7,7 @@ use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use super::{ComparedStatement, UseContext};
+use crate::snapshot::affine::designators_in_list;
 use crate::align::dimensions::extent;
 use crate::layout::agreement::{Agreement, Meeting, Party, Site};
 use crate::layout::array_report::{Cause, Doubt, UseClass};
@@ -224,7 +225,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let meeting = &self.call_meeting(uses, dummies, [shape, dummy_shape], context);
 
         // If some caller passes other bounds now, the fault is in this call and not in the declaration.
-        let gets_other_bounds = !self.changes.is_changed(&dummy.array) && self.edits.may_change_bounds(callee, dummy);
+        let gets_other_bounds = !self.changes.is_changed(&dummy.array) && self.edits.may_change(callee, designators_in_list(&dummy.bounds));
         let cause = if gets_other_bounds { None } else { self.odd_one_out(arrays) };
         let is_unmatched = self.may_have_other_dimensions(arrays);
         let argument = ArgumentFault::new(uses[New], dummies[New], cause);
@@ -379,7 +380,7 @@ impl<'s> ComparedStatement<'_, 's> {
             let layout = self.changes.layout(&argument.array, 0);
             // New elements at the end stay unnoticed, unless the call counts them: `call f(size(a), a)`.
             let mut names = argument.integer_arguments().flat_map(names_in_sum);
-            layout.moves_storage() || layout.is_resized() && names.any(|name| *name == *argument.name)
+            layout.moves_storage() || layout.is_resized() && names.any(|name| name == argument.name.path())
         } else {
             !shape.keeps_sequence()
         };

@@ -25,7 +25,7 @@ use super::agreement::{ShapeComparer, SizeContext};
 use super::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use super::calls::ProceduresByName;
 use super::contiguity::Contiguity;
-use super::edited_values::EditedValues;
+use crate::influence::Influence;
 use super::loops::UnitLoops;
 use super::new_dimensions::NewDimensions;
 use super::removed_uses::RemovedUses;
@@ -48,7 +48,7 @@ pub(crate) struct ComparedStatement<'a, 's> {
     pub changes: &'a ChangedArrays<'s>,
     pub calls: &'a ProceduresByName<'a, 's>,
     pub contiguity: &'a Contiguity<'a, 's>,
-    pub edits: &'a EditedValues<'s>,
+    pub edits: &'a Influence,
     pub shapes: &'a ShapeComparer<'a, 's>,
     pub unit: &'s UnitSnapshot,
     pub loops: &'a UnitLoops<'a, 's>,
@@ -437,7 +437,7 @@ fn subscript_names(array_use: &ArrayUse, renamings: &FxHashMap<String, String>) 
     let mut names = FxHashSet::default();
     for subscript in array_use.subscripts.as_deref().unwrap_or_default() {
         let renamed = subscript.map(&|sum| renamed_sum(sum, renamings));
-        names.extend(renamed.names().filter(|name| name.starts_with(char::is_alphabetic)).map(str::to_owned));
+        names.extend(renamed.names().map(str::to_owned));
     }
     names
 }

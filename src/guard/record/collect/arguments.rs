@@ -12,7 +12,7 @@ use camfort_syntax::{Argument, Part, Reference, StatementId};
 
 use super::{UseCollector, last_list};
 use crate::record::units::FileRecorder;
-use crate::snapshot::affine::{Atom, SymbolicSum, sum_of};
+use crate::snapshot::affine::{SymbolicSum, sum_of};
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArgumentPosition, CallArgument, Callee, MentionKind, StorageUse, UseKind};
 
@@ -144,7 +144,7 @@ impl<'t> UseCollector<'_, 't> {
             if let Some(dummy) = &specific.object {
                 arguments.push(CallArgument {
                     position: ArgumentPosition::Keyword(Arc::clone(dummy)),
-                    value: SymbolicSum::atom(Atom::variable(&file.path(parents))),
+                    value: SymbolicSum::atom(file.path(parents)),
                     may_be_integer: false,
                 });
             }

@@ -27,6 +27,7 @@ pub(crate) use self::reordering::listed_values;
 use super::footprints::IndexValue;
 use super::outline::is_procedure;
 use super::units::FileRecorder;
+use crate::snapshot::affine::Atom;
 use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, sum_of};
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArrayUse, ImpliedLoop, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact};
@@ -267,7 +268,8 @@ impl<'r, 't> UseCollector<'r, 't> {
             (None, Some(symbol)) if recorder.resolved.symbol(symbol).shape.is_some() => recorder.identity(symbol),
             (None, _) => return,
         };
-        self.consume(role.clone(), |collector| collector.record_use(role, array, (text, name.span), None, u16::MAX));
+        let path = recorder.designator(name.name, []);
+        self.consume(role.clone(), |collector| collector.record_use(role, array, (&path, name.span), None, u16::MAX));
     }
 
     fn mention_reallocation(&mut self, array: &Reference) {
@@ -405,7 +407,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         &mut self,
         role: UseKind,
         array: EntityId,
-        (path, span): (&str, Span),
+        (path, span): (&Atom, Span),
         list: Option<&'t ArgumentList>,
         spanned_dimensions: u16,
     ) {
@@ -443,7 +445,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             written_bounds,
             role,
             array,
-            name: recorder.texts.intern(path),
+            name: path.clone(),
             values,
             inlined_values,
             subscripts,

@@ -31,12 +31,13 @@ pub(crate) use self::values::{IndexValue, UnitValues, comparison_context, compar
 use super::branches::extend_with_new;
 use super::collect::argument_position;
 use super::units::FileRecorder;
+use crate::snapshot::affine::Atom;
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
 use crate::snapshot::footprints::{ActualArgument, ConfigurationId, Footprint, FootprintKind, UnitFootprints};
 use crate::snapshot::{Provenance, UnitSnapshot};
 
 /// An array of a file: the symbol of its first name, and all its names.
-type FileArray = (Option<SymbolId>, String);
+type FileArray = (Option<SymbolId>, Atom);
 
 /// Adds the footprints of a file to its units. A statement has one for each meaning that the
 /// configurations of the preprocessor give it.
@@ -153,7 +154,7 @@ impl UnitRecorder<'_, '_> {
         let file = self.values.file;
         let kind = &values.statement(position).kind;
         for (entity, shape) in kind.shapes() {
-            let name = file.text(entity.name.name).to_owned();
+            let name = file.designator(entity.name.name, []);
             // A component has no symbol, but a variable may have the same name.
             let is_component = file.defined_type(values.flow.statements[position]).is_some();
             let symbol = if is_component { None } else { values.symbol(position, entity.name.name) };
@@ -234,7 +235,7 @@ impl UnitRecorder<'_, '_> {
         let file = self.values.file;
         self.footprints.calls.extend(resolved_call(values, position, reference));
         let [part] = reference.parts.as_slice() else { return };
-        let target = Target::new(values, position, file.text(part.name.name).to_owned(), Vec::new());
+        let target = Target::new(values, position, file.path(&reference.parts), Vec::new());
         let mut footprint = target.footprint(FootprintKind::Call, file.provenance(part.name.span));
         for (index, argument) in reference.arguments().enumerate() {
             footprint.arguments.push(ActualArgument {

@@ -19,7 +19,7 @@ use super::values::UnitValues;
 use crate::snapshot::Provenance;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{
-    ElementRead, Footprint, FootprintFormula, FootprintKind, choices, inquiry_atom, substituted_subscript, swept_range,
+    ElementRead, Footprint, Arithmetic, FootprintKind, choices, inquiry_atom, substituted_subscript, swept_range,
     triplet,
 };
 
@@ -29,7 +29,7 @@ const MAX_INDEX_LENGTH: usize = 1024;
 /// The elements that a statement writes.
 pub(super) struct Target<'v, 't> {
     values: &'v UnitValues<'t>,
-    name: String,
+    name: Atom,
     /// The subscripts in terms of the counters.
     indices: Vec<SymbolicSubscript>,
     region: GuardedRegion,
@@ -82,7 +82,7 @@ pub(super) fn root_footprint(
         }
     }
 
-    footprint.formula = formula.map(|SplicedFormula { formula, elements, .. }| FootprintFormula {
+    footprint.formula = formula.map(|SplicedFormula { formula, elements, .. }| Arithmetic {
         elements: elements.iter().map(|site| target.read(site, written)).collect(),
         locations: Arc::new(formula.nodes.iter().map(|node| file.provenance(node.span)).collect()),
         regions: choice_regions(values, position, &formula),
@@ -121,7 +121,7 @@ fn operands_target(
     values: &UnitValues<'_>,
     position: FlowPosition,
     callee: Option<&str>,
-) -> (String, Vec<SymbolicSubscript>) {
+) -> (Atom, Vec<SymbolicSubscript>) {
     let name = match (callee, values.statement(position).kind.executed_statement()) {
         (Some(callee), _) => format!("call of '{callee}'"),
         (None, StatementKind::Do { .. } | StatementKind::ForallConstruct(_)) => "loop header".to_owned(),
@@ -133,7 +133,7 @@ fn operands_target(
     let indices = counters
         .into_iter()
         .map(|counter| SymbolicSubscript::Index(SymbolicSum::atom(Atom::leaf(Form::Counter(counter)))));
-    (name, indices.collect())
+    (Atom::leaf(Form::Verbatim(name.into())), indices.collect())
 }
 
 /// Returns the subscripts of a reference in terms of the counters, with LBOUND and UBOUND for omitted bounds.
@@ -182,7 +182,7 @@ impl<'v, 't> Target<'v, 't> {
     pub(super) fn new(
         values: &'v UnitValues<'t>,
         position: FlowPosition,
-        name: String,
+        name: Atom,
         indices: Vec<SymbolicSubscript>,
     ) -> Self {
         let mut origins = FxHashMap::default();

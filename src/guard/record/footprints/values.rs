@@ -128,10 +128,9 @@ impl<'t> UnitValues<'t> {
         self.file.tree.names.text(self.file.resolved.symbol(symbol).name)
     }
 
-    /// Returns the lower-case names of an array: `grid%t`.
-    pub(super) fn array_name(&self, array: &ArrayKey) -> String {
-        let components = array.components.iter().map(|&name| self.file.text(name));
-        [self.name(array.symbol)].into_iter().chain(components).collect::<Vec<_>>().join("%")
+    /// Returns the designator of an array, without subscripts.
+    pub(super) fn array_name(&self, array: &ArrayKey) -> Atom {
+        self.file.designator(self.file.resolved.symbol(array.symbol).name, array.components.iter().copied())
     }
 
     /// Returns the variable that an atom stands for, if it is a counter.
@@ -254,9 +253,7 @@ impl<'t> UnitValues<'t> {
                 return self.expression(position, expression.clone(), scalars);
             }
             OpaqueKey::Scalar(symbol, _) => Atom::variable(self.name(*symbol)),
-            OpaqueKey::LowerBound(symbol, components, dimension) => {
-                inquiry_atom("lbound", &format!("{}{components}", self.name(*symbol)), *dimension)
-            }
+            OpaqueKey::LowerBound(_, array, dimension) => inquiry_atom("lbound", array, *dimension),
             // The other keys stand for many indices, such as those of an implied DO.
             _ => Atom::leaf(Form::Verbatim("*".into())),
         })
