@@ -102,6 +102,7 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
                     continue;
                 };
                 let edit = |role, bounds| ArgumentEdit { unit_index, location: location.clone(), role, bounds };
+                // Only a callee with one known list of bounds makes the call an allocation.
                 match &bounds[..] {
                     [Some(bounds)] => edits.push(edit(UseKind::Allocate, Some(bounds[..].into()))),
                     [] if !may_allocate(&procedures, callee, &dummy, MAX_DEPTH) => {}

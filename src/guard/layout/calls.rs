@@ -167,7 +167,8 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         name: &str,
     ) -> Option<ComparedUse> {
         let array = &procedure.path.entity(name);
-        // Equal declarations match, although `(:,:,:)` alone does not show which dimension is new.
+        // Equal declarations match, although `(:,:,:)` alone does not show which dimension is new. But `x(n,m)` has
+        // other extents if only one of the units has exchanged its dummy arguments `n` and `m`.
         let is_equal = procedure.declaration(array).is_some_and(|other| other.bounds == declaration.bounds);
         if is_equal && (procedure.dummies == body.dummies || declaration.has_deferred_shape()) {
             return None;

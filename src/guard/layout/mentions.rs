@@ -166,6 +166,7 @@ impl ChangedArray<'_> {
             MentionKind::Finalized if has_same_name && is_reshaped && unit.declares(self.array) => {
                 message!(quoted(&name), " may be passed to a final procedure, which may depend on the old layout")
             }
+            // The other mentions name the procedure of the array. Its callers notice a shift only in a deferred shape.
             _ if !is_owner || !is_reshaped && !changes.has_deferred_shape(self.array) => return None,
             MentionKind::FunctionResult(function) if self.is_result() && self.unit?.public_path == *function => {
                 if self.is_compared_at(mention, unit, changes) {

@@ -95,6 +95,7 @@ pub(crate) fn report_twin_callees(
                 let has_other_bounds = layout.moves_storage()
                     && other.map(|other| bounds_in_call((twin, other), argument))
                         != Some(bounds_in_call((callee, dummy), argument));
+                // `call f(transpose(a))` passes a copy, which is right only for INTENT(IN).
                 let may_define_copy = !argument.axis_order.is_empty()
                     && dummy.is_intent_in
                     && other.is_none_or(|other| !other.is_intent_in);

@@ -94,7 +94,8 @@ pub(crate) fn strided_nests(loops: &UnitLoops<'_, '_>, changes: &ChangedArrays<'
 
     let nest = |(header, references): (usize, References<'_>)| {
         let References { count, formerly_strided, strided, statements: inner_statements, has_edited_use } = references;
-        if outer_loops.contains(&header) || 2 * strided.len() <= count || strided.len() <= formerly_strided {
+        let is_made_strided = 2 * strided.len() > count && strided.len() > formerly_strided;
+        if outer_loops.contains(&header) || !is_made_strided {
             return None;
         }
         let frequency =

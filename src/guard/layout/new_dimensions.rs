@@ -100,6 +100,8 @@ impl<'s> NewDimensions<'s> {
     }
 
     /// Returns an enclosing loop over a new dimension, if the index of a use in that dimension follows no such loop.
+    /// For example, `t(i,1)` ignores `do k` if the other uses have become `t(i,k)`. A loop that indexes an old
+    /// dimension of the use does not count.
     fn ignored_loop<'l>(
         &self,
         array_use: &ArrayUse,

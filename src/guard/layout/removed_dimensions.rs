@@ -83,6 +83,7 @@ fn slice_uses<'s>(
     uses
 }
 
+/// Returns the reads that no earlier statement of the same iteration defines, such as the former `f(i,j-1)`.
 fn overwritten_reads<'s>(uses: &[SliceUse<'s>], loops: &UnitLoops<'_, 's>) -> Vec<&'s ArrayUse> {
     let writes = uses.iter().filter(|write| write.array_use.role == UseKind::Write);
     let overwriting_loops = Vec::from_iter(writes.filter_map(|write| write.selecting_loop(loops)));

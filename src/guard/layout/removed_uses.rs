@@ -37,18 +37,18 @@ impl<'s> RemovedUses<'s> {
 
     /// Returns whether a new use is written like a removed one that the layout does not leave as it is.
     pub(super) fn has_stale_copy(&self, new: &ArrayUse, layout: &LayoutChange) -> bool {
-        let needs_sequence = |array_use: &ArrayUse| {
-            array_use.spanned_dimensions != 0
-                && !matches!(array_use.role, UseKind::Read | UseKind::Write | UseKind::Allocate)
-                && !array_use.is_inquiry()
-        };
-        let has_moved = new
-            .subscripts
-            .as_deref()
-            .is_some_and(|old| layout.moves_indices() && layout.moved_subscripts(old).is_none_or(|moved| moved != old));
-        let has_other_elements = layout.moves_storage() && needs_sequence(new) && new.subscripts.is_none();
-        self.of(&new.array)
-            .iter()
-            .any(|old| old.subscripts == new.subscripts && (has_moved || has_other_elements && needs_sequence(old)))
+        // After a swap, `a(i,j)` selects another element, but `a(i,i)` does not.
+        let must_move = |old| layout.moves_indices() && layout.moved_subscripts(old).is_none_or(|moved| moved != old);
+        let has_moved = new.subscripts.as_deref().is_some_and(must_move);
+        let has_other_elements = layout.moves_storage() && new.subscripts.is_none() && needs_sequence(new);
+
+        let mut copies = self.of(&new.array).iter().filter(|old| old.subscripts == new.subscripts);
+        copies.any(|old| has_moved || has_other_elements && needs_sequence(old))
     }
+}
+
+/// Returns whether a use depends on the order of its elements, as `write(u) a` and `call f(a)` do, but not `a = 0`.
+fn needs_sequence(array_use: &ArrayUse) -> bool {
+    let is_elementwise = matches!(array_use.role, UseKind::Read | UseKind::Write | UseKind::Allocate);
+    array_use.spanned_dimensions != 0 && !is_elementwise && !array_use.is_inquiry()
 }

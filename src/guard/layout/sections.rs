@@ -144,7 +144,8 @@ fn keeps_order_of_transfer(pair: UsePair<'_>, axes: &[SectionAxis], loops: &[Loo
     depths.is_sorted() && added_implied_loops(pair).all(is_used) && inner_loops.all(|around| around.has_one_item)
 }
 
-/// Rewrites the sections of an old use as the indices that the guide's new loops give them.
+/// Rewrites the sections of an old use as the indices that the guide's new loops give them. For example, `a(1:n)`
+/// becomes `a(i)`.
 fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse> {
     let loops = &added_loops(pair);
     let axes = section_axes(pair)?;
@@ -169,6 +170,7 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
         // If the guide `b(2:n)` has become `b(i)`, the operand `a(1:n-1)` corresponds to `a(i-1)`.
         let old_index = minus(index, &guide.layout.bounds[guide_axis.new_dimension].shift);
         let offset = minus(&axis.first, &guide_axis.first);
+        // The sections `a(:)` and `b(:)` of two pointers may start at different indices.
         let has_known_offset = pair.old.name == guide.old.name || axis.has_known_start && guide_axis.has_known_start;
         converted.is_uncertain |= !has_known_offset || offset.as_constant().is_none();
         let subscript = if axis.stride == guide_axis.stride {
@@ -208,11 +210,11 @@ fn range_verdict(
     lengths: Vec<&SymbolicSum>,
 ) -> Option<UseVerdict> {
     let SymbolicSubscript::Section(Some(first), Some(last), stride) = range else { return None };
-    let is_same = *first == axis.first && *stride == axis.stride && lengths.contains(&&minus(last, first));
-    let is_same = is_same
-        || *range == triplet(axis.first.clone(), plus_scaled(&axis.first, 1, &axis.length), axis.stride.clone());
+    // Operands conform, so `do i = 1, size(b,1)` covers `a(:)` in `a(:) = b(:)`.
+    let has_same_length = *first == axis.first && *stride == axis.stride && lengths.contains(&&minus(last, first));
+    let section = triplet(axis.first.clone(), plus_scaled(&axis.first, 1, &axis.length), axis.stride.clone());
     // Further statements may assign the other elements. The footprints compare the range of an unchanged array.
-    if is_same || !pair.layout.moves_indices() || covers_section(pair, axis, range) {
+    if has_same_length || *range == section || !pair.layout.moves_indices() || covers_section(pair, axis, range) {
         return None;
     }
     let message = message!(

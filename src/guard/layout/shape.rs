@@ -190,6 +190,7 @@ impl ShapeChange {
                     && intrinsics::procedure(name.text()).is_some_and(|function| self.is_accepted_by(function));
                 return Some(intrinsic_verdict(is_accepted, new, name.text()));
             }
+            // The target in `p => f()` is not a use, so its bounds are unknown.
             UseKind::Write
                 if new.operands.is_association && new.operands.has_unknown_shape && self.has_other_start() =>
             {
@@ -233,7 +234,8 @@ impl ShapeChange {
         }
     }
 
-    /// Classifies a use such as `size(a, 2)` by the dimension that it names, and by the shape of the result.
+    /// Classifies a use such as `size(a, 2)` by the dimension that it names, and by the shape of the result. After a
+    /// swap of `a(n,m)`, that use is stale and `size(a, 1)` is up to date.
     fn dimension_verdict(&self, old: &ArrayUse, new: &ArrayUse, name: &str, dimension: u32) -> UseVerdict {
         // The dimension is 0 if it is not a constant, as in `size(a, k)`.
         let (UseKind::Inquiry(_, old_dimension @ 1..), 1.., Some(function)) =
@@ -264,6 +266,7 @@ impl ShapeChange {
             None if dimension == *old_dimension && old_position < self.old_rank => {
                 return stale("was removed".to_owned());
             }
+            // The number may exceed the rank, as in `spread(a, 2, n)`.
             None if dimension == *old_dimension => return intrinsic_verdict(!self.is_changed(), new, name),
             _ => {
                 let message = message!(

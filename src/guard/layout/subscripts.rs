@@ -235,6 +235,7 @@ impl<'s> UsePair<'s> {
             );
         }
 
+        // The ALLOCATE statement that defines the new layout cannot disagree with it.
         if self.is_bounds() && self.bounds.is_some_and(|[_, new_bounds]| *new_subscripts == *new_bounds) {
             return UseVerdict::up_to_date();
         }
@@ -353,6 +354,18 @@ impl<'s> UsePair<'s> {
         expected.constant_term() == new.constant_term() && (is_loop_replaced || is_size_replaced)
     }
 
+    /// Returns whether an index may have the expected value, although it is written differently.
+    fn may_be_same_index(self, [expected, new]: [&SymbolicSum; 2], is_stale: bool) -> bool {
+        // Not every way to write a shift has one normal form: `mod(i+n,n)` may equal `mod(i,n)`.
+        let is_shifted = self.layout.shifts_indices() || !self.loop_change.shift.is_empty();
+        let may_hide_shift = is_shifted && may_vanish(&normal_form(&minus(expected, new)));
+
+        // `a(i)` may have become `a(i-1)` because `do i = 1, n` has become `do i = first, last`.
+        let is_rebased = |name: &str| self.loop_change.rebased_loops.iter().any(|variable| variable == name);
+        let may_follow_loop = !is_stale && expected.has_same_terms(new) && names_in_sum(new).any(is_rebased);
+        may_hide_shift || may_follow_loop || self.may_be_renamed([expected, new])
+    }
+
     /// Compares the subscripts of a use that has the right rank in both versions.
     fn compare(self, old: &[SymbolicSubscript], new_subscripts: &[SymbolicSubscript]) -> UseVerdict {
         let expected: Vec<_> = (0..new_subscripts.len()).map(|dimension| self.expected_subscript(dimension)).collect();
@@ -368,33 +381,29 @@ impl<'s> UsePair<'s> {
         let expected_text = subscripted(&self.new.name, &subscript_texts);
 
         let rename = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loop_change.renamings));
-        // Every old subscript is still in its old position.
+        // The use is stale if it is still `a(i,j)` after a swap. `a(i)` for `a(i,j)` has a new rank, so it was edited.
         let is_in_old_order = old.iter().zip(new_subscripts).all(|(old, new)| old == new || rename(old) == *new);
-        // The only differences are subscripts that should have shifted and did not.
+        let is_unmoved = is_in_old_order && old.len() <= new_subscripts.len() && self.layout.moves_indices();
+        // It is stale too if only a shift is missing, as in `a(j,i)` where `a(j,i-1)` is expected.
         let is_unshifted = |&dimension: &usize| {
             !is_zero(&self.layout.bounds[dimension].shift)
                 && self.layout.old_dimensions[dimension]
                     .is_some_and(|old_dimension| rename(&old[old_dimension]) == new_subscripts[dimension])
         };
-        let is_old = is_in_old_order && old.len() <= new_subscripts.len() && self.layout.moves_indices()
-            || differing_dimensions.iter().all(is_unshifted);
+        let is_stale = is_unmoved || differing_dimensions.iter().all(is_unshifted);
 
         let text = self.new.text();
         // The variable in a shift may have another name or value here, so an edited subscript may be right.
         let has_unknown_shift = |&dimension: &usize| self.layout.bounds[dimension].shift.as_constant().is_none();
         let may_be_equal = |&dimension: &usize| match (&expected[dimension], &new_subscripts[dimension]) {
             (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Index(new)) => {
-                let is_shifted = self.layout.shifts_indices() || !self.loop_change.shift.is_empty();
-                let is_rebased = |name: &str| self.loop_change.rebased_loops.iter().any(|variable| variable == name);
-                is_shifted && may_vanish(&normal_form(&minus(expected, new)))
-                    || self.may_be_renamed([expected, new])
-                    || expected.has_same_terms(new) && !is_old && names_in_sum(new).any(is_rebased)
+                self.may_be_same_index([expected, new], is_stale)
             }
             // `w(2:2)` keeps the rank of `w(:,2)` after a dimension was removed.
             (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Section(Some(first), Some(last), _)) => {
                 first == expected && last == expected
             }
-            // The other elements of a section may be in further statements.
+            // `a(1:2,e)` may have been split into `a(e,1)` here and `a(e,2)` in a further statement.
             (Some(SymbolicSubscript::Section(..)), SymbolicSubscript::Index(_)) => {
                 !self.is_bounds() && !is_in_old_order
             }
@@ -404,7 +413,7 @@ impl<'s> UsePair<'s> {
             let message =
                 message!(quoted(&text), " may differ from ", quoted(&expected_text), ", which the new layout requires");
             (UseClass::NotCompared, UseMessage::Text(message))
-        } else if !is_old && differing_dimensions.iter().any(has_unknown_shift) {
+        } else if !is_stale && differing_dimensions.iter().any(has_unknown_shift) {
             let message = message!(
                 "The indices of ",
                 quoted(&text),
@@ -412,7 +421,7 @@ impl<'s> UsePair<'s> {
                 quoted(&expected_text)
             );
             (UseClass::NotCompared, UseMessage::Text(message))
-        } else if is_old {
+        } else if is_stale {
             let message = message!(quoted(&text), " was not updated: the new layout requires ", quoted(&expected_text));
             (UseClass::Stale, UseMessage::Text(message))
         } else {

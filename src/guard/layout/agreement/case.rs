@@ -43,6 +43,8 @@ impl<'s> Case<'_, 's> {
         axes.map(|(dimension, axes)| self.outcome_in(dimension, axes.into())).max().unwrap_or(Outcome::Kept)
     }
 
+    /// Compares the extents and the first elements in one dimension. After `a(n)` has become `a(0:n+1)`, the call `f(a,
+    /// n)` is broken for `x(n)`, and kept for `x(0:n+1)`.
     fn outcome_in(&self, dimension: usize, axes: [&AxisChange; 2]) -> Outcome {
         let old_dimension = axes[0].old_position;
         let dummy_bounds = self.meeting.parties[1].dummy.and_then(|(_, dummy)| dummy.bounds.get(dimension));
@@ -75,11 +77,8 @@ impl<'s> Case<'_, 's> {
         // A dummy array with other extents takes the elements as a sequence, so only a last dimension that keeps its
         // size may differ.
         let stays_last = is_last_of_dummy && old_dimension == self.shapes(Old)[1].dimensions.len().checked_sub(1);
-        if dummy_bounds.is_some()
-            && (!stays_last || axes[1].is_resized())
-            && self.moves_storage()
-            && self.still_differs([&old, &new])
-        {
+        let needs_equal_extents = dummy_bounds.is_some() && (!stays_last || axes[1].is_resized());
+        if needs_equal_extents && self.moves_storage() && self.still_differs([&old, &new]) {
             return Outcome::Unknown;
         }
         match self.new_extents([&old, &new]) {
@@ -94,6 +93,7 @@ impl<'s> Case<'_, 's> {
             Relation::Greater if is_last_of_dummy && !start.is_different() && !self.is_halo(&new, dimension) => {
                 by_start
             }
+            // `a(n)` may be passed for `x(m)` if `m` is smaller.
             Relation::Unrelated if is_last_of_dummy && !start.is_different() => Outcome::Unknown,
             _ if self.may_be_guarded(&new) || self.has_unreliable_name(&new) => Outcome::Unknown,
             Relation::Greater | Relation::Less | Relation::Unrelated => broken,
@@ -106,7 +106,7 @@ impl<'s> Case<'_, 's> {
         axes.any(|(position, axis)| axis.old_position != Some(position) || axis.is_resized())
     }
 
-    /// Returns whether two extents are not paired by their names or their values in either version.
+    /// Returns whether two extents did not correspond and are still not equal, as for `a(n,m)` and `x(n*m,1)`.
     fn still_differs(&self, [old, new]: [&SymbolicSum; 2]) -> bool {
         let old_relation = self.relation(Old, old);
         let differed = old_relation.is_different() || old_relation == Relation::Unknown && !pairs_names(old);
@@ -136,6 +136,7 @@ impl<'s> Case<'_, 's> {
 
     /// Finds whether the first elements of the two arrays are still those that corresponded to each other.
     fn movement_of_start(&self, dimensions: [usize; 2], axes: [&AxisChange; 2]) -> Relation {
+        // Without a new layout, an edit from `a(1:n)` to `a(2:n+1)` is deliberate.
         if !self.meeting.has_changed_layout {
             return Relation::Equal;
         }

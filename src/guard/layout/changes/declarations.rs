@@ -56,7 +56,7 @@ pub(super) struct DeclarationPair<'s> {
 }
 
 impl<'s> DeclarationPair<'s> {
-    /// Returns whether the bounds differ although their source text does not.
+    /// Returns whether the bounds differ although their source text does not, as `a(NX)` may with another `-DNX`.
     pub(super) fn differs_only_by_configuration(&self, sources: &SourceVersions<'_>) -> bool {
         let differs =
             self.bounds().is_some_and(|[old, new]| old != new) && self.old.all_bounds().ne(self.new.all_bounds());
@@ -250,6 +250,7 @@ impl<'s> DeclarationPair<'s> {
         let rank = declaration.bounds.len();
         let new = *self.new.allocations.keys().find(|bounds| bounds.len() != rank)?;
         let [old, _] = self.bounds()?;
+        // A mismatch that the old version had is not caused by the edit.
         if self.old.all_bounds().any(|bounds| bounds.len() != rank) || rank == 0 {
             return None;
         }
@@ -323,7 +324,8 @@ impl<'a> BoundNames<'a> {
         }
     }
 
-    /// Returns whether two bounds differ only in variables that the whole scope has replaced by new ones.
+    /// Returns whether two bounds differ only in variables that the whole scope has replaced by new ones. From `a(n,m)`
+    /// to `a(nx,ny)`, no bounds in the scope may still have `n`, or have had `nx`.
     pub(super) fn is_renaming(&self, array: &EntityId, bounds: BoundsPair<'_>) -> bool {
         let [old_names, new_names] = &self.0[array.owner()];
         let is_renamed = |old: &str, new: &str| {
@@ -394,6 +396,7 @@ impl<'s> ProgramDeclarations<'s> {
         allocations
             .min_by_key(|&bounds| {
                 let is_ignored = ignores_placeholders && self.placeholders.contains(&bounds);
+                // Unlike `a(4,4)`, `a(n,m)` shows which dimension is which.
                 let has_only_numbers = names_in_list(bounds).next().is_none();
                 (is_ignored, other_version.allocations.contains_key(bounds), has_only_numbers)
             })

@@ -102,7 +102,8 @@ impl Follower<'_> {
         let fault_at = |link: &Link<'_>| {
             let class = *link.uses().filter_map(|array_use| faults.get(&array_use.provenance.location())).min()?;
             match (class, link.second) {
-                // A mere doubt about a dummy array is better removed by passing the old section.
+                // A mere doubt about a dummy array is better removed by passing the old section. But `p => a` needs the
+                // whole array, and an actual argument must follow its dummy array unless the call was adapted.
                 (UseClass::NotCompared, second) => {
                     let is_actual = matches!(second, End::Dummy(_)) && second.array() != array;
                     (link.shares_bounds() || is_actual && !link.has_edited_sizes()).then_some(class)

@@ -51,7 +51,8 @@ impl Witness<'_> {
         names_in_list(self.uses[New].subscripts.as_deref().unwrap_or_default()).next().is_some()
     }
 
-    /// Returns whether the use selects its old elements if the array has a given layout.
+    /// Returns whether the use selects its old elements if the array has a given layout. `a(i,j)` follows a swap as
+    /// `a(j,i)`, or if the loops over `i` and `j` have exchanged their ranges.
     fn follows(&self, layout: &LayoutChange) -> bool {
         let [old, new] = self.uses.map(|array_use| array_use.subscripts.as_deref().unwrap_or_default());
         let moves_to = |old, new: &[SymbolicSubscript]| layout.moved_subscripts(old).is_some_and(|moved| moved == new);
@@ -131,8 +132,7 @@ fn layout_of_uses(changes: &ChangedArrays<'_>, array: &EntityId, witnesses: &[Wi
         witnesses.iter().partition(|witness| witness.ranges[Old] != witness.ranges[New]);
     let (first, last) = moved_uses.first().zip(moved_uses.last())?;
     let [_, bounds] = changes.bounds(array)?;
-    let has_unknown_bounds = changes.has_deferred_shape(array) && !changes.is_allocated(array);
-    if has_unknown_bounds || witnesses.iter().any(|witness| witness.ranges[New].len() != bounds.len()) {
+    if changes.has_unknown_bounds(array) || witnesses.iter().any(|witness| witness.ranges[New].len() != bounds.len()) {
         return None;
     }
 
@@ -167,6 +167,7 @@ fn layout_of_uses(changes: &ChangedArrays<'_>, array: &EntityId, witnesses: &[Wi
     if fits_better || new == old && layout.moved_bounds(bounds, false).is_none() {
         return None;
     }
+    // `a(j,i)` with `i` up to `n` contradicts `a(n,m)`. Against `a(n,n)`, only several formulas are evidence.
     let is_evident = is_unanimous && new != old || is_majority && !is_one_formula(&followers);
     if is_evident && needs_new_bounds(&layout) {
         return Some(LayoutOfUses::Forgotten(layout));

@@ -87,11 +87,14 @@ impl<'s> ChangedArrays<'s> {
     /// Returns the change that a declaration in a procedure or in an interface body requires of the other.
     fn layout_of_counterpart(&self, [(unit, leader), (other_unit, other)]: [Dummy<'_>; 2]) -> Option<LayoutChange> {
         let mut layout = self.layouts.get(&leader.array)?.clone();
+        // The `h` of `x(1-h:n+h)` means the same in both units only if their dummy arguments have the same names.
         let has_names = amounts(&mut layout).any(|amount| amount.as_constant().is_none());
-        // Callers see the result of an interface body, but the dummy arrays of the procedure itself.
+        let has_same_meaning = !has_names || unit.dummies == other_unit.dummies;
+        // Callers see the result of an interface body, but the dummy arrays of the procedure itself. So `x(n,n)` in an
+        // interface body needs no layout.
         let has_callers = other_unit.kind != UnitKind::InterfaceBody || !other_unit.has_dummy(other.array.name());
         let keeps_bounds = layout.moved_bounds(&other.bounds, other.has_deferred_shape())? == *other.bounds;
-        ((has_callers || !keeps_bounds) && (!has_names || unit.dummies == other_unit.dummies)).then_some(layout)
+        ((has_callers || !keeps_bounds) && has_same_meaning).then_some(layout)
     }
 
     /// Returns the swap that the array at the first end of a call requires of the second, which has another rank.
@@ -132,8 +135,7 @@ impl<'s> ChangedArrays<'s> {
     ) -> bool {
         let array = end.array();
         let Some([old, new]) = self.bounds(array) else { return false };
-        let is_deferred = self.has_deferred_shape(array) && !self.is_allocated(array);
-        let Some(required) = layout.moved_bounds(old, is_deferred) else { return false };
+        let Some(required) = layout.moved_bounds(old, self.has_unknown_bounds(array)) else { return false };
 
         // `x(1:2,0:1)` can keep its bounds in a swap, if its indices shift.
         if old == new
@@ -213,6 +215,8 @@ impl<'s> ChangedArrays<'s> {
             return None;
         }
 
+        // A section such as `a(1:n,:)` can hide a halo or a new dimension. So only an array that shares the bounds, or
+        // whose own bounds were edited, takes these by default.
         let is_edited = self.bounds(follower.array()).is_some_and(|[old, new]| old != new);
         let mut takes_extents = link.shares_bounds() || is_edited;
         let mut takes_rank = takes_extents;
@@ -225,6 +229,7 @@ impl<'s> ChangedArrays<'s> {
                 takes_extents |= !needs_old_extents(links, dummy, &layout);
                 takes_rank |= layout.added_dimensions().is_empty();
             }
+            // The actual arguments differ, so the procedure may be meant for any layout.
             [_, End::Dummy(dummy)] => {
                 let helper =
                     if takes_extents { storage_helper(links, dummy.1) } else { self.helper_kind(links, dummy.1) };
@@ -233,6 +238,7 @@ impl<'s> ChangedArrays<'s> {
                     return None;
                 }
             }
+            // No section of `a(n)` fills `x(0:n+1)`.
             [End::Dummy(_), End::Use(_)] => takes_extents = true,
             [End::Use(_), End::Use([_, new])] => {
                 // A halo below would shift and resize an array that numbers its elements from 1. A layout cannot
@@ -324,21 +330,16 @@ impl<'s> ChangedArrays<'s> {
         }
         if dummy.kind == DeclarationKind::AssumedShape {
             let uses = Vec::from_iter(links.uses_of(&dummy.array));
-            let is_whole = |array_use: &&ArrayUse| {
-                array_use
-                    .subscripts
-                    .as_deref()
-                    .unwrap_or_default()
-                    .iter()
-                    .all(|index| *index == SymbolicSubscript::WHOLE)
-            };
+            // `x = 2*x` and `x(:,:) = 0` suit any layout, and `do i = 1, size(x,1)` may.
             let is_elementwise = |array_use: &&ArrayUse| {
-                matches!(array_use.role, UseKind::Read | UseKind::Write)
+                let subscripts = array_use.subscripts.as_deref().unwrap_or_default();
+                subscripts.iter().all(|index| *index == SymbolicSubscript::WHOLE)
+                    && matches!(array_use.role, UseKind::Read | UseKind::Write)
                     && !array_use.operands.has_unknown_shape
                     && array_use.axis_order.is_empty()
             };
             let meets_only_arguments = links.of(&dummy.array).count() == links.calls(&dummy.array).count();
-            if uses.iter().all(is_whole) && uses.iter().all(is_elementwise) && meets_only_arguments {
+            if uses.iter().all(is_elementwise) && meets_only_arguments {
                 return Some(Helper::Indifferent);
             } else if uses.iter().any(|array_use| matches!(array_use.role, UseKind::Inquiry(..))) {
                 return Some(Helper::General);
@@ -403,6 +404,7 @@ fn is_open(array_use: &ArrayUse, dimension: usize) -> bool {
 fn needs_old_extents(links: &Links<'_>, (procedure, dummy): Dummy<'_>, layout: &LayoutChange) -> bool {
     let resized = layout.common_dimensions().into_iter().filter(|&(_, new)| layout.bounds[new].is_resized());
     let resized = Vec::from_iter(resized.map(|(old, _)| old));
+    // `x(:)` keeps its old elements at their indices when `a(n)` becomes `a(n+1)`.
     let only_grows_above = layout.bounds.iter().all(|change| is_zero(&change.growth[0]));
     if only_grows_above
         && resized.iter().all(|&old| dummy.bounds.get(old).is_some_and(|bounds| bounds.upper().is_none()))
@@ -456,6 +458,7 @@ fn whole_layout(value: LayoutChange, uses: [&ArrayUse; 2]) -> Option<LayoutChang
     let mut layout = LayoutChange::identity(rank);
     for ((dimension, position), change) in axes.into_iter().zip(value.old_dimensions).zip(value.bounds) {
         let old_dimension = *old_axes.get(position?)?;
+        // A longer `x(2:n,j,:)` does not show how the bounds of `x` change.
         if change.is_resized() && !uses.iter().all(|array_use| is_open(array_use, old_dimension)) {
             return None;
         }
@@ -501,6 +504,7 @@ fn in_terms_of_caller(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSna
             return None;
         }
         *amount = substituted(amount, &|name| argument.actual_argument(callee, name.as_variable()?).cloned());
+        // The bounds can name a constant, or a dummy argument of the unit that declares the array.
         let is_usable = |name: &str| match call.unit.has_local(name) {
             true => {
                 call.unit.declares(&argument.array)

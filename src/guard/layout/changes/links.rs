@@ -132,6 +132,7 @@ impl<'s> Links<'s> {
 
                 for new in &statement.uses {
                     let Some(dummy) = dummy_declaration(&procedures[New], unit, new) else { continue };
+                    // A call is a link only if its old version passed this array to the same dummy array.
                     let actual = old.zip(values.iter().find(|uses| std::ptr::eq(uses[New], new)));
                     let old_dummy = actual
                         .and_then(|((old_unit, _), uses)| dummy_declaration(&procedures[Old], old_unit, uses[Old]));
@@ -241,7 +242,7 @@ impl<'s> Links<'s> {
         self.uses_of(&dummy.array).any(|array_use| array_use.role == UseKind::Allocate)
     }
 
-    /// Returns whether a procedure only allocates, initialises or frees its dummy array.
+    /// Returns whether a procedure only allocates, tests or frees its dummy array, or fills it as in `x = 0`.
     pub(super) fn only_manages_storage(&self, dummy: &ArrayDeclaration) -> bool {
         let is_managed = |&(statement, array_use): &(&StatementSnapshot, &ArrayUse)| {
             let is_filled =

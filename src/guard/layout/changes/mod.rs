@@ -239,6 +239,11 @@ impl<'s> ChangedArrays<'s> {
         self.declaration(array).is_some_and(ArrayDeclaration::has_deferred_shape)
     }
 
+    /// Returns whether an allocatable array or a pointer gets its bounds only from other arrays, as in `p => a`.
+    pub(super) fn has_unknown_bounds(&self, array: &EntityId) -> bool {
+        self.has_deferred_shape(array) && !self.is_allocated(array)
+    }
+
     /// Returns the preprocessor branch of each declaration of a changed array that still has the old bounds.
     pub(crate) fn stale_branches(&self, array: &EntityId) -> Vec<u64> {
         let declarations = self.declarations.get(array).into_iter().flat_map(DeclarationPair::stale_declarations);
@@ -280,7 +285,9 @@ impl<'s> ChangedArrays<'s> {
             let is_named = names_in_list(&old_bounds[old..=old]).next().is_some()
                 && !layout.bounds[new].is_ambiguous
                 && old_bounds.iter().enumerate().all(|(other, bounds)| has_its_names(bounds) == (other == old));
-            (old == new || keeps_order || is_named) && is_zero(&layout.bounds[new].shift)
+            let is_identified = old == new || keeps_order || is_named;
+            // A shift is certain only if both ends have moved, as from `a(n)` to `a(0:n-1)`.
+            is_identified && is_zero(&layout.bounds[new].shift)
                 || dimensions::has_same_extent(&old_bounds[old], &new_bounds[new])
         };
         self.layouts.get(array) == Some(&layout) && layout.common_dimensions().iter().all(keeps_extent)
@@ -297,6 +304,12 @@ impl<'s> ChangedArrays<'s> {
             let Some(new_declaration) = declarations.changed_declaration() else { continue };
             let layout = self.layout(name, new_declaration.bounds.len());
             let is_changed_by_allocation = !layout.is_identity() && old_declaration.bounds == new_declaration.bounds;
+            // A dummy array `x(0:n+1)` that was `x(n)` has a halo only if its actual arguments have gained one.
+            let is_confirmed = || {
+                !dummies.contains(name)
+                    || self.confirmed_dummies.contains(name)
+                    || !layout.is_resized() && self.is_implied_by_bounds(name)
+            };
             let mut array = ArrayReport {
                 array: name.clone(),
                 old_declaration: Some(old_declaration.clone()),
@@ -308,9 +321,7 @@ impl<'s> ChangedArrays<'s> {
                 is_settled: layout.is_known
                     && !layout.is_identity()
                     && !self.has_forgotten_bounds(name)
-                    && (!dummies.contains(name)
-                        || self.confirmed_dummies.contains(name)
-                        || !layout.is_resized() && self.is_implied_by_bounds(name)),
+                    && is_confirmed(),
                 has_table: false,
                 layout,
             };

@@ -28,6 +28,7 @@ impl<'s> ChangedArrays<'s> {
                     arrays.insert(dummy.array.clone());
                 }
                 let actuals = FxHashSet::from_iter(links.calls(&dummy.array).map(|link| End::Use(link.first).array()));
+                // After `call create(a)` and `call create(b)`, new bounds for `a` would change `b` too.
                 if links.is_allocated(dummy) && actuals.len() > 1 && links.only_manages_storage(dummy) {
                     arrays.extend(actuals.into_iter().cloned());
                 }
@@ -61,6 +62,7 @@ impl<'s> ChangedArrays<'s> {
                     Vec::from_iter(places.iter().filter_map(|place| follower.report(array, place, UseClass::Stale)));
                 let is_adapted =
                     !follower.links.is_empty() && follower.links.iter().all(|link| adapted.contains(&locations(link)));
+                // An array follows only if all its declarations and allocations can be edited.
                 if is_adapted || frozen.contains(array) || reports.iter().any(|report| report.edits().is_empty()) {
                     continue;
                 }

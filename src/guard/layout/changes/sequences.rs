@@ -58,6 +58,7 @@ impl ChangedArrays<'_> {
         (callee, dummy): Dummy<'_>,
     ) -> Option<SequenceAssociation> {
         let arrays = [&uses[New].array, &dummy.array];
+        // Extents are comparable only if each array has one list of them, and both count elements of one type.
         if dummy.kind != DeclarationKind::ExplicitShape
             || uses[New].is_result
             || self.declaration(&uses[New].array)?.type_ != dummy.type_

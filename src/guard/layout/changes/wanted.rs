@@ -53,9 +53,7 @@ impl ChangedArrays<'_> {
         }
 
         let procedures = procedures_by_name(versions.new);
-        let lacks_bounds = |array: &EntityId| {
-            self.declaration(array).is_none() || self.has_deferred_shape(array) && !self.is_allocated(array)
-        };
+        let lacks_bounds = |array: &EntityId| self.declaration(array).is_none() || self.has_unknown_bounds(array);
         for unit in &versions.new.units {
             for StatementSnapshot { uses, .. } in unit.statements.iter() {
                 for partner in

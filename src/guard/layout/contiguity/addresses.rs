@@ -168,6 +168,7 @@ impl<'s> AddressSearch<'s> {
 
         // The name decides even if the project has a stub of the procedure for builds without MPI.
         if library == Some(BufferUse::AfterCall) {
+            // The buffer comes first. Another element, such as `requests(i)`, may be a scalar argument.
             let is_first = matches!(array_use.role, UseKind::Argument(_, Some(ArgumentPosition::Index(0))));
             let certainty = if is_element && !is_first { Possible } else { Certain };
             let reason = message!(name, " would keep the address of a temporary copy");

@@ -49,6 +49,7 @@ impl<'s> Aliases<'s> {
             return Some(message!("the argument ", quoted(&other.text()), " may overlap the elements that are copied"));
         }
 
+        // A copy goes unnoticed by `size(a)`, and by a read of `a` unless the callee defines the copy.
         let is_read_only = arguments.iter().all(|&argument| self.is_read_only(argument));
         let mut uses = self.nonlocal_uses();
         uses.retain(|located| {
@@ -83,6 +84,7 @@ impl<'s> Aliases<'s> {
                 // The libraries forbid buffers that overlap, so `a(1,:)` is not `a(n,:)` in MPI_SENDRECV.
                 other.name == array_use.name && other.values == array_use.values
             } else if other.array == array_use.array {
+                // `old%t` and `new%t` are one component, but of different objects.
                 (other.name == array_use.name || !other.array.is_component()) && !are_disjoint(array_use, other)
             } else {
                 self.arrays.contains(&other.array)

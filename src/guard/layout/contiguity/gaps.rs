@@ -25,6 +25,7 @@ pub(crate) fn lost_contiguity(
     }
     let [old_bounds, new_bounds] = changes.bounds(&array_use.array).unwrap_or_default();
     let old_gaps = gaps(old.and_then(|old| old.subscripts.as_deref()).unwrap_or_default(), old_bounds);
+    // `a(1,:)` and `a(list,1)` were never contiguous.
     if old_gaps.contains(&Some(Certainty::Certain)) || old.is_some_and(has_vector_subscript) {
         return None;
     }
@@ -35,6 +36,7 @@ pub(crate) fn lost_contiguity(
     let mut loss = None;
     for ((gap, change), old_dimension) in new_gaps.into_iter().zip(&layout.bounds).zip(&layout.old_dimensions) {
         let old_gap = old_dimension.and_then(|dimension| *old_gaps.get(dimension)?);
+        // `a(1:n,:)` gains a gap with a halo, but a new dimension of one element leaves none.
         if change.only_index.is_none() && (gap > old_gap || change.is_resized()) {
             loss = loss.max(gap);
         }

@@ -68,6 +68,7 @@ impl<'s> UnitUses<'_, 's> {
         let (header, _) = self.loops.with_headers(index).find(|(_, around)| read.is_indexed_by(&around.variable))?;
         let mut definitions = self.by_array[&read.array].iter().filter(|(_, other)| other.may_define());
         let &(first_index, first) = definitions.find(|&&(index, _)| self.loops.is_in_loop(index, header))?;
+        // If the iteration assigns `s(i)` before the read, no value was carried.
         let is_assigned_later = first_index >= index && first.role == UseKind::Write && first.values == read.values;
         if !is_assigned_later || !self.loops.are_unchanged() {
             return None;

@@ -93,7 +93,8 @@ impl<'s> ComparedStatement<'_, 's> {
         let target = values.iter().position(|&position| uses[position].role == UseKind::Write);
         let (first, old_order) = (&uses[*values.first().ok_or(None)?], Vec::from_iter(0..orders[0].len()));
 
-        // An operand that is not a use, such as MATMUL, has the old order.
+        // An operand that is not a use, such as MATMUL, has the old order. Otherwise the target of an assignment sets
+        // the order, or a swapped dummy array does.
         let expected = match (target, self.calls.dummy_layout(self.unit, first)) {
             _ if first.operands.has_unknown_shape => old_order,
             (Some(target), _) => orders[target].clone(),
@@ -132,6 +133,7 @@ impl<'s> ComparedStatement<'_, 's> {
             UseKind::Read => self.statement.is_assignment(),
             UseKind::Sequence | UseKind::InputOutput => is_value || self.statement.is_assignment(),
             UseKind::Inquiry(name, _) | UseKind::Argument(name, None) => {
+                // `shape(transpose(a))` has the old value, but `lbound(transpose(a))` may not.
                 let function = intrinsics::function(name.text());
                 function.is_some_and(|function| !function.is_inquiry() || function.name == "shape")
                     && !self.calls.takes_address(self.unit, array_use)

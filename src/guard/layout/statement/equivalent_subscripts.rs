@@ -10,7 +10,8 @@ use crate::snapshot::footprints::range_ends;
 use crate::snapshot::{ArrayUse, UnitSnapshot};
 
 impl ComparedStatement<'_, '_> {
-    /// Returns whether a use is up to date with the values of its index scalars, functions and constants.
+    /// Returns whether a use is up to date with the values of its index scalars, functions and constants. For example,
+    /// `a(nx)` may have become `a(4)`, or `a(i-1)` may have become `a(west(i))`.
     pub(super) fn has_equivalent_subscripts(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> bool {
         let is_edited = pair.old.subscripts != pair.new.subscripts;
         let is_inlined = pair.old.inlined_values.is_some() || pair.new.inlined_values.is_some();
@@ -34,6 +35,7 @@ impl ComparedStatement<'_, '_> {
     }
 
     /// Returns whether the subscripts of a changed array call a function whose value does not follow the layout.
+    /// `a(west(i))` is up to date by its text, but the body of `west` may have been edited.
     pub(super) fn has_edited_index_function(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> bool {
         let is_call = |atom: &Atom| atom.subscripts().is_some() && atom.as_array_element().is_none();
         let mut ranges = pair.new.values.as_deref().unwrap_or_default().iter().filter_map(range_ends);

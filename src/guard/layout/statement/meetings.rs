@@ -81,18 +81,20 @@ impl<'s> ComparedStatement<'_, 's> {
             return (!self.has_caught_up(meeting)).then(|| stale("their dimensions no longer correspond"));
         }
 
-        // `a = b` gives an allocatable `a` the shape of `b`. After `a = b + c`, however, its lower bounds are lost.
+        // `a = b` gives an allocatable `a` the shape of `b`, so the two need not conform.
         let shares_bounds = uses[0].operands.shares_bounds;
         let may_reallocate = uses[0].may_take_shape() && self.changes.has_deferred_shape(arrays[0]);
+        // But after `allocate(a(0:n+1))`, `a = b + c` with other extents loses the lower bound of `a`.
         let moves_elements = !first.shape.keeps_positions() || !second.shape.keeps_positions();
         let loses_bounds = meeting.has_changed_layout && moves_elements && self.changes.is_allocated(arrays[0]);
         let takes_shape = uses[0].operands.is_association || (shares_bounds || may_reallocate) && !loses_bounds;
-        // The bounds that an array takes from a section or an expression start at 1.
+        // `p => b(:,k)` and `a = b + c` give bounds that start at 1, whatever the new layout requires.
         let takes_section = shares_bounds && uses[0].may_take_shape() && uses[1].subscripts.is_some();
         let takes_expression = !shares_bounds
             && may_reallocate
             && !self.changes.is_allocated(arrays[0])
             && !uses[0].is_own_operand(&self.statement.uses);
+        // `a = b` passes the lower bounds of `b` on, but `a = transpose(b)` does not.
         let is_converted = (shares_bounds || first.old.operands.shares_bounds)
             && (first.old.axis_order != uses[0].axis_order || second.old.axis_order != uses[1].axis_order);
         let agreement = if takes_shape {
@@ -118,6 +120,7 @@ impl<'s> ComparedStatement<'_, 's> {
                     message!("This may give ", quoted(&uses[0].text()), " other lower bounds"),
                 )
             }
+            // The extents used to differ, so the old assignment may have reallocated the array.
             Agreement::Kept if may_reallocate && loses_bounds && self.has_caught_up(meeting) => {
                 UseVerdict::not_compared(Doubt::SharedBounds, message("may have had other extents"))
             }
@@ -135,7 +138,7 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Returns whether all lower bounds of an array are known to be 1, as those of an expression are.
     fn starts_at_one(&self, array: &EntityId) -> bool {
         let is_one = |bounds: &SymbolicSubscript| bounds.lower().as_constant() == Some(1);
-        let is_known = !self.changes.has_deferred_shape(array) || self.changes.is_allocated(array);
+        let is_known = !self.changes.has_unknown_bounds(array);
         is_known && self.changes.bounds(array).is_some_and(|versions| versions.into_iter().flatten().all(is_one))
     }
 
@@ -182,8 +185,8 @@ impl<'s> ComparedStatement<'_, 's> {
         self.with_missing_callee(verdict, new)
     }
 
-    /// Checks an actual argument for a dummy array of another rank, if both have at most a new order of the dimensions
-    /// that they have in common.
+    /// Checks an actual argument for a dummy array of another rank, such as `eta(nx,ny)` for `x(nx,ny,1)`. Returns
+    /// `None` unless both have at most a new order of the dimensions that they have in common.
     fn sequence_verdict(
         &self,
         uses: [&ArrayUse; 2],
@@ -363,6 +366,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 layout.bounds[dimension].only_index = bounds.lower().as_constant();
             }
         }
+        // `x(n)` and `x(*)` take a sequence, but `x(:)` takes a shape.
         let takes_sequence = !matches!(dummy.bounds.last(), None | Some(SymbolicSubscript::Section(_, None, _)));
         let has_other_rank = shape.axes.len() != shape.old_rank || layout.rank() != layout.old_rank;
         takes_sequence && has_other_rank && shape.old_rank > 0 && shape.keeps_sequence() && !layout.changes_elements()

@@ -17,6 +17,7 @@ impl ComparedStatement<'_, '_> {
         let replaces =
             |new: &ArrayUse, old: &ArrayUse| UsePair { old, new, ..pair }.verdict().class == UseClass::UpToDate;
         let was_used = |slice: &ArrayUse| [pair.old].iter().chain(removed).any(|old| replaces(slice, old));
+        // Each slice must be an old use, and one of them the use that this section was matched with.
         if !slices.iter().any(|slice| replaces(slice, pair.old)) || !slices.iter().all(was_used) {
             return None;
         }

@@ -296,6 +296,7 @@ impl<'s> ComparedStatement<'_, 's> {
     fn verdict(&self, pair: UsePair<'_>, context: &UseContext<'s>) -> (UseVerdict, ShapeChange) {
         let UsePair { old, new, layout, .. } = pair;
         let shape = ShapeChange::new(pair);
+        // `size(q,1)` stays as it is in `w(size(q,1),size(q,2))`, because `w` is swapped with `q`.
         if self.changes.passes_swap_on(new) {
             return (UseVerdict::up_to_date(), shape);
         } else if let Some(verdict) = self.merged_section_verdict(pair, context) {
@@ -334,7 +335,8 @@ impl<'s> ComparedStatement<'_, 's> {
         context.old.hash != self.statement.hash
     }
 
-    /// Classifies the subscripts of a use by their values. The text supplies the message and the repair if it agrees.
+    /// Classifies the subscripts of a use by their values: after `im1 = i-1`, the text `a(im1)` has the value `a(i-1)`.
+    /// The text supplies the message and the repair if it agrees.
     fn subscript_verdict(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> UseVerdict {
         let [old, new] = &[pair.old, pair.new]
             .map(|array_use| ArrayUse { subscripts: array_use.values.clone(), ..array_use.clone() });
@@ -349,8 +351,16 @@ impl<'s> ComparedStatement<'_, 's> {
             return UseVerdict::not_compared(Doubt::Subscripts, message);
         }
 
+        // From `a(i-1)` to `a(west)` with an unknown `west`, the values cannot be compared.
         let has_same_names = || {
             subscript_names(old, &context.loop_change.renamings).is_subset(&subscript_names(new, &FxHashMap::default()))
+        };
+        // An edit of an unchanged array is not a slip if its statement was matched with a similar old one by mistake.
+        let may_be_mismatched = || {
+            by_text.class == UseClass::UnexplainedChange
+                && by_value.class != UseClass::UpToDate
+                && !self.changes.is_changed(&new.array)
+                && (self.is_edited(context) || self.may_replace_sibling(pair.new, context))
         };
         let text = pair.new.text();
         if let Some(value) = self.doubtful_value(pair, &by_value, context) {
@@ -365,12 +375,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 wrong_subscripts: by_text.wrong_subscripts,
                 ..UseVerdict::not_compared(Doubt::Subscripts, message)
             }
-        } else if by_text.class == UseClass::UnexplainedChange
-            && by_value.class != UseClass::UpToDate
-            && !self.changes.is_changed(&new.array)
-            && (self.is_edited(context) || self.may_replace_sibling(pair.new, context))
-        {
-            // The old statement may be a sibling of the one that was rewritten.
+        } else if may_be_mismatched() {
             UseVerdict::not_compared(
                 Doubt::Subscripts,
                 message!(quoted(&text), " may replace ", quoted(&pair.old.text()), " in a rewritten statement"),

@@ -32,6 +32,7 @@ impl ComparedStatement<'_, '_> {
             for end in (0..2).filter(|&end| subscript.ends()[end].is_none() && !is_zero(&change.growth[end])) {
                 let gain = &change.growth[end];
                 let is_known = names_in_sum(gain).all(|name| self.keeps_value_of_bound(&array_use.array, name));
+                // No section has the elements that were lost, or suits several different bounds.
                 if !is_never_negative(gain) || !self.changes.has_unique_bounds(&array_use.array) {
                     return None;
                 }
@@ -114,11 +115,13 @@ impl ComparedStatement<'_, '_> {
         let upper = bounds.upper()?;
         let index = if end == 0 { plus_scaled(&bounds.lower(), 1, margin) } else { plus_scaled(upper, -1, margin) };
         let is_known = names_in_sum(&index).all(|name| self.keeps_value_of_bound(array, name));
+        // A macro in the bounds may expand differently in other configurations, but `a(NX)` always started at 1.
         let has_default_start = |&old: &usize| matches!(old_bounds.get(old), Some(SymbolicSubscript::Index(_)));
         let is_default = end == 0
             && self.changes.layout(array, 0).old_dimensions.get(dimension)?.as_ref().is_some_and(has_default_start);
         let is_written = is_default || !self.changes.may_have_macro_in_bounds(array);
-        // The writer knows more about an allocation, but its inquiries need the margin, which a bound may cancel.
+        // For an allocation, `rewrite` decides whether a bound can replace `lbound(a,1)+h`. But if `h` may have another
+        // value here, only the `1` that follows from `allocate(a(1-h:n+h))` can be written.
         let needs_bound = !names_in_sum(margin).all(|name| self.keeps_value_of_bound(array, name));
         let has_fixed_bounds = !self.changes.has_deferred_shape(array)
             || needs_bound && self.unit.declares(array) && !self.may_be_reallocated(array);
@@ -130,8 +133,8 @@ impl ComparedStatement<'_, '_> {
         if self.may_be_reallocated(array) { None } else { self.changes.origin_of_bounds(array).map(Arc::new) }
     }
 
-    /// Returns whether a statement may give a local array other bounds than its ALLOCATE statement does. The writer
-    /// asks the whole project about the other arrays.
+    /// Returns whether a caller or a statement may give a local array other bounds than its ALLOCATE statement does, as
+    /// `call grow(a)`, `a = b + c` and `call move_alloc(b, a)` may. `rewrite` checks the other arrays.
     fn may_be_reallocated(&self, array: &EntityId) -> bool {
         let is_procedure = |unit: &&UnitSnapshot| {
             !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule) && array.unit() == Some(&unit.path)
@@ -155,7 +158,8 @@ impl ComparedStatement<'_, '_> {
         self.changes.has_deferred_shape(array) && (owner.has_dummy(array.name()) || units.any(reallocates))
     }
 
-    /// Returns whether neither a section nor an expression can be passed in place of an actual argument.
+    /// Returns whether neither a section nor an expression can be passed in place of an actual argument. An allocatable
+    /// or pointer dummy array needs its bounds, and `a(1:n)` is invalid if `a` is absent or not allocated.
     pub(super) fn needs_whole_array(&self, argument: &ArrayUse, dummy: &ArrayDeclaration) -> bool {
         let actual = self.changes.declaration(&argument.array);
         let may_be_absent = actual.is_none_or(|actual| actual.is_optional || actual.has_deferred_shape());
@@ -182,6 +186,7 @@ impl ComparedStatement<'_, '_> {
                     && !operands.has_unknown_extents()
             }
             UseKind::Read | UseKind::Write | UseKind::Sequence | UseKind::InputOutput => {
+                // `p => a(0:n)` does not give `p` the lower bound that `p => a` does.
                 !(is_whole && array_use.operands.shares_bounds)
             }
             UseKind::Inquiry(name, _) | UseKind::Argument(name, None) => {

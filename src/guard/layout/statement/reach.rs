@@ -68,6 +68,7 @@ impl ComparedStatement<'_, '_> {
         let bounds = &all_bounds[New][dimension];
         let old_bounds = layout.old_dimensions[dimension].and_then(|old| all_bounds[Old].get(old));
         let growth = &layout.bounds[dimension].growth[end];
+        // An end that has not moved is as safe as before, and a new dimension `(:)` has no known end.
         if old_bounds.map_or(bounds.upper().is_none(), |_| is_zero(growth)) {
             return None;
         }
@@ -89,30 +90,33 @@ impl ComparedStatement<'_, '_> {
             return (number < 0).then_some(Overrun::Constant);
         }
 
-        let old_bounds = old_bounds?;
+        let (old_bounds, index) = old_bounds.zip(indices[0])?;
         let is_size = |name: &str| old_bounds.names().chain(bounds.names()).any(|other| other == name);
         let is_inside =
             |distance: &SymbolicSum| names_in_sum(distance).all(is_size) && sizes.is_never_negative(distance, &context);
         // `a(3)` is inside `a(n)` if the program sets `n` to 4.
-        let is_fixed_inside = indices[0]?.names().next().is_none()
+        let is_fixed_inside = index.names().next().is_none()
             && new_distances.iter().any(|distance| sizes.recorded_value(distance, &context) >= Some(0));
         if new_distances.iter().any(is_inside) || is_fixed_inside {
             return None;
         }
 
-        // `if (i < 1) cycle` or `if (h == 0)` may keep the use inside.
-        let is_guarded = indices[0]?.names().chain(names_in_sum(growth)).any(|name| self.unit.tests(name));
+        // `a(i)` in `do i = 1, n+h` is stale after `a(n+h)` has become `a(n)`.
         let has_lost_name = names_in_sum(growth).any(|name| bounds.names().all(|other| other != name));
+        let runs_to_old_bound = || {
+            distances(old_bounds).iter().any(|distance| sizes.recorded_value(distance, &context).is_some())
+                && matches!(range_in_loops(index, &loops), SymbolicSubscript::Section(..))
+        };
         // From `a(is:ie)` to `a(isd:ied)`, nothing says which range is the wider one.
         let has_named_start = |bounds: &SymbolicSubscript| bounds.lower().terms().any(|(_, factor)| factor > 0);
-        let is_stale = has_lost_name
+        let is_known_narrower = has_lost_name
             && !(has_named_start(old_bounds) && has_named_start(bounds))
             && bounds.upper().is_some()
-            && self.changes.has_unique_bounds(&array_use.array)
-            && distances(old_bounds).iter().any(|distance| sizes.recorded_value(distance, &context).is_some())
-            && matches!(range_in_loops(indices[0]?, &loops), SymbolicSubscript::Section(..))
-            && !is_guarded
-            && !sizes.may_always_be_zero(growth, &context);
+            && self.changes.has_unique_bounds(&array_use.array);
+        // `if (i < 1) cycle` or `if (h == 0)` may keep the use inside.
+        let is_guarded = index.names().chain(names_in_sum(growth)).any(|name| self.unit.tests(name));
+        let is_stale =
+            is_known_narrower && runs_to_old_bound() && !is_guarded && !sizes.may_always_be_zero(growth, &context);
         Some(if is_stale { Overrun::OldBound } else { Overrun::Possible })
     }
 

@@ -43,6 +43,7 @@ impl<'s> ComparedStatement<'_, 's> {
                     Some(Err(self.repair_obstacle(array_use, replacement, context).unwrap_or(obstacle)))
                 }
                 _ if replacement.is_empty() => None,
+                // `call f(a(i,:))` still becomes `call f(a(:,i))` if no conversion suits the dummy array.
                 Some(Err(_)) if self.calls.passes_elements(self.unit, array_use) => {
                     Some(self.edit(array_use, replacement, Purpose::MismatchedArgument, context).map(|edit| vec![edit]))
                 }
@@ -117,7 +118,7 @@ impl<'s> ComparedStatement<'_, 's> {
         (statement, verdicts)
     }
 
-    /// Returns the edits of all uses in an operand set.
+    /// Returns the edits of all uses in an operand set whose consumer keeps the old layout.
     fn edits_at_border(&self, set: u32, replacements: &[Replacement], context: &UseContext<'_>) -> UseRepair {
         let mut edits = Vec::new();
         for (array_use, replacement) in self.statement.uses.iter().zip(replacements) {
@@ -189,6 +190,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let is_by_storage = matches!(array_use.role, UseKind::Equivalence | UseKind::Reshape)
             || self.calls.may_start_sequence(self.unit, array_use);
         let UseContext { old_loops, new_loops, loop_change, .. } = context;
+        // After an edit such as `do i = 0, n-1`, the author may have meant the old subscripts to stay.
         let is_edited = self.is_edited(context)
             || !loop_change.renamings.is_empty()
             || !loop_change.shift.is_empty()
