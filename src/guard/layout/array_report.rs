@@ -259,7 +259,8 @@ impl ArrayReport {
     }
 
     /// Removes the reports of the preprocessor branches that keep the old layout, if no subscripts are compiled with
-    /// both layouts and none in those branches were changed.
+    /// both layouts and none in those branches were changed. An `#ifdef` may have `a(m,n)` with `a(j,i)`, while its
+    /// `#else` still has `a(n,m)` with `a(i,j)`.
     pub(crate) fn omit_unchanged_branches(&mut self, old_branches: &[u64]) {
         let new_branch = self.new_declaration.as_ref().map(|declaration| declaration.written_bounds.branch);
         let is_old = |array_use: &ComparedUse| {

@@ -181,7 +181,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             return None;
         }
 
-        // The two units may have different names for their bounds.
+        // The two units may have different names for their bounds, so only the kinds of their changes are compared.
         let is_stale = layout.moves_dimensions() && layout.old_dimensions != body_layout.old_dimensions
             || layout.shifts_indices() && !body_layout.shifts_indices()
             || layout.moves_storage() && !body_layout.moves_storage();

@@ -34,6 +34,7 @@ pub(super) fn compare_directive(
     }
     let [new_text, expected_text] = [new, expected].map(|list| quoted(&subscripted(name, list)));
     let message = message!(new_text, " was not updated: the new layout requires ", expected_text);
+    // A repair needs a certain layout, and the `h` of a shift may have another value at the directive.
     let is_exact =
         changes.is_implied_by_bounds(array) && layout.bounds.iter().all(|change| change.shift.as_constant().is_some());
     let replacement = Replacement::of_list(layout, [old, expected]);

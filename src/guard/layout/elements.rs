@@ -67,6 +67,7 @@ impl ElementMap {
     fn new(report: &ArrayReport) -> Option<Self> {
         let change = &report.layout;
         let dropped_dimensions = change.dropped_dimensions();
+        // A scalar has no dimensions to map, and the slices of a removed dimension have no new places.
         let keeps_slices = dropped_dimensions.iter().all(|&dimension| had_one_element(report, dimension));
         if !report.is_settled || !keeps_slices || change.old_rank == 0 || change.rank() == 0 {
             return None;

@@ -101,6 +101,7 @@ fn index_errors(
             continue;
         };
         let direction = index.coefficient(&Atom::variable(variable));
+        // A shift of the loop corrects `a(i)` or `a(n-i)` by any amount, but not `a(2*i)`.
         if direction.unsigned_abs() == 1 {
             let expected = change.expected_index(old_index, &layout.bounds[dimension].shift);
             errors.push(plus_scaled(&SymbolicSum::default(), direction, &minus(&expected, index)));

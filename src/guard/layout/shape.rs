@@ -266,7 +266,6 @@ impl ShapeChange {
             None if dimension == *old_dimension && old_position < self.old_rank => {
                 return stale("was removed".to_owned());
             }
-            // The number may exceed the rank, as in `spread(a, 2, n)`.
             None if dimension == *old_dimension => return intrinsic_verdict(!self.is_changed(), new, name),
             _ => {
                 let message = message!(

@@ -242,6 +242,7 @@ impl<'s> Shapes<'s> {
                 }
             }
         }
+        // The bounds are lost if the array may be allocated again between these statements and the use.
         let first_index = reaching.last().map_or(0, |earliest| earliest.index + 1);
         if (first_index..site.index).any(|index| self.may_reallocate(Site { index, ..site })) {
             return Vec::new();

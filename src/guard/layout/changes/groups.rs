@@ -107,13 +107,15 @@ impl<'s> ChangedArrays<'s> {
         change.bounds.iter_mut().for_each(|change| change.growth = Growth::default());
         let layout = match follower {
             End::Use(uses) => whole_layout(pairs.actual.layout(&pairs.dummy.order(&change)?), uses)?,
+            // A procedure without source cannot follow, and a general helper need not.
             End::Dummy(_) if !links.has_body(dummy.0) || self.helper_kind(links, dummy.1).is_some() => return None,
             End::Dummy(_) => pairs.dummy.layout(&pairs.actual.order(&change)?),
         };
         (!layout.is_identity() && !links.has_unknown_callers(dummy, &layout)).then_some(layout)
     }
 
-    /// Returns whether an array has a new layout that its extents or another array determine.
+    /// Returns whether an array has a new layout that its extents or another array determine, as for `a(n,m)` that has
+    /// become `a(m,n)`. The swap of `x(:,:)` or `a(n,n)` is only a guess from its subscripts.
     fn has_certain_layout(&self, array: &EntityId) -> bool {
         let has_extents = self.bounds(array).is_some_and(|[_, new]| new.iter().any(|bounds| bounds.upper().is_some()));
         self.inherited.contains_key(array) || has_extents && self.is_changed(array) && self.is_implied_by_bounds(array)
@@ -181,6 +183,7 @@ impl<'s> ChangedArrays<'s> {
 
     /// Records that the array at the second end needs new bounds for a layout, if it can take that layout.
     fn add_follower(&mut self, link: Option<Link<'s>>, ends @ [leader, end]: [End<'s>; 2], layout: LayoutChange) {
+        // No repair can choose which slice of `a(n,m)` remains in `a(n)`.
         if layout.loses_slices || self.rival_layout(end.array(), &layout).is_some() {
             return;
         }

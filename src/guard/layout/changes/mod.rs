@@ -360,6 +360,7 @@ fn deduce_layouts(
     let uses = versions.matched_uses(&|array| bounds.contains_key(array));
     let deduce = |(&array, &[old, new]): (&&EntityId, &BoundsPair<'_>)| {
         let uses = uses.get(array).map(Vec::as_slice).unwrap_or_default();
+        // From `a(n)` to `a(nx)`, the size may only have a new name.
         let is_renaming =
             bound_names.is_renaming(array, [old, new]) && !declarations[array].has_replaced_living_name(versions.new);
         let restated = constants.restated_bounds([old, new], declarations[array].units());

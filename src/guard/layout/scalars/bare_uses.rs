@@ -186,6 +186,7 @@ impl<'s> UnitUses<'_, 's> {
         let is_selected_by_caller = |other: &ArrayUse| {
             other.spanned_dimensions == 0 && unit.dummies.iter().any(|dummy| other.is_indexed_by(dummy))
         };
+        // `x = 0` may initialise the whole array, unless the procedure also works on one element such as `x(k)`.
         !self.scalars.statements.assigns_constant(&self.statement(index).provenance)
             || adapted_uses.any(|(_, other)| is_selected_by_caller(other))
     }

@@ -24,7 +24,8 @@ impl ComparedStatement<'_, '_> {
         // `a(i,j)` follows a swap only if both `i` and `j` have other values now.
         let is_edited = |index| self.edited_value(index, pair.layout, context).is_some();
         let mut wrong_indices = by_value.wrong_subscripts.iter().filter_map(|&(dimension, _)| indices.get(dimension));
-        if by_value.class == UseClass::Stale && !pair.layout.shifts_indices() && !wrong_indices.all(is_edited) {
+        let has_missed_swap = by_value.class == UseClass::Stale && !pair.layout.shifts_indices();
+        if has_missed_swap && !wrong_indices.all(is_edited) {
             return None;
         }
 

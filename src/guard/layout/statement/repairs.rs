@@ -70,6 +70,7 @@ impl<'s> ComparedStatement<'_, 's> {
         // A use with another number of subscripts has no expected ones.
         let layout = &self.changes.layout(&array_use.array, 0);
         let stale = array_use.subscripts.as_deref()?;
+        // An unedited `a(i,j)` can still become `a(1,i,j)` if the new dimension has one element.
         if layout.rank() == layout.old_rank || !context.has_unedited(array_use) {
             return None;
         }
@@ -172,6 +173,7 @@ impl<'s> ComparedStatement<'_, 's> {
             other.spanned_dimensions == array_use.spanned_dimensions && dropped(other) == dropped(array_use)
         };
         let mut operands = self.statement.uses.iter().filter(|other| array_use.is_combined_with(other));
+        // `w(:,2) = v(:,2)` stays valid if both arrays have lost the same dimension.
         let accepts_any_rank =
             matches!(array_use.role, UseKind::Read | UseKind::Write | UseKind::Allocate | UseKind::InputOutput)
                 && !array_use.operands.has_unknown_shape
