@@ -28,6 +28,7 @@ pub(crate) struct BoundsChange {
 }
 
 impl BoundsChange {
+    /// Tells a shift, as from `n` to `0:n-1` or from `(:)` to `(0:)`, from a change of size.
     fn new(old: &SymbolicSubscript, new: &SymbolicSubscript) -> Self {
         let gained_below = minus(&old.lower(), &new.lower());
         let gained_above = old.upper().zip(new.upper()).map(|(old, new)| minus(new, old));
@@ -152,6 +153,7 @@ impl LayoutChange {
     /// Returns whether a dimension may have been split, joined or replaced, as from `a(points)` to `a(nx,ny)`. The
     /// mapping then says little about the arrays that this one meets.
     pub(crate) fn may_have_other_dimensions(&self) -> bool {
+        // One name has replaced another: the growth from `points` to `nx` is `nx-points`.
         let has_other_size = self.bounds.iter().any(|BoundsChange { growth: [_, above], .. }| {
             above.terms().any(|(_, factor)| factor > 0) && above.terms().any(|(_, factor)| factor < 0)
         });
@@ -180,6 +182,7 @@ impl LayoutChange {
     /// Returns whether an element has another position in the array's storage. Elements that are added at the very end
     /// move no other.
     pub(crate) fn moves_storage(&self) -> bool {
+        // The last margin is the upper end of the last dimension.
         let mut margins = self.bounds.iter().flat_map(|change| &change.growth);
         !self.keeps_order() || margins.next_back().is_some_and(is_negative) || !margins.all(is_zero)
     }

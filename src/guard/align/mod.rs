@@ -150,6 +150,7 @@ impl<'s> AlignedVersions<'s> {
             // If only unlike statements came or went, the order still determines the pairs of the others.
             let is_in_order =
                 shared_statement_hashes(old_unit, new_unit) == shared_statement_hashes(new_unit, old_unit);
+            // A statement without uses, such as `do i = 1, n`, can be told from its like only by its bounds.
             let token_of = |side: Side, statement: &StatementSnapshot| match layouts {
                 Some(layouts) if !is_in_order || statement.uses.is_empty() => {
                     statement_token(statement, &|array_use| self.use_key(side, array_use, layouts))

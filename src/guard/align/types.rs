@@ -96,6 +96,7 @@ fn definitions(program: &Snapshot) -> Definitions {
 fn defined_namesake(definitions: &Definitions, component: &EntityId) -> Option<EntityId> {
     let type_ = component.owning_type()?;
     let namesakes = definitions.get(&*type_.name)?;
+    // Only a type whose declaring unit is unknown needs a guess.
     if type_.unit.is_some() || namesakes.contains_key(type_) {
         return None;
     }

@@ -28,6 +28,7 @@ fn add_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut Vec<Footprint>) {
     let moved_pairs =
         pairs.iter().enumerate().filter(|(_, (original, moved))| original.region_hash != moved.region_hash);
     for (pair, (original, _)) in moved_pairs {
+        // A copy may have another range or other reads, but not both.
         let may_be_copy = |copy: &Footprint| {
             copy.range == original.range || !original.reads.is_empty() && copy.reads == original.reads
         };

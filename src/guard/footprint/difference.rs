@@ -180,6 +180,7 @@ pub(super) fn compare_operands(
     leftovers: &TargetFootprints,
 ) -> Option<FootprintChange> {
     let [old_elements, new_elements] = [old, new].map(|footprint| footprint.swept_reads(|_| true));
+    // `if (p .and. q)` may have become two nested conditions, or the reverse.
     let is_split = |whole: &BTreeSet<ElementRead>, rest: &[Footprint]| {
         rest.iter().any(|part| part.swept_reads(|_| true).is_subset(whole))
     };
@@ -199,7 +200,8 @@ pub(super) fn compare_operands(
     compare_formulas(old, new)
 }
 
-/// Compares the ends of the sections that two assignments to the same range read.
+/// Compares the ends of the sections that two assignments to the same range read. In `b(2:n) = a(1:n-1)`, the reads
+/// show only the offset -1, and not the end `n-1`.
 fn compare_sections(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     if old.range != new.range
         || old.reads.keys().ne(new.reads.keys())
@@ -303,6 +305,7 @@ fn unmatched_reads(
     leftovers: &[Footprint],
 ) -> BTreeMap<ElementRead, Provenance> {
     let regions = |footprint: &Footprint| footprint.reads.keys().map(|read| read.region_hash).collect::<FxHashSet<_>>();
+    // The branch in which an element is read counts only if both versions have the same branches.
     let has_same_regions = regions(footprint) == regions(counterpart);
     let key = |read: ElementRead| if has_same_regions { read } else { ElementRead { region_hash: 0, ..read } };
     let fragments = leftovers.iter().filter(|fragment| fragment.is_fragment_of(counterpart));
@@ -349,6 +352,7 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
     let added_arrays = &new_arrays - &old_arrays;
     let names = |names: &FxHashSet<&str>| quoted_list(names.iter());
     let has_same_indices = lost_reads.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
+    // `a(i+1)` has become `b(i+1)`, or one of the arrays occurs in only one version.
     let is_replaced =
         has_same_indices || !dropped_arrays.is_subset(&shared_arrays) || !added_arrays.is_subset(&shared_arrays);
     let subject = new.subject("The");

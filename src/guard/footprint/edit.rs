@@ -76,6 +76,7 @@ impl<'v> EditFinder<'v> {
         let old = self.statements(Old, change.sources[Old].iter());
         let new = self.statements(New, [&change.location].into_iter().chain(&change.sources[New]));
         let mut edited = [without_texts_of(&old, &new), without_texts_of(&new, &old)];
+        // If no new statement of the footprint was edited, a definition such as `ip = i + 1` may have been.
         if edited[New].is_empty() {
             let definitions = edited_definitions([&old, &self.statements(New, change.sources[New].iter())]);
             if edited[Old].is_empty() || !definitions[New].is_empty() {
@@ -104,6 +105,7 @@ impl<'v> EditFinder<'v> {
         // The same edit in another preprocessor branch is another change.
         let branches = Branches::new(&new.file);
         lines.iter().for_each(|&line| finding.add_change(branches.branch_at(line).into()));
+        // A finding that moves to the edited line still cites the statement whose footprint differs.
         let is_marked = finding.location.path == new.file.path && lines.contains(&finding.location.start.line);
         if !is_marked && let Some(&line) = lines.first() {
             finding.location = Location::whole_line(&new.file, line);

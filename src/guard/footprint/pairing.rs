@@ -138,6 +138,7 @@ impl TargetFootprints {
             footprints.iter().map(|footprint| footprint.region_hash).collect::<FxHashSet<_>>()
         };
         let shared_regions = &regions(&self.old) & &regions(&self.new);
+        // If the versions share only one region, a footprint cannot have moved between two.
         let shared_region = |region| (shared_regions.len() > 1 && shared_regions.contains(&region)).then_some(region);
         pairs.extend(self.take_equal(&shared_region, Agreement::ReadsAndFormula));
         pairs.extend(self.take_equal(&shared_region, Agreement::Reads));
@@ -169,6 +170,8 @@ pub(super) fn similarity(old: &Footprint, new: &Footprint) -> Option<usize> {
     let arrays = percent_shared(&old.read_arrays(), &new.read_arrays());
     let range = percent_shared(&old.range.iter().enumerate().collect(), &new.range.iter().enumerate().collect());
     let region = if old.region_hash == new.region_hash { 100 } else { 0 };
+    // Statements are related if they share half of their reads or arrays. In one region, less is enough, so that `b(i)
+    // = a(i)` is still paired with `b(i) = c(i)`.
     let is_related = match new.kind {
         FootprintKind::Call => reads >= 50 || region > 0 && (reads > 0 || new.reads.len() == 1),
         FootprintKind::OPERANDS => arrays >= 50,
@@ -194,6 +197,7 @@ fn join_adjacent(footprints: &mut Vec<Footprint>) {
     }
 }
 
+/// Returns the union of two assignments such as `b(1) = a(1)` and `b(2:n) = a(2:n)`, if they compute alike.
 fn joined(first: &Footprint, second: &Footprint) -> Option<Footprint> {
     let (dimension, union) = adjacent_union(first, second)?;
     let is_section = |footprint: &&Footprint| matches!(footprint.range[dimension], SymbolicSubscript::Section(..));

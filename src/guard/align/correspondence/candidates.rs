@@ -120,6 +120,7 @@ impl<'d, 's> Candidates<'d, 's> {
             let find = |side: Side, name: &str| {
                 versions.units[side].variables.iter().find(|variable| variable.last().name() == name)
             };
+            // `f(a, b)` has become `f(a, c)`. A name that both lists have was moved, and not renamed.
             if let (Some(old_dummy), Some(new_dummy)) = (find(Old, before), find(New, after))
                 && (before == after || !new.contains(before) && !old.contains(after))
             {
@@ -276,11 +277,13 @@ impl<'d, 's> Candidates<'d, 's> {
         }
 
         let [is_gone, is_added] = [Old, New].map(|side| self.is_one_sided(versions, side, &places[side]));
+        // The other version no longer mentions the place. An unused dummy argument must have left the list too.
         let is_replaced = |side: Side| {
             let is_whole_dummy = places[side].lifetime == Some(Dummy) && places[side].steps.len() == 1;
             versions.is_some_and(|versions| !versions.has_mention(side.other(), &places[side]))
                 && (!is_whole_dummy || [is_gone, is_added][side])
         };
+        // A pair with an argument holds only in its procedure.
         let scoped = || versions.filter(|versions| !versions.is_internal).map(|versions| Some(versions.position));
 
         match (old.lifetime, new.lifetime) {
@@ -318,7 +321,7 @@ fn namesakes<'s>(designators: [impl Iterator<Item = &'s Designator>; 2]) -> Vec<
 }
 
 /// Returns the parts in which two designators differ: the variables, if only their owners differ, and the steps between
-/// the common beginning and the common end.
+/// the common beginning and the common end. For `a%dx` and `b%dx` with one type, these are `a` and `b`.
 fn differing_places(designators @ [old, new]: [&Designator; 2]) -> Vec<[Place; 2]> {
     let is_alike = |old: &Step, new: &Step| (old.name(), old.rank, &old.type_) == (new.name(), new.rank, &new.type_);
     let start = old.steps.iter().zip(&new.steps).take_while(|(old, new)| is_alike(old, new)).count();

@@ -36,7 +36,8 @@ impl<'s> Declarations<'s> {
         }
     }
 
-    /// Returns whether the other version lacks a place of `side`, or has arrays at other steps of it.
+    /// Returns whether the other version lacks a place of `side`, or has arrays at other steps of it. For example,
+    /// `p(:)%x` is gone if `p` is now a scalar with an array `x`.
     pub(super) fn is_one_sided(&self, side: Side, place: &Place) -> bool {
         if place.steps[0].id.is_in_common() {
             return self.blocks.users(side.other(), &place.steps[0].id).is_empty();

@@ -38,6 +38,7 @@ impl Correspondence {
         self.units.iter().any(|pair| pair.paths.each_ref().map(Some) == owners)
     }
 
+    /// Returns the pairs that have another name or owner, or whose dimension has moved as from `p(:)%x` to `p%x(:)`.
     fn moved_variables(&self) -> impl Iterator<Item = &VariablePair> {
         self.variables.iter().filter(|pair| {
             let [old, new] = pair.places.each_ref().map(Place::path);

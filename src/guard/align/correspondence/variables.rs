@@ -19,6 +19,7 @@ impl Correspondence {
         self.sizes = sizes.into_iter().collect();
         // The contest for the whole program comes first, and so gives its names to the others.
         for (contest, mut scores) in contests {
+            // A dummy argument that was only renamed cannot also have replaced another variable.
             let is_taken = |(side, place): (Side, &Place)| {
                 place.lifetime == Some(Lifetime::Dummy) && self.global_pair(side, &place.path()).is_some()
             };
@@ -113,6 +114,7 @@ impl Correspondence {
         let path = places[side].path();
         let identity = self.global_pair(side, &path).map_or(path, |pair| pair.identity.clone());
         let is_local = |place: &Place| place.lifetime == Some(Lifetime::Local);
+        // A local variable has no value on entry, so it cannot stand for a shared one in a run.
         let is_equivalent = is_local(&places[Old]) == is_local(&places[New]);
         let other_paths = places.each_ref().map(|place| {
             blocks
