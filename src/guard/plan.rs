@@ -265,6 +265,7 @@ impl Planner<'_> {
             comparison.arrays.iter().flat_map(|array| &array.uses).filter(|report| report.class != UseClass::UpToDate)
         {
             let location = report.location.location();
+            // New bounds are written only if they are planned, because the uses were compared with only those.
             let is_wanted = faults.contains(&location) && !report.edits().is_empty();
             if is_wanted && !(self.limits.is_editable)(&location.path) {
                 self.skipped_paths.insert(location.path.clone());
@@ -286,6 +287,7 @@ impl Planner<'_> {
             let left = reports()
                 .filter(|report| report.class != UseClass::UpToDate && !repaired.contains(&report.location.location()));
             let unfinished = FxHashSet::from_iter(left.map(|report| report.statement_location.location()));
+            // Loops are interchanged only if this repair swaps all their subscripts, and leaves no fault in them.
             let nests = comparison.nests.iter().filter(|nest| {
                 nest.is_unedited && nest.statements.iter().all(|statement| !unfinished.contains(&statement.location()))
             });

@@ -87,7 +87,8 @@ pub(crate) fn account_for_names(
                 )
             }
             Verdict::Ambiguous { twin, is_nearest } => {
-                // An error or a repair must not rest on a guess.
+                // An error or a repair must not rest on a guess, so it stays only if some build certainly has this
+                // array.
                 let is_here = |other: &Provenance| other.start == provenance.start && other.path == provenance.path;
                 uses.retain(|report| !is_here(&report.location) || is_nearest && report.class < UseClass::NotCompared);
                 if uses.iter().any(|report| is_here(&report.location)) {

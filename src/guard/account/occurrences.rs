@@ -151,6 +151,7 @@ impl<'t> Visitor<'t> for OccurrenceFinder<'_, 't> {
             Access::Index | Access::DoVariable | Access::Bound => Referent::Other,
             _ => self.recorder.referent(self.id, name, false),
         };
+        // A name in a list such as `local(a)` needs no layout, but one in a NAMELIST statement is transferred.
         let is_use = access.is_object_access() && (access != Access::Listed || is_namelist);
         self.explained.insert(span.start);
         self.add(PartName::Plain(text), span, referent, if is_use { TextKind::Statement } else { TextKind::List });

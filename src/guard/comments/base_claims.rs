@@ -36,13 +36,17 @@ impl CommentChecker<'_> {
                 for number in 0..comment.claims.len() {
                     let claim = &comment.claims[number];
                     let Some(read) = &claim.read else { continue };
-                    comment.claims[number].is_broken_by_layout = !claim.holds
+                    let is_newly_broken = !claim.holds
                         && !outcomes.is_out_of_date(comment, claim)
                         && outcomes.are_up_to_date(read)
-                        && old_file.as_ref().is_some_and(|old_file| held_in(old_file, comment, number))
-                        && !influence.is_edited(&read.root_location)
-                        && (outcomes.explains_failure(comment, claim)
-                            || !influence.reaches_statement(&read.root_location));
+                        && old_file.as_ref().is_some_and(|old_file| held_in(old_file, comment, number));
+                    // An edit of `ip = i + 1` may have broken the claim too, unless the new layout explains it all.
+                    let may_have_other_cause = || {
+                        influence.is_edited(&read.root_location)
+                            || !outcomes.explains_failure(comment, claim)
+                                && influence.reaches_statement(&read.root_location)
+                    };
+                    comment.claims[number].is_broken_by_layout = is_newly_broken && !may_have_other_cause();
                 }
             }
         }

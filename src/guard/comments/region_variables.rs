@@ -207,6 +207,7 @@ impl Renumbering {
         for dimension in layout.added_dimensions() {
             let mut read_offsets = read.offsets.iter().map(|offsets| offsets.get(dimension).copied().flatten());
             let first = read_offsets.next()?;
+            // `a(i+1,k)` and `a(i-1,k)` are `pointed` in the new dimension, and `a(i,1)` has no offset there.
             let is_constant = read_offsets.all(|offset| offset == first) && matches!(first, None | Some(0));
             if !is_constant {
                 return None;

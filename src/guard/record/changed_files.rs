@@ -92,6 +92,7 @@ fn unchanged_files(
                 .map(|(project, text)| project.view(&text.path, &text.bytes[..]));
             new.is_same_program_as(&old)
         };
+        // The same statements may still mean something else after an edit of an included file or of the columns.
         let is_unchanged = is_identical && !includes.iter().any(|name| words.contains(name)) || is_same_program();
         is_unchanged.then(|| (file.name.clone(), words))
     };

@@ -109,6 +109,7 @@ pub(super) fn add_outlines(outlines: &mut Vec<UnitOutline>, others: Vec<UnitOutl
         for member in other.members {
             match unit.members.iter_mut().find(|known| known.id == member.id) {
                 Some(known) => known.is_used |= member.is_used,
+                // The place of a member that only some configurations have is not fixed.
                 None => unit.members.push(CommonMember { bytes: None, ..member }),
             }
         }

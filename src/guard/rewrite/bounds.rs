@@ -43,10 +43,8 @@ impl FileWriter<'_> {
             let is_constant = symbol
                 .is_some_and(|symbol| matches!(self.recorder.resolved.symbol(symbol).kind, SymbolKind::Parameter(_)));
             let is_visible = self.recorder.referent(edited.id, name, false).entity() == Some(entity);
-            Some(
-                is_visible
-                    && (are_names_fixed || is_constant || self.is_fixed_after(origin, owner?, symbol?, edited)?),
-            )
+            let is_fixed = are_names_fixed || is_constant;
+            Some(is_visible && (is_fixed || self.is_fixed_after(origin, owner?, symbol?, edited)?))
         };
         let is_disputed = self.disputed.contains(&edited.edit.location.location());
         let is_valid = names_in_sum(&bound).all(|name| !is_disputed && keeps_value(name) == Some(true));
@@ -90,6 +88,7 @@ impl FileWriter<'_> {
         let has_origin =
             |&id: &StatementId| Location::from_span(&tree.source.texts, tree.statements[id].span).encloses(&location);
         let start = file.procedures.statements(unit).iter().copied().find(has_origin)?;
+        // In a loop, `n = n + 1` above the ALLOCATE statement is also executed after it.
         let may_follow = |change: &DataAccess| {
             change.statement >= start
                 || change.innermost_loop.is_some()

@@ -56,6 +56,8 @@ impl FileWriter<'_> {
         for looped in loops {
             let candidates = [USUAL_NAMES, RARE_NAMES].map(|names| tree.names.get(names.get(looped.old_position)?));
             let [Some(usual), Some(rare)] = candidates else { return Err(NO_COUNTER) };
+            // A spare `i` is reused, or else declared. If a module or a configuration may have one, `i_io` takes its
+            // place.
             let is_declared = |name| !is_disputed && self.is_spare_integer(id, unit, name);
             let is_free =
                 |name| self.is_unused(unit, name) && (name == rare || !is_disputed && self.is_absent(id, unit, name));

@@ -13,6 +13,8 @@ use crate::snapshot::affine::{SymbolicSum, Atom, SymbolicSubscript, designators_
 type SharingArray<'t> = (&'t Entity, Option<String>);
 
 impl FileWriter<'_> {
+    /// Writes the new bounds of the arrays in a statement. If `real, dimension(n,m) :: a, b` cannot be split, an array
+    /// gets bounds of its own, as in `:: a(m,n), b`.
     pub(super) fn write_declarations(&self, id: StatementId, draft: &mut Draft<'_>) {
         let (mut sharing, mut attribute) = (Vec::new(), None);
         for (entity, shape) in self.recorder.tree.statements[id].kind.shapes() {
@@ -113,6 +115,7 @@ impl FileWriter<'_> {
             offset = start;
         }
         let is_split = offset != inside.end;
+        // A split would leave a label on only one part, and might cut through an `#if`.
         let has_conditional =
             text.original(statement.span).ok()?.lines().any(|line| line.trim_start().starts_with('#'));
         (!is_split || statement.label.is_none() && !has_conditional).then_some((Span::new(inside.start, offset), new))

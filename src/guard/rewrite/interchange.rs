@@ -35,6 +35,7 @@ impl<'w> FileWriter<'w> {
     /// Reorders as many of the inner loops of a nest as allow it.
     pub(super) fn interchange(&self, nest: &StridedNest, draft: &mut Draft<'_>) {
         let Some(loops) = self.perfect_part(nest, &draft.text) else { return };
+        // Only loops whose subscripts are repaired move, and only if one of them indexes the first dimension.
         let is_possible = |inner: &&[NestLoop<'_>]| {
             inner.iter().any(|around| around.dimension == Some(0))
                 && draft.text.has_replacement_in(self.span_of(inner))
@@ -133,6 +134,8 @@ impl<'w> FileWriter<'w> {
         let (tree, resolved) = (self.recorder.tree, self.recorder.resolved);
         let unit = self.accesses().unit(loops[0].construct.unit);
         let outer_reads = unit.accesses_in(loops[0].header()..=loops[0].header());
+        // In `do j = 1, m; do i = 1, counts(k)`, `counts(k)` need not exist if `m` is 0. Nor need an optional,
+        // allocatable or pointer variable, unless the outermost range reads it too.
         let is_safe = |read: &DataAccess| {
             let symbol = resolved.symbol(read.variable.symbol);
             let may_be_missing = read.kind != AccessKind::Inquire
@@ -183,11 +186,14 @@ impl<'w> FileWriter<'w> {
                         .zip(&write.variable.components)
                         .all(|(left, right)| left == right)
             });
+            // Each iteration has its own `b(i,j)`.
             if !write.subscripts.is_empty()
                 && others.clone().all(|other| unit.is_owned_by_iteration([write, other], &ids))
             {
                 return true;
             }
+            // Any other variable must be a loop variable or a temporary such as `t = a(i,j)`, which no range reads and
+            // no later statement needs.
             let is_counter = headers.contains(&write.statement);
             let is_private = || !liveness.is_live_after(&(inner.headers[0]..inner.headers[0] + 1), symbol);
             !others.any(|other| headers.contains(&other.statement) && other.kind.may_read())

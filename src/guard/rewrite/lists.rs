@@ -128,6 +128,7 @@ impl List<'_, '_> {
             text.original(Span::new(lower_span.end, span.end))?.find(':').map_or(0, |colon| colon as u32 + 1);
         let upper_span = upper_span.unwrap_or(Span::new(lower_span.end + after_colon, lower_span.end + after_colon));
         let between = text.original(Span::new(lower_span.end, upper_span.start))?;
+        // A macro such as `RANGE` may hide the colon.
         let is_written = between.trim() == if *is_range { ":" } else { "" } || between.contains('\n');
         if !is_written || lower_span.start != span.start {
             return Err(CONTAINS_MACRO);

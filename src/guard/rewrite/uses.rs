@@ -276,7 +276,8 @@ impl<'w> FileWriter<'w> {
         Some((shape.span, format!("{new}, order=[{}]", numbers.join(","))))
     }
 
-    /// Returns the replacement that puts the dimension `order[k]` of a `value` in position `k`.
+    /// Returns the replacement that puts the dimension `order[k]` of a `value` in position `k`. With two dimensions, it
+    /// adds a TRANSPOSE or removes one.
     fn reordered(&self, edited: EditedUse<'_>, order: &[usize], value: &str) -> Result<(Span, String), Obstacle> {
         let (id, span) = (edited.id, edited.reference.span());
         let references = self.references(id);

@@ -24,6 +24,7 @@ impl<'t> UseCollector<'_, 't> {
         let kind = symbol.map(|symbol| &recorder.resolved.symbol(symbol).kind);
         let interface: Option<&ProcedureInterface> = kind.and_then(|kind| kind.interface()).map(AsRef::as_ref);
         let arguments = call.arguments();
+        // `f(a)` then works element by element, as `sin(a)` does.
         if interface.is_some_and(|interface| interface.is_elemental && interface.is_pure)
             || matches!(kind, Some(SymbolKind::StatementFunction { .. }))
         {
@@ -44,6 +45,7 @@ impl<'t> UseCollector<'_, 't> {
             self.collect_result(&target, interface, call);
         }
 
+        // A binding, a generic name or a missing module may hide an explicit interface with `x(:,:)`.
         let is_indirect = call.parts.len() > 1 || matches!(kind, Some(SymbolKind::Generic { .. }));
         let is_imported = symbol
             .map(|symbol| recorder.resolved.symbol(symbol))
@@ -87,6 +89,7 @@ impl<'t> UseCollector<'_, 't> {
         };
         let Some(result) = &interface.result else { return };
         let function = target.procedure.and_then(|procedure| self.recorder.declaring_path(procedure));
+        // A pointer result has the shape of its target, and an elemental result that of the arguments.
         let (Some(shape), Some(function), false) = (&result.shape, function, result.attributes.pointer) else {
             self.operands().has_unknown_shape |= result.shape.is_some() || interface.is_elemental;
             return;

@@ -31,6 +31,7 @@ impl<'t> UseCollector<'_, 't> {
         // A second list follows the parameters of a type.
         let has_known_order = part.lists.len() == 1 && types.iter().all(|table| !table.is_incomplete);
         let components = types.iter().rev().flat_map(|&owner| owner.components.iter().map(move |item| (owner, item)));
+        // A parent component has no position in the list, because its components have.
         let components = components.filter(|(_, item)| types[1..].iter().all(|parent| parent.name != item.name));
 
         for (position, (owner, component)) in components.enumerate().filter(|(_, (_, item))| item.shape.is_some()) {

@@ -255,6 +255,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         let recorder = self.recorder;
         let text = self.recorder.text(name.name);
         let symbol = recorder.resolved.symbol_at(self.id, name.name);
+        // A variable of a derived type stands for its array components too.
         let kind = if role == UseKind::Namelist { MentionKind::Namelist } else { MentionKind::Structure };
         if recorder.defined_type(self.id).is_none()
             && let Some(variable) = symbol.map(|id| recorder.resolved.symbol(id))
@@ -319,6 +320,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             let span = Span::new(reference.parts[0].name.span.start, part.end());
 
             let is_doubtful = symbol.is_some_and(|symbol| resolved.symbol(symbol).is_doubtful);
+            // A bare name from a missing module may be an array.
             if (*class == PartClass::Unknown || is_doubtful) && !(is_last && access == Access::Called) {
                 self.operands().has_unknown_shape |= is_last && part.lists.is_empty();
             }

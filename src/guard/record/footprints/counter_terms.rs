@@ -111,6 +111,7 @@ impl TermFinder<'_, '_> {
         let position = self.position;
         let symbol = |name| Some(file.resolved.symbol(values.symbol(position, name)?));
         let Some(variable) = symbol(counter) else { return };
+        // A loop variable in a module or in COMMON is visible to any callee, and that of a host to its procedures.
         let is_global = variable.use_associated || variable.in_common;
         walk_references(&file.tree.names, &values.statement(position).kind, &mut |reference, access| {
             let Some(callee) = symbol(reference.parts[0].name.name) else { return };

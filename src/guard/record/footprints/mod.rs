@@ -166,6 +166,7 @@ impl UnitRecorder<'_, '_> {
                 |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| values.evaluate(position, bound));
             let subscripts: Vec<_> = shape.dimensions.iter().map(evaluate).collect();
             let variable = symbol.map(|symbol| file.resolved.symbol(symbol));
+            // The `(:)` of an allocatable array or a pointer gives no bounds, but an assumed shape gives the lower one.
             let is_fixed = variable.is_some_and(|variable| !variable.is_allocatable && !variable.is_pointer);
             if is_fixed || subscripts.iter().any(|bounds| bounds.upper().is_some()) {
                 self.record_bounds(position, (symbol, name), &subscripts, file.provenance(entity.span));

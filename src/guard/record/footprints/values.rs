@@ -181,6 +181,7 @@ impl<'t> UnitValues<'t> {
                 if as_name(operand).is_some() {
                     let value = self.evaluate(position, operand);
                     let has = |is_wanted: fn(&Form) -> bool| value.atoms().any(|atom| atom.contains(is_wanted));
+                    // `k` stays a name if it has several values, and in the plain index also after `k = map(i)`.
                     if !has(|form| *form == Form::Choice) {
                         if may_have_references || !has(Form::has_parentheses) {
                             return substituted(&value, &|atom| self.counter_name(atom));
