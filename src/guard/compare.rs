@@ -10,29 +10,29 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::correspondence::{Correspondence, StaleMember};
-use crate::align::twins::TwinIndex;
+use crate::align::namesakes::NamesakeIndex;
 use crate::align::{AlignedVersions, disambiguate, matching, types};
 use crate::footprint::{self, UnitDifferences};
-use crate::layout::agreement::ShapeComparer;
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
-use crate::layout::callee_allocations::{IndirectAllocation, inline_allocations, report_indirect_allocations};
-use crate::layout::calls::ProceduresByName;
-use crate::layout::contiguity::Contiguity;
 use crate::influence::{Influence, Layouts, Question, RecordedIntegers};
-use crate::layout::elements::ElementMaps;
-use crate::layout::halo_widths::substitute_widths;
-use crate::layout::headers::blame_headers;
-use crate::layout::loops::UnitLoops;
-use crate::layout::mentions::report_mentions;
-use crate::layout::namesakes::{has_new_namesake, report_redirected_uses, report_twin_callees};
-use crate::layout::nests::{StridedNest, strided_nests};
-use crate::layout::new_dimensions::NewDimensions;
-use crate::layout::removed_dimensions::report_overwritten_slices;
-use crate::layout::removed_uses::RemovedUses;
-use crate::layout::replacement::{SHARED_TEXT, UseRepair};
-use crate::layout::scalars::{FormerScalars, report_former_arrays};
+use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
+use crate::layout::calls::ProceduresByName;
+use crate::layout::changes::callee_allocations::{IndirectAllocation, inline_allocations, report_indirect_allocations};
+use crate::layout::changes::elements::ElementMaps;
+use crate::layout::changes::halo_widths::substitute_widths;
+use crate::layout::repair::headers::blame_headers;
+use crate::layout::repair::nests::{StridedNest, strided_nests};
+use crate::layout::repair::{SHARED_TEXT, UseRepair};
+use crate::layout::shapes::agreement::ShapeComparer;
+use crate::layout::shapes::scalars::{FormerScalars, report_former_arrays};
 use crate::layout::statement::ComparedStatement;
+use crate::layout::storage::contiguity::Contiguity;
+use crate::layout::storage::mentions::report_mentions;
+use crate::layout::storage::namesakes::{has_new_namesake, report_namesake_callees, report_redirected_uses};
 use crate::layout::storage::report_storage_accesses;
+use crate::layout::subscripts::loops::UnitLoops;
+use crate::layout::subscripts::new_dimensions::NewDimensions;
+use crate::layout::subscripts::removed_dimensions::report_overwritten_slices;
+use crate::layout::subscripts::removed_uses::RemovedUses;
 use crate::layout::{ChangedArrays, KeptArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::is_inquiry;
@@ -216,19 +216,19 @@ impl ProgramComparison {
         let edits = edited_integers(versions, changes, calls);
         let scalars = FormerScalars::new(versions, changes);
         let removed_uses = RemovedUses::new(versions, changes);
-        let twins = &mut TwinIndex::new(new);
-        for (array, report) in new.units.iter().flat_map(|unit| calls.stale_interfaces(unit, twins)) {
+        let namesakes = &mut NamesakeIndex::new(new);
+        for (array, report) in new.units.iter().flat_map(|unit| calls.stale_interfaces(unit, namesakes)) {
             ArrayReport::entry(&mut arrays, array).uses.push(report);
         }
         let (other_edits, followed_names, nests) =
             report_uses(versions, changes, calls, &edits, &scalars, &removed_uses, &mut arrays);
 
         report_indirect_allocations(&self.indirect_allocations, &versions.renamings, &mut arrays);
-        report_twin_callees(new, changes, calls, twins, &mut arrays);
+        report_namesake_callees(new, changes, calls, namesakes, &mut arrays);
         // The faults that are known by now show which followers are stale.
         changes.report_followers(&mut arrays);
         report_stale_members(&correspondence.stale_members, &mut arrays);
-        report_mentions(versions, changes, &scalars, twins, &mut arrays);
+        report_mentions(versions, changes, &scalars, namesakes, &mut arrays);
         report_storage_accesses(new, changes, &scalars, &mut arrays);
         report_former_arrays(versions, changes, calls, &mut arrays);
         report_redirected_uses(versions, &mut arrays);
@@ -239,7 +239,7 @@ impl ProgramComparison {
         let arrays = sorted_reports(new, changes, arrays);
         let mut wanted_words = changes.wanted_words(versions, scalars.layouts().map(|(array, _)| array));
         wanted_words.extend(followed_names.into_iter().chain(correspondence.wanted_words.iter().cloned()));
-        wanted_words.extend(names_needed_by_twins(twins, &arrays));
+        wanted_words.extend(names_needed_by_namesakes(namesakes, &arrays));
 
         ProgramComparison {
             may_concern_users: !arrays.is_empty()
@@ -262,7 +262,11 @@ impl ProgramComparison {
 }
 
 /// Finds the integers whose values may have been adapted to the new layouts.
-fn edited_integers<'s>(versions: &AlignedVersions<'s>, changes: &ChangedArrays<'s>, calls: &ProceduresByName<'_, 's>) -> Influence {
+fn edited_integers<'s>(
+    versions: &AlignedVersions<'s>,
+    changes: &ChangedArrays<'s>,
+    calls: &ProceduresByName<'_, 's>,
+) -> Influence {
     let mut layouts = Layouts::default();
     changes.changed_arrays().for_each(|(array, layout)| layouts.add(array, layout));
     let integers = RecordedIntegers {
@@ -290,11 +294,11 @@ fn sorted_reports(
     arrays
 }
 
-/// Returns the names that must be recorded to find all files that may be built with a changed twin.
-fn names_needed_by_twins(twins: &mut TwinIndex<'_>, arrays: &[ArrayReport]) -> BTreeSet<String> {
+/// Returns the names that must be recorded to find all files that may be built with a changed namesake.
+fn names_needed_by_namesakes(namesakes: &mut NamesakeIndex<'_>, arrays: &[ArrayReport]) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for ArrayReport { array, .. } in arrays.iter().filter(|report| report.is_changed()) {
-        names.extend(twins.declaring(array).missing_names(array).map(str::to_owned));
+        names.extend(namesakes.declaring(array).missing_names(array).map(str::to_owned));
     }
     names
 }

@@ -14,10 +14,10 @@ use camfort_semantics::identity::EntityId;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::record::tokens::name_tokens;
 use crate::align::correspondence::Correspondence;
 use crate::compare::ProgramComparison;
 use crate::record::RecordedVersions;
+use crate::record::tokens::name_tokens;
 use crate::rules::{RANGE_CHANGED, READS_CHANGED};
 use crate::scope::Scope;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, designators_in_list, designators_in_sum, names_in_list};
@@ -162,7 +162,9 @@ impl IndexChanges {
             known_count = self.global_names.len();
             for unit in &program.units {
                 for definition in &unit.definitions {
-                    let Some(change) = self.redefinition(definition.operands.iter().map(EntityId::name)) else { continue };
+                    let Some(change) = self.redefinition(definition.operands.iter().map(EntityId::name)) else {
+                        continue;
+                    };
                     match global_name(definition) {
                         Some(name) => self.add_name(name, &change),
                         None => units.push((unit, change)),
@@ -177,7 +179,9 @@ impl IndexChanges {
     fn dependent_arrays<'s>(&mut self, program: &'s Snapshot) -> BTreeMap<&'s EntityId, IndexChange> {
         let mut arrays = BTreeMap::new();
         for (array, bounds, written) in program.units.iter().flat_map(array_bounds) {
-            arrays.extend(self.redefinition(designators_in_list(bounds).map(Atom::last_name)).map(|change| (array, change)));
+            arrays.extend(
+                self.redefinition(designators_in_list(bounds).map(Atom::last_name)).map(|change| (array, change)),
+            );
             // The comparison has replaced each constant that is the width of a halo by its value.
             let constants = written.iter().flat_map(|written| &written.constants).map(|(name, _)| name.as_str());
             let replaced = constants.filter(|&constant| names_in_list(bounds).all(|name| name != constant));
@@ -189,7 +193,9 @@ impl IndexChanges {
                 // `nh` is a width in `a(1-nh:n)` and in `a(n+2*nh)`, but `n` is a size in `a(0:n+1)`.
                 let lower = dimension.lower();
                 let padded_upper = dimension.upper().filter(|upper| upper.atoms().count() > 1);
-                let width = self.redefinition([&lower].into_iter().chain(padded_upper).flat_map(designators_in_sum).map(Atom::last_name));
+                let width = self.redefinition(
+                    [&lower].into_iter().chain(padded_upper).flat_map(designators_in_sum).map(Atom::last_name),
+                );
                 self.halo_widths.extend(width);
             }
         }
@@ -294,8 +300,8 @@ impl Correspondence {
         pairs.map(|pair| pair.files[Old].as_str()).chain([file])
     }
 
-    /// Returns source text from a unit in an old file, with the new names of its variables and of all procedures. `unit` is
-    /// the name without the hosts.
+    /// Returns source text from a unit in an old file, with the new names of its variables and of all procedures.
+    /// `unit` is the name without the hosts.
     pub fn with_new_names(&self, file: &str, unit: Option<&str>, text: &str) -> String {
         let (local_pairs, other_pairs): (Vec<_>, Vec<_>) = self.units.iter().partition(|pair| pair.files[Old] == file);
         // The unit and the other procedures of its file hide their namesakes in other files.

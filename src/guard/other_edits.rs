@@ -22,7 +22,10 @@ pub(crate) fn influence_on(
     let mut layouts = Layouts::default();
     for array in arrays.iter().filter(|array| array.is_changed()) {
         for name in array.old_declaration.iter().map(|old| &old.array).chain([&array.array]) {
-            correspondence.moved_types.old_identities(&name.with_file(None)).for_each(|old| layouts.add(&old, &array.layout));
+            correspondence
+                .moved_types
+                .old_identities(&name.with_file(None))
+                .for_each(|old| layouts.add(&old, &array.layout));
             layouts.add(name, &array.layout);
         }
     }

@@ -14,5 +14,5 @@
 pub use crate::align::correspondence::{
     Caller, Correspondence, PairRecord, Place, SharedName, UnitPair, Unpaired, VariablePair,
 };
-pub use crate::layout::elements::{ElementMap, ElementMaps, KeptDimension, Mapping, Resizing};
+pub use crate::layout::changes::elements::{ElementMap, ElementMaps, KeptDimension, Mapping, Resizing};
 pub use crate::snapshot::outline::{Designator, Lifetime, Step, path_of, text_of};

@@ -25,7 +25,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::compare::{Follower, ProgramComparison, merge_meanings};
 use crate::findings::{complete_comparison, unsuppressed_findings};
 use crate::layout::array_report::{Cause, ComparedUse, UseClass};
-use crate::layout::replacement::{Purpose, UseEdit};
+use crate::layout::repair::{Purpose, UseEdit};
 use crate::record::RecordedVersions;
 use crate::rewrite::{Rewriter, Rewriting};
 use crate::snapshot::{ArrayUse, Snapshot, UnitSnapshot, subscripts_text};

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use camfort_diagnostics::{Levels, Registry};
 use camfort_project::analysis::Context;
-use camfort_project::program::definitions::{Definitions, Formulas};
+use camfort_project::program::definitions::{Definitions, ExpressionClass};
 use camfort_project::workspace::{FileView, PerFile, Project, SummaryLookup};
 use camfort_solve::{AnswerCache, DecisionProcedure, Solver};
 use camfort_source::SourceText;
@@ -123,7 +123,7 @@ pub fn summarise(view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSumm
 impl Stencils {
     pub fn new(options: StencilOptions) -> Self {
         let (solver_cache, drafts, regions, foreign_values, compiled_comments) = Default::default();
-        let definitions = Definitions::new(Formulas::Any);
+        let definitions = Definitions::new(ExpressionClass::Any);
         Stencils { options, solver_cache, drafts, regions, definitions, foreign_values, compiled_comments }
     }
 

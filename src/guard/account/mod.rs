@@ -27,10 +27,10 @@ use self::names::{Vocabulary, read_text};
 use self::occurrences::{Occurrence, TextKind, compiled_occurrences, uncompiled_occurrences};
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::shared_identity;
-use crate::align::twins::{TwinIndex, Twins};
+use crate::align::namesakes::{NamesakeIndex, Namesakes};
 use crate::compare::{ProgramComparison, merge_meanings};
 use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
-use crate::layout::mentions::{changes_directives, directive_doubt};
+use crate::layout::storage::mentions::{changes_directives, directive_doubt};
 use crate::message::{Message, message, quoted};
 use crate::record::RecordedVersions;
 use crate::record::referents::Referent;
@@ -46,8 +46,8 @@ enum Verdict {
     Independent,
     /// The comparison has classified the use, for example as up to date or as stale.
     Compared,
-    /// The name may denote the array or this twin. If `is_nearest`, some build has the array.
-    Ambiguous { twin: EntityId, is_nearest: bool },
+    /// The name may denote the array or this namesake. If `is_nearest`, some build has the array.
+    Ambiguous { namesake: EntityId, is_nearest: bool },
     /// None of the analysed configurations compiles the line.
     Uncompiled,
     /// There is no proof for any other verdict.
@@ -86,7 +86,7 @@ pub(crate) fn account_for_names(
                     message!("This line mentions ", name, ", but none of the analysed configurations compiles it"),
                 )
             }
-            Verdict::Ambiguous { twin, is_nearest } => {
+            Verdict::Ambiguous { namesake, is_nearest } => {
                 // An error or a repair must not rest on a guess, so it stays only if some build certainly has this
                 // array.
                 let is_here = |other: &Provenance| other.start == provenance.start && other.path == provenance.path;
@@ -94,7 +94,7 @@ pub(crate) fn account_for_names(
                 if uses.iter().any(|report| is_here(&report.location)) {
                     continue;
                 }
-                (Doubt::Twin, message!("This may be a use of ", quoted(array), " or of ", quoted(&twin)))
+                (Doubt::Namesake, message!("This may be a use of ", quoted(array), " or of ", quoted(&namesake)))
             }
         };
         uses.push(ComparedUse::not_compared(doubt, &provenance, &unit, message));
@@ -115,7 +115,7 @@ fn entries(
     let files = Vec::from_iter(versions.new.files.iter().filter(|file| recordings.contains(file)));
     let vocabulary = Vocabulary::new(driver, &files, recordings.project.options(), &program.source.macros);
     let evidence = Evidence::new(program, arrays);
-    let mut twins = TwinIndex::new(program);
+    let mut namesakes = NamesakeIndex::new(program);
     let changed = arrays.iter().enumerate().filter(|(_, report)| report.is_changed());
     let sought_arrays = Vec::from_iter(changed.map(|(position, ArrayReport { array, .. })| SoughtArray {
         position,
@@ -123,7 +123,7 @@ fn entries(
         shared_identity: shared_identity(array),
         names: vocabulary.names_for(array),
         procedure: evidence.confining_unit(array),
-        twins: twins.declaring(array),
+        namesakes: namesakes.declaring(array),
     }));
 
     let by_file = driver.map(&files, |&file| {
@@ -240,19 +240,19 @@ struct SoughtArray<'s> {
     /// The position of the array in the comparison.
     position: usize,
     array: &'s EntityId,
-    /// The identity that name resolution gives the array and its twins.
+    /// The identity that name resolution gives the array and its namesakes.
     shared_identity: EntityId,
     names: BTreeSet<PartName>,
     /// The unit to which the array is local.
     procedure: Option<&'s UnitSnapshot>,
-    twins: Arc<Twins<'s>>,
+    namesakes: Arc<Namesakes<'s>>,
 }
 
 impl SoughtArray<'_> {
     fn may_reach(&self, file: &str) -> bool {
         // An interface body may declare the dummy arguments of a separate module procedure.
         self.procedure.is_none_or(|owner| owner.file == file || owner.kind == UnitKind::InterfaceBody)
-            && !self.twins.hides(self.array, file)
+            && !self.namesakes.hides(self.array, file)
     }
 
     /// Returns false if an occurrence certainly does not denote the array.
@@ -283,16 +283,18 @@ impl SoughtArray<'_> {
             return Verdict::Independent;
         }
 
-        let mut twins = self.twins.candidates(file).map(|file| self.array.with_file(Some(file)));
-        let differs =
-            |twin: &EntityId| evidence.declarations.contains_key(twin) && evidence.layouts.get(twin) != Some(&layout);
-        if let Some(twin) = twins.find(differs) {
-            return Verdict::Ambiguous { twin, is_nearest: self.twins.nearest(file) == self.array.file() };
+        let mut namesakes = self.namesakes.candidates(file).map(|file| self.array.with_file(Some(file)));
+        let differs = |namesake: &EntityId| {
+            evidence.declarations.contains_key(namesake) && evidence.layouts.get(namesake) != Some(&layout)
+        };
+        if let Some(namesake) = namesakes.find(differs) {
+            return Verdict::Ambiguous { namesake, is_nearest: self.namesakes.nearest(file) == self.array.file() };
         }
 
         let mut recorded = evidence.recorded_arrays(occurrence, file);
         recorded.retain(|other| shared_identity(other) == self.shared_identity);
-        // A COMMON block with other bounds is reported at its declaration, and a directive is compared with each twin.
+        // A COMMON block with other bounds is reported at its declaration, and a directive is compared with each
+        // namesake.
         let covers_all = self.array.is_in_common() || occurrence.text_kind == TextKind::Directive;
         if recorded.iter().any(|other| covers_all || evidence.layouts.get(other) == Some(&layout)) {
             return Verdict::Compared;

@@ -27,7 +27,7 @@ pub(super) struct Occurrence {
     pub name: PartName,
     pub referent: Referent,
     pub text_kind: TextKind,
-    /// The unit around the name, without the file of a twin. It is `None` if it is not known.
+    /// The unit around the name, without the file of a namesake. It is `None` if it is not known.
     pub unit: Option<UnitPath>,
     /// The location that a recorded use would have, such as `grid%t(i)` for `t`.
     pub provenance: Provenance,

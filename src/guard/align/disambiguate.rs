@@ -2,7 +2,7 @@
 //! `decode` and its own COMMON block `/data/`.
 //!
 //! Units with the same name in several files get the file in their path. A reference from another file resolves to
-//! the unit in the nearest file, and [`super::twins`] checks that guess. A COMMON block whose arrays had several
+//! the unit in the nearest file, and [`super::namesakes`] checks that guess. A COMMON block whose arrays had several
 //! different declarations is split into several blocks, named after their old declarations: `/data (4,n)/x`.
 
 use std::collections::BTreeSet;

@@ -10,9 +10,9 @@ use std::hash::Hash;
 use std::ops::Range;
 use std::sync::Arc;
 
-use camfort_project::workspace::digest;
 use camfort_diagnostics::edit::differences;
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::digest;
 use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffOp};
 

@@ -7,7 +7,7 @@ pub(crate) mod correspondence;
 pub(crate) mod dimensions;
 pub(crate) mod disambiguate;
 pub(crate) mod matching;
-pub(crate) mod twins;
+pub(crate) mod namesakes;
 pub(crate) mod types;
 
 use std::collections::hash_map::DefaultHasher;

@@ -17,10 +17,10 @@ use camfort_syntax::{ConstructKind, StatementId, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
 use super::out_of_date::UseOutcomes;
-use crate::snapshot::Head;
 use crate::record::branches::extend_with_new;
 use crate::record::heads::statement_head;
 use crate::record::units::FileRecorder;
+use crate::snapshot::Head;
 use camfort_stencil::attach::{
     AttachedSpecification, CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span,
 };

@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::causes::MAX_NAMED_PLACES;
 use crate::compare::ProgramComparison;
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
-use crate::layout::nests::StridedNest;
+use crate::layout::repair::nests::StridedNest;
 use crate::message::{Message, fortran, message, quoted};
 use crate::record::spelling::Speller;
 use crate::rules;

@@ -63,7 +63,7 @@ impl EquivalentProcedure<'_> {
 }
 
 /// Returns whether equal values settle a doubt. The runs may have invented the bounds and the shapes of an array, and
-/// have chosen one of several twins.
+/// have chosen one of several namesakes.
 fn concerns_values(doubt: Doubt) -> bool {
     matches!(doubt, Doubt::MovedUse | Doubt::Subscripts | Doubt::Elements | Doubt::Iterations | Doubt::Intrinsic)
 }

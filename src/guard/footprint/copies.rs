@@ -6,7 +6,7 @@ use camfort_stencil::formula::{Function, NodeId, Operation};
 use rustc_hash::FxHashSet;
 
 use super::pairing::{TargetFootprints, similarity};
-use crate::snapshot::footprints::{ElementRead, Footprint, Arithmetic, choices};
+use crate::snapshot::footprints::{Arithmetic, ElementRead, Footprint, choices};
 
 /// The old and the new version of an assignment.
 type FootprintPair = (Footprint, Footprint);

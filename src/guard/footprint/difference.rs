@@ -127,7 +127,8 @@ fn merging_key(old: &[Atom], new: &[Atom]) -> Vec<String> {
     let [old_leaves, new_leaves] = [old, new].map(|expressions| {
         BTreeSet::from_iter(expressions.iter().flat_map(Atom::descendants).filter(|part| part.parts().is_empty()))
     });
-    if let (Some(&lost), Some(&gained)) = (old_leaves.difference(&new_leaves).next(), new_leaves.difference(&old_leaves).next())
+    if let (Some(&lost), Some(&gained)) =
+        (old_leaves.difference(&new_leaves).next(), new_leaves.difference(&old_leaves).next())
         && gained.as_variable().is_some()
         && old.iter().map(|old| old.replaced(&|part| (part == lost).then(|| gained.clone()))).eq(new.iter().cloned())
     {
@@ -379,11 +380,8 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
     let difference = merging_key(&lost, &gained_elements);
 
     // An array that only lost offsets has no new read to point at.
-    let remaining_read = new
-        .reads
-        .iter()
-        .find(|(read, _)| dropped_arrays.contains(read.name.path()))
-        .map(|(_, provenance)| provenance);
+    let remaining_read =
+        new.reads.iter().find(|(read, _)| dropped_arrays.contains(read.name.path())).map(|(_, provenance)| provenance);
     let first_gained = gained.values().min_by_key(|provenance| provenance.location());
     let provenance = first_gained.or_else(|| first_new_term(old, new)).or(remaining_read).unwrap_or(&new.location);
     let change = FootprintChange::new(&READS_CHANGED, provenance, message, Message::join(clauses, "; "), difference);
@@ -431,7 +429,9 @@ fn read_keys(footprint: &Footprint) -> Vec<(u64, BTreeSet<ElementRead>)> {
 pub(super) fn compare_calls(old: &Footprint, new: &Footprint, bounds: &[String]) -> Option<FootprintChange> {
     let mut provenances = Vec::new();
     let mut clauses = Vec::new();
-    for (new_argument, provenance) in new.reads.iter().filter(|(argument, _)| bounds.iter().any(|bound| bound == argument.name.path())) {
+    for (new_argument, provenance) in
+        new.reads.iter().filter(|(argument, _)| bounds.iter().any(|bound| bound == argument.name.path()))
+    {
         let ElementRead { name, indices, .. } = new_argument;
         if let Some(old_argument) = old.reads.keys().find(|old| old.name == *name && old.indices != *indices) {
             clauses.push(message!(

@@ -15,7 +15,7 @@ use crate::message::{Message, message, quoted};
 use crate::rules::FORMULA_CHANGED;
 use crate::snapshot::Provenance;
 use crate::snapshot::affine::SymbolicSubscript;
-use crate::snapshot::footprints::{ElementRead, Footprint, Arithmetic, has_origin};
+use crate::snapshot::footprints::{Arithmetic, ElementRead, Footprint, has_origin};
 
 /// The maximum number of replacements of one name or number by another that are tried.
 const MAX_REPLACEMENTS: usize = 64;

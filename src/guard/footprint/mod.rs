@@ -37,8 +37,7 @@ use crate::layout::calls::ProceduresByName;
 use crate::rules::FORMULA_CHANGED;
 use crate::snapshot::UnitSnapshot;
 use crate::snapshot::affine::{
-    Atom, SymbolicSubscript, SymbolicSum, last_index, names_in_list, new_name, plus_scaled, renamed, NewNames,
-    shifted,
+    Atom, NewNames, SymbolicSubscript, SymbolicSum, last_index, names_in_list, new_name, plus_scaled, renamed, shifted,
 };
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, substituted_subscript,
@@ -291,8 +290,9 @@ impl UnitVersions<'_, '_> {
         };
         let is_reshaped = |name: &str| self.reshaped_arrays.contains(name);
         let mut footprints = version.footprints.clone();
-        footprints
-            .retain(|footprint| ![footprint.target.path()].into_iter().chain(names_in_list(&footprint.range)).any(is_reshaped));
+        footprints.retain(|footprint| {
+            ![footprint.target.path()].into_iter().chain(names_in_list(&footprint.range)).any(is_reshaped)
+        });
 
         for footprint in &mut footprints {
             footprint.reads.retain(|read, _| !read.names().any(is_reshaped));

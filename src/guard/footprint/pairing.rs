@@ -11,7 +11,7 @@ use rustc_hash::FxHashSet;
 
 use crate::align::matching::take_equal_pairs;
 use crate::snapshot::affine::SymbolicSubscript;
-use crate::snapshot::footprints::{ConfigurationId, Footprint, Arithmetic, FootprintKind, contiguous_union};
+use crate::snapshot::footprints::{Arithmetic, ConfigurationId, Footprint, FootprintKind, contiguous_union};
 
 /// The maximum number of changed footprints of one target that are all compared with each other.
 const MAX_CANDIDATES: usize = 64;

@@ -111,14 +111,17 @@ impl<'s> RecordedIntegers<'_, 's> {
     fn target(&self, side: Side, [unit, new_unit]: [&UnitSnapshot; 2], definition: &IntegerDefinition) -> Option<Node> {
         let renamings = &self.versions.renamings;
         Some(match &definition.target {
-            Target::Variable(variable) if side == Old => Node::Variable(renamings.current_name(&unit.qualified(variable))),
+            Target::Variable(variable) if side == Old => {
+                Node::Variable(renamings.current_name(&unit.qualified(variable)))
+            }
             Target::Variable(variable) => Node::Variable(unit.qualified(variable)),
             Target::CommonBlock(block, _) => Node::Common { block: block.clone(), is_integer: true },
             Target::Tested(name) if self.sizes.contains(&**name) => return None,
             Target::Tested(name) => Node::Tested(new_unit.path.entity(name)),
             Target::Argument(procedure, position, _) => {
                 let callee = (self.callee)(side, unit, procedure.borrowed());
-                let Some((mut callee, dummy)) = callee.and_then(|callee| Some((callee, callee.dummy_at(position)?))) else {
+                let Some((mut callee, dummy)) = callee.and_then(|callee| Some((callee, callee.dummy_at(position)?)))
+                else {
                     return Some(Node::UnknownInput);
                 };
                 if side == Old {
@@ -184,7 +187,11 @@ fn reaches(nodes: &InfluencedNodes, unit: &UnitSnapshot, name: PartName<&str>) -
 
 impl Influence {
     /// Returns the names in some designators of a unit, without the constants that have their old values.
-    fn varying_names<'a>(&self, unit: &UnitSnapshot, designators: impl IntoIterator<Item = &'a Atom>) -> Vec<PartName<&'a str>> {
+    fn varying_names<'a>(
+        &self,
+        unit: &UnitSnapshot,
+        designators: impl IntoIterator<Item = &'a Atom>,
+    ) -> Vec<PartName<&'a str>> {
         let is_varying = |designator: &&Atom| !self.integers.is_unchanged_constant(unit, designator.path());
         designators.into_iter().filter(is_varying).flat_map(parts).collect()
     }
@@ -195,11 +202,20 @@ impl Influence {
     }
 
     /// Returns a name in the designators of a bound whose definition was replaced.
-    pub(crate) fn redefined_name<'a>(&self, unit: &UnitSnapshot, designators: impl IntoIterator<Item = &'a Atom>) -> Option<&'a str> {
+    pub(crate) fn redefined_name<'a>(
+        &self,
+        unit: &UnitSnapshot,
+        designators: impl IntoIterator<Item = &'a Atom>,
+    ) -> Option<&'a str> {
         if self.redefined.is_empty() {
             return None;
         }
-        Some(self.varying_names(unit, designators).into_iter().find(|&name| reaches(&self.redefined, unit, name))?.text())
+        Some(
+            self.varying_names(unit, designators)
+                .into_iter()
+                .find(|&name| reaches(&self.redefined, unit, name))?
+                .text(),
+        )
     }
 
     /// Returns whether one of some designators in a unit may have another value.
@@ -207,8 +223,8 @@ impl Influence {
         self.changed_value(unit, &Vec::from_iter(designators), &[], &Default::default()).is_some()
     }
 
-    /// Describes a value among the designators in an index that may have changed. The variables in `counters` count only
-    /// if a test of them was edited and they have no `shifts`. The tests in a shifted loop are compared.
+    /// Describes a value among the designators in an index that may have changed. The variables in `counters` count
+    /// only if a test of them was edited and they have no `shifts`. The tests in a shifted loop are compared.
     pub(crate) fn changed_value(
         &self,
         unit: &UnitSnapshot,
@@ -222,9 +238,11 @@ impl Influence {
         }
 
         let is_counter = |name| counters.iter().any(|counter| name == PartName::Plain(&*counter.variable));
-        let is_tested = |name| unit.meanings(name).into_iter().any(|variable| self.edits.contains_key(&Node::Tested(variable)));
+        let is_tested =
+            |name| unit.meanings(name).into_iter().any(|variable| self.edits.contains_key(&Node::Tested(variable)));
         let edited = names.into_iter().find(|&name| {
-            reaches(&self.edits, unit, name) && !is_counter(name) || is_tested(name) && !shifts.contains_key(name.text())
+            reaches(&self.edits, unit, name) && !is_counter(name)
+                || is_tested(name) && !shifts.contains_key(name.text())
         });
         Some(quoted(edited?.text()))
     }

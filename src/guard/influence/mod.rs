@@ -1,14 +1,15 @@
 //! Finds the values and the statements that an edit by the author may influence. A subscript that looks stale may be
-//! right, because its index was adapted elsewhere: in an earlier statement, a named constant, an index array or a caller.
+//! right, because its index was adapted elsewhere: in an earlier statement, a named constant, an index array or a
+//! caller.
 //!
 //! Entry point: [`Influence::new`].
 //!
 //! The edited parts of both versions are followed through one dependence [`graph`]. The [`Question`] decides what the
 //! graph contains. A verdict on code that is being rewritten by hand needs only the definitions of [`integers`], which
 //! the snapshots have. A fix changes text, so it follows all values and conditions. For that, the recorded files are
-//! read again and divided into [`steps`]. A step counts as edited unless the other version has the same text in the same
-//! order and in the same constructs. The bounds of the changed arrays, and the subscripts that follow them, are never
-//! edits, so an earlier repair is not an edit either.
+//! read again and divided into [`steps`]. A step counts as edited unless the other version has the same text in the
+//! same order and in the same constructs. The bounds of the changed arrays, and the subscripts that follow them, are
+//! never edits, so an earlier repair is not an edit either.
 
 mod graph;
 mod integers;
@@ -73,7 +74,8 @@ impl Influence {
         let follows = |source: &Node, _: &Node| subject == Subject::Subscripts || !source.is_opaque_to_claims();
         // A caller or a COMMON block only passes a value on.
         let is_computed = |_: &Node, target: &Node| matches!(target, Node::Variable(_));
-        let redefined = dependents.reachable_from(replaced.into_iter().map(|node| (node, None)).collect(), &is_computed);
+        let redefined =
+            dependents.reachable_from(replaced.into_iter().map(|node| (node, None)).collect(), &is_computed);
         Influence { edits: dependents.reachable_from(edits, &follows), redefined, analysed, integers }
     }
 
@@ -106,23 +108,25 @@ fn graph_of_files(
     subject: Subject,
     layouts: &Layouts<'_>,
 ) -> DependenceGraph {
-        let mut graph = DependenceGraph::default();
-        let programs = [(&versions.old, &recordings.old_project), (&versions.new, &recordings.project)];
-        for (side, (program, project)) in Side::enumerate(programs) {
-            let files = Vec::from_iter(program.files.iter().filter(|file| recordings.contains(file)));
-            let file_graph = |file: &&SourceFile| {
-                let mut graph = DependenceGraph::default();
-                let view = recordings.new.counterpart(file, &project.read(&file.path).ok()?);
-                for (number, view) in view.all_builds().iter().enumerate() {
-                    steps::add_steps(view, side, digest(&(side, &file.name, number)), subject, layouts, &mut graph);
-                }
-                Some(graph)
-            };
-            for part in driver.map(&files, file_graph) {
-let Some(part) = part else { return DependenceGraph { edited: vec![Node::AnyText], ..DependenceGraph::default() } };
-                graph.merge(part);
+    let mut graph = DependenceGraph::default();
+    let programs = [(&versions.old, &recordings.old_project), (&versions.new, &recordings.project)];
+    for (side, (program, project)) in Side::enumerate(programs) {
+        let files = Vec::from_iter(program.files.iter().filter(|file| recordings.contains(file)));
+        let file_graph = |file: &&SourceFile| {
+            let mut graph = DependenceGraph::default();
+            let view = recordings.new.counterpart(file, &project.read(&file.path).ok()?);
+            for (number, view) in view.all_builds().iter().enumerate() {
+                steps::add_steps(view, side, digest(&(side, &file.name, number)), subject, layouts, &mut graph);
             }
+            Some(graph)
+        };
+        for part in driver.map(&files, file_graph) {
+            let Some(part) = part else {
+                return DependenceGraph { edited: vec![Node::AnyText], ..DependenceGraph::default() };
+            };
+            graph.merge(part);
         }
+    }
 
     // Declared bounds follow the layout, whatever the values of their names.
     let declarations = recordings.new.snapshot.units.iter().flat_map(|unit| &unit.arrays);

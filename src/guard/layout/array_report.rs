@@ -5,7 +5,7 @@ use camfort_semantics::code::Code;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use rustc_hash::FxHashMap;
 
-use super::replacement::{Obstacle, UseEdit, UseRepair};
+use super::repair::{Obstacle, UseEdit, UseRepair};
 use crate::align::dimensions::LayoutChange;
 use crate::message::Message;
 use crate::snapshot::affine::SymbolicSubscript;
@@ -68,7 +68,7 @@ pub(crate) enum Doubt {
     /// The place may concern the array, but holds no use that can be compared.
     Mention,
     /// Several modules, types or procedures have one name, and the use may concern any of them.
-    Twin,
+    Namesake,
 }
 
 impl Doubt {
@@ -83,7 +83,7 @@ impl Doubt {
             Doubt::Strides => "the elements may have to stay next to each other in memory",
             Doubt::Callee => "the callee may depend on the order of the elements in memory",
             Doubt::Mention => "this is not a use whose subscripts can be rewritten",
-            Doubt::Twin => "the name may denote another array",
+            Doubt::Namesake => "the name may denote another array",
         }
     }
 }

@@ -10,7 +10,7 @@ use super::array_report::{Cause, ComparedUse, UseClass};
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::nearest_file;
-use crate::align::twins::TwinIndex;
+use crate::align::namesakes::NamesakeIndex;
 use crate::message::{message, quoted};
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArgumentPosition, ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, subscripted};
@@ -142,15 +142,15 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     pub(crate) fn stale_interfaces(
         &self,
         body: &'s UnitSnapshot,
-        twins: &mut TwinIndex<'s>,
+        namesakes: &mut NamesakeIndex<'s>,
     ) -> Vec<(&'s EntityId, ComparedUse)> {
         if body.kind != UnitKind::InterfaceBody || body.arrays.is_empty() {
             return Vec::new();
         }
 
-        let Some(namesakes) = self.definitions.get(&body.public_path) else { return Vec::new() };
+        let Some(procedures) = self.definitions.get(&body.public_path) else { return Vec::new() };
         let mut reports = Vec::new();
-        for procedure in twins.built_with(namesakes, &body.file) {
+        for procedure in namesakes.built_with(procedures, &body.file) {
             for (name, declaration) in interface_arrays(procedure, body) {
                 let report = self.stale_interface_array((body, declaration), procedure, name);
                 reports.extend(report.map(|report| (&declaration.array, report)));
@@ -240,15 +240,19 @@ pub(super) fn dummy_declaration<'s>(
     dummy_at(callee_of(procedures, caller, array_use)?, position)
 }
 
-/// Returns the dummy arrays that a use is passed to if the program is built with a twin of its callee.
-pub(super) fn twin_dummies<'s>(
-    twins: &mut TwinIndex<'s>,
+/// Returns the dummy arrays that a use is passed to if the program is built with a namesake of its callee.
+pub(super) fn namesake_dummies<'s>(
+    namesakes: &mut NamesakeIndex<'s>,
     caller: &UnitSnapshot,
     array_use: &ArrayUse,
     callee: &UnitSnapshot,
 ) -> Vec<Dummy<'s>> {
     let UseKind::Argument(_, Some(position)) = &array_use.role else { return Vec::new() };
-    twins.alternatives(callee, &caller.file).into_iter().filter_map(|twin| dummy_at(twin, position)).collect()
+    namesakes
+        .alternatives(callee, &caller.file)
+        .into_iter()
+        .filter_map(|namesake| dummy_at(namesake, position))
+        .collect()
 }
 
 /// Returns the procedure that a use is passed to, or else an interface body for it.

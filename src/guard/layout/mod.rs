@@ -3,46 +3,25 @@
 //! Entry points: [`ChangedArrays::new`], and then [`statement::ComparedStatement`] for each statement with such a use.
 //! The result is one [`array_report::ArrayReport`] for each array.
 //!
-//! 1. [`callee_allocations`] and [`halo_widths`] prepare the bounds, and [`changes`] deduces the layout of each array.
-//! 2. A use is up to date only if four checks show it: the values of its subscripts follow the layout
-//!    ([`subscripts`]), no other edit may have changed these values ([`crate::influence`]), its consumer accepts its new
-//!    shape ([`shape`]), and the arrays that it meets still have that shape ([`agreement`]). [`loops`], [`sections`]
-//!    and [`new_dimensions`] cover the edits of loops that go with a new layout. [`contiguity`] checks the sections
-//!    that are now strided.
-//! 3. [`scalars`] checks the scalars that became arrays, [`removed_uses`] the new uses, and [`directives`] the
-//!    subscripts in directives. [`mentions`], [`storage`], [`namesakes`] and [`removed_dimensions`] report the places
-//!    that cannot be compared.
-//! 4. [`headers`] finds the loop headers that explain several faults, and [`nests`] the loops that a swap has made
-//!    strided. A fault gets a [`replacement`] if one is known to remove it.
+//! Each module answers one question:
+//!
+//! - [`changes`]: which arrays have another layout, and which others must follow them?
+//! - [`calls`]: which dummy array gets an actual argument?
+//! - [`subscripts`]: do the subscripts of a use, and the loops around it, follow the layout?
+//! - [`shapes`]: do the consumer of a use and the arrays that it meets accept its new shape?
+//! - [`storage`]: may something reach the array's memory other than through a use that can be compared?
+//! - [`repair`]: which edit removes a fault?
+//! - [`statement`]: what is the class of each use in one statement? It asks the questions above. A use is up to date
+//!   only if all answers show it, and no other edit [influences](crate::influence) its subscripts.
 
-pub(crate) mod agreement;
 pub(crate) mod array_report;
-mod assumed_shapes;
-pub(crate) mod callee_allocations;
-mod callers;
 pub(crate) mod calls;
-mod changes;
-mod constants;
-pub(crate) mod contiguity;
-mod directives;
-pub(crate) mod elements;
-pub(crate) mod halo_widths;
-pub(crate) mod headers;
-pub(crate) mod loops;
-pub(crate) mod mentions;
-pub(crate) mod namesakes;
-pub(crate) mod nests;
-pub(crate) mod new_dimensions;
-mod ranges;
-pub(crate) mod removed_dimensions;
-pub(crate) mod removed_uses;
-pub(crate) mod replacement;
-pub(crate) mod scalars;
-mod sections;
-mod shape;
+pub(crate) mod changes;
+pub(crate) mod repair;
+pub(crate) mod shapes;
 pub(crate) mod statement;
 pub(crate) mod storage;
-mod subscripts;
+pub(crate) mod subscripts;
 
 pub(crate) use self::changes::{ChangedArrays, KeptArrays};
 use camfort_semantics::identity::EntityId;

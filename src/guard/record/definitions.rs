@@ -2,8 +2,8 @@
 
 use std::cell::OnceCell;
 
-use camfort_semantics::identity::EntityId;
 use camfort_semantics::flow::assignment_of;
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::{PartClass, SymbolKind, SymbolType, TypeCategory};
 use camfort_source::Span;
 use camfort_syntax::forms::{as_reference, designator_form};
@@ -54,7 +54,8 @@ pub(super) fn integer_definitions(
         }
         StatementKind::Associate(associations) => {
             for Association { name, selector, .. } in associations {
-                let target = file.tree.unit_of[id].map(|unit| Target::Variable(recorder.entity(IntegerOwner::Unit(unit), name.name)));
+                let target = file.tree.unit_of[id]
+                    .map(|unit| Target::Variable(recorder.entity(IntegerOwner::Unit(unit), name.name)));
                 let text = file.context(id).resolve(selector).to_string();
                 recorder.add(target, &text, recorder.operands(designators_in_sum(&sum_of(selector, file.context(id)))));
             }
@@ -62,7 +63,11 @@ pub(super) fn integer_definitions(
         StatementKind::Use { items, .. } => {
             for (local, remote) in items.iter().filter_map(UseItem::renaming) {
                 let original = recorder.entity(IntegerOwner::Unknown, remote.name);
-                recorder.add(recorder.variable(local.name).map(Target::Variable), file.text(remote.name), vec![original]);
+                recorder.add(
+                    recorder.variable(local.name).map(Target::Variable),
+                    file.text(remote.name),
+                    vec![original],
+                );
             }
         }
         StatementKind::Common(groups) => groups.iter().for_each(|group| recorder.share_storage(group)),
@@ -217,7 +222,8 @@ impl DefinitionRecorder<'_, '_> {
         walk_references(&file.tree.names, &file.tree.statements[self.id].kind, &mut |reference, _| {
             let span = reference.span();
             if !self.masked_spans.iter().any(|mask| mask.encloses(span)) {
-                let components = reference.parts[1..].iter().map(|part| self.entity(IntegerOwner::AnyType, part.name.name));
+                let components =
+                    reference.parts[1..].iter().map(|part| self.entity(IntegerOwner::AnyType, part.name.name));
                 let operands = [self.operand(reference.parts[0].name.name)].into_iter().chain(components);
                 references.extend(operands.map(|operand| (span.start, operand)));
             }
@@ -339,7 +345,8 @@ impl DefinitionRecorder<'_, '_> {
         let FileRecorder { tree, resolved, .. } = *self.file;
         let Some(symbol) = self.file.symbol(self.id, name) else { return self.entity(IntegerOwner::Unknown, name) };
         let unit = resolved.unit_of_scope(symbol.scope);
-        let is_variable = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_) | SymbolKind::AssociateName { .. });
+        let is_variable =
+            matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_) | SymbolKind::AssociateName { .. });
         let is_global = symbol.use_associated || symbol.in_common || symbol.is_doubtful;
         match unit {
             Some(unit) if symbol.is_result => self.entity(IntegerOwner::Unknown, tree.unit_name(unit).unwrap_or(name)),

@@ -28,7 +28,9 @@ pub(crate) fn statement_head(kind: &StatementKind, file: &FileRecorder<'_>) -> H
     let (keywords, subject) = match kind {
         StatementKind::If { action, .. } => return Head { control: "if", ..statement_head(&action.kind, file) },
         StatementKind::Where { action, .. } => return Head { control: "where", ..statement_head(&action.kind, file) },
-        StatementKind::Forall { action, .. } => return Head { control: "forall", ..statement_head(&action.kind, file) },
+        StatementKind::Forall { action, .. } => {
+            return Head { control: "forall", ..statement_head(&action.kind, file) };
+        }
         StatementKind::Assignment { target, .. } => ("=", Some(target)),
         StatementKind::PointerAssignment { target, .. } => ("=>", Some(target)),
         StatementKind::Call { procedure, .. } => ("call", Some(procedure)),

@@ -181,7 +181,8 @@ impl<'t> FileRecorder<'t> {
     /// Returns a variable with some components. Equal designators share their memory.
     pub(crate) fn designator(&self, variable: Name, components: impl IntoIterator<Item = Name>) -> Atom {
         let mut designators = self.designators.borrow_mut();
-        let variable = designators.entry((None, variable)).or_insert_with(|| Atom::variable(self.text(variable))).clone();
+        let variable =
+            designators.entry((None, variable)).or_insert_with(|| Atom::variable(self.text(variable))).clone();
         components.into_iter().fold(variable, |parent, name| {
             let entry = designators.entry((Some(parent.clone()), name));
             entry.or_insert_with(|| parent.with_component(self.text(name))).clone()
@@ -393,7 +394,8 @@ impl<'t> FileRecorder<'t> {
         let arrays = self.declarations(id);
         let in_bounds = arrays.iter().flat_map(|array| designators_in_list(&array.bounds));
         in_bounds.chain(size_names(&uses, &definitions)).for_each(|name| self.record_size(id, name, unit));
-        let variables = definitions.iter().filter_map(IntegerDefinition::variable).filter(|variable| !variable.is_component());
+        let variables =
+            definitions.iter().filter_map(IntegerDefinition::variable).filter(|variable| !variable.is_component());
         unit.constants.extend(variables.filter_map(|variable| self.integer_constant(id, variable.name())));
         unit.arrays.extend(arrays);
         unit.definitions.extend(definitions);
@@ -461,7 +463,8 @@ fn contiguous_names(tree: &Tree, resolved: &Resolved) -> FxHashSet<(ScopeId, Nam
 fn size_names<'s>(uses: &'s [ArrayUse], definitions: &'s [IntegerDefinition]) -> impl Iterator<Item = &'s Atom> {
     let sections = uses.iter().filter(|array_use| array_use.spanned_dimensions != 0);
     let in_sections = sections.filter_map(|section| section.subscripts.as_deref()).flat_map(designators_in_list);
-    in_sections.chain(definitions.iter().filter_map(|definition| definition.value.as_deref()).flat_map(designators_in_sum))
+    in_sections
+        .chain(definitions.iter().filter_map(|definition| definition.value.as_deref()).flat_map(designators_in_sum))
 }
 
 /// Returns the bounds of a dimension as `lower:upper`, if both are constant.

@@ -118,13 +118,14 @@ impl FileRecorder<'_> {
             _ => {
                 let statement = self.tree.statements[id].span;
                 let file = texts.text_at(statement.start);
-                let lines = file.line_at(statement.start)..=file.line_at(statement.end.saturating_sub(1));
+                let lines = file.line_at(statement.start - file.base)
+                    ..=file.line_at(statement.end.saturating_sub(file.base + 1));
                 lines.map(|line| without_blanks(file.line(line))).collect()
             }
         };
 
         let file = texts.text_at(span.start);
-        let line = text_hash(file.line(file.line_at(span.start)));
+        let line = text_hash(file.line(file.line_at(span.start - file.base)));
         let constants = names_in_list(bounds).filter_map(|name| self.integer_constant(id, name)).collect();
         let entity = |name| {
             let symbol = self.resolved.symbol_at(id, self.tree.names.get(name)?)?;
@@ -153,6 +154,8 @@ impl FileRecorder<'_> {
     pub(super) fn branch_at(&self, offset: u32) -> u64 {
         let texts = &self.tree.source.texts;
         let file = texts.text_at(offset);
-        self.branches[texts.index_at(offset)].get_or_init(|| Branches::new(file)).branch_at(file.line_at(offset))
+        self.branches[texts.index_at(offset)]
+            .get_or_init(|| Branches::new(file))
+            .branch_at(file.line_at(offset - file.base))
     }
 }

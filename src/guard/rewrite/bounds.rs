@@ -13,7 +13,7 @@ use camfort_syntax::{StatementId, UnitId, UnitKind};
 
 use super::FileWriter;
 use super::uses::EditedUse;
-use crate::layout::replacement::BoundsOrigin;
+use crate::layout::repair::BoundsOrigin;
 use crate::snapshot::affine::{Atom, SymbolicSum, names_in_sum};
 
 impl FileWriter<'_> {

@@ -10,7 +10,7 @@ use camfort_syntax::{Name, StatementId, StatementKind, UnitId};
 use super::FileWriter;
 use super::text::EditedText;
 use super::uses::EditedUse;
-use crate::layout::replacement::{LoopedDimension, Obstacle};
+use crate::layout::repair::{LoopedDimension, Obstacle};
 
 /// The usual variable for each dimension.
 pub(super) const USUAL_NAMES: [&str; 7] = ["i", "j", "k", "l", "m", "n", "p"];

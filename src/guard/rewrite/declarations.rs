@@ -6,8 +6,8 @@ use camfort_syntax::{ArraySpec, Entity, StatementId, StatementKind};
 use super::lists::{Item, List, item_spans};
 use super::text::EditedText;
 use super::{CONTAINS_MACRO, Change, Draft, FileWriter};
-use crate::layout::replacement::{Obstacle, UseEdit};
-use crate::snapshot::affine::{SymbolicSum, Atom, SymbolicSubscript, designators_in_list, sum_of};
+use crate::layout::repair::{Obstacle, UseEdit};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, designators_in_list, sum_of};
 
 /// An array in a DIMENSION attribute, with the text of its new bounds if it has any.
 type SharingArray<'t> = (&'t Entity, Option<String>);
@@ -63,7 +63,8 @@ impl FileWriter<'_> {
 
     /// Checks that a declaration can use the names that an edit adds to its bounds, such as the width of a halo.
     fn check_new_names(&self, id: StatementId, shape: &ArraySpec, edit: &UseEdit) -> Result<(), Obstacle> {
-        let evaluate = |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, self.recorder.context(id)));
+        let evaluate =
+            |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, self.recorder.context(id)));
         let bounds = Vec::from_iter(shape.dimensions.iter().map(evaluate));
         let old_names = Vec::from_iter(designators_in_list(&bounds).filter_map(Atom::leading_name));
         for name in edit.replacement.names().filter(|name| !old_names.contains(name)) {

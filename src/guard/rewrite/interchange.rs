@@ -1,4 +1,5 @@
-//! Interchanges the loops of a [strided nest](crate::layout::nests), so that the innermost one runs along memory.
+//! Interchanges the loops of a [strided nest](crate::layout::repair::nests), so that the innermost one runs along
+//! memory.
 //!
 //! The loops must be perfectly nested and rectangular, have no directive, and their iterations must be independent.
 //! Any order of the iterations then gives the same results, bit for bit.
@@ -15,7 +16,7 @@ use rustc_hash::FxHashSet;
 
 use super::text::EditedText;
 use super::{Change, Draft, FileWriter};
-use crate::layout::nests::StridedNest;
+use crate::layout::repair::nests::StridedNest;
 
 /// A loop of a nest.
 #[derive(Clone, Copy)]

@@ -6,7 +6,7 @@ use camfort_syntax::{Argument, ArgumentList, DimensionSpec, Expression};
 use super::CONTAINS_MACRO;
 use super::sums::with_addition;
 use super::text::EditedText;
-use crate::layout::replacement::{NewSubscript, Obstacle};
+use crate::layout::repair::{NewSubscript, Obstacle};
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
 
 /// A function that returns the text of a sum.

@@ -1,4 +1,4 @@
-//! Turns the [replacements](crate::layout::replacement) of uses and declarations into text.
+//! Turns the [replacements](crate::layout::repair) of uses and declarations into text.
 //!
 //! Entry point: [`Rewriter::write`]; result: [`Rewriting`].
 //!
@@ -24,7 +24,7 @@ use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::edit::LineRules;
 use camfort_diagnostics::{Location, Suggestion};
-use camfort_project::program::definitions::{Definitions, Formulas};
+use camfort_project::program::definitions::{Definitions, ExpressionClass};
 use camfort_project::workspace::{Driver, FileView, Project};
 use camfort_semantics::values::accesses::{FileAccesses, Liveness, OuterConstants};
 use camfort_source::Span;
@@ -36,8 +36,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use self::counters::NewCounters;
 use self::text::EditedText;
 use crate::layout::array_report::ComparedUse;
-use crate::layout::nests::StridedNest;
-use crate::layout::replacement::{Obstacle, SHARED_TEXT, UseEdit};
+use crate::layout::repair::nests::StridedNest;
+use crate::layout::repair::{Obstacle, SHARED_TEXT, UseEdit};
 use crate::record::spelling::Speller;
 use crate::record::units::FileRecorder;
 
@@ -128,7 +128,7 @@ struct FileEdits<'e> {
 
 impl<'r> Rewriter<'r> {
     pub(crate) fn new(driver: &'r Driver, project: &'r Project, speller: Speller<'r>) -> Self {
-        Rewriter { driver, project, speller, definitions: Definitions::new(Formulas::Closed) }
+        Rewriter { driver, project, speller, definitions: Definitions::new(ExpressionClass::Closed) }
     }
 
     /// Writes the repairs of some reports, and interchanges the loops of those `nests` that allow it.

@@ -5,7 +5,7 @@ use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, UnaryOperator};
 
 use super::lists::SumPrinter;
 use super::text::EditedText;
-use crate::layout::replacement::Obstacle;
+use crate::layout::repair::Obstacle;
 use crate::snapshot::affine::{SymbolicSum, is_zero, minus, plus_scaled, written};
 
 /// A term of a sum as it is written.

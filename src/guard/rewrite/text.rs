@@ -9,7 +9,7 @@ use camfort_source::{Prescanned, SourceForm, SourceText, Span, is_name_byte};
 use camfort_syntax::StatementId;
 
 use super::CONTAINS_MACRO;
-use crate::layout::replacement::Obstacle;
+use crate::layout::repair::Obstacle;
 
 /// One text of a translation unit, in which some spans have a new text. All offsets are those of the original.
 pub(super) struct EditedText<'t> {

@@ -14,7 +14,7 @@ use camfort_syntax::{Expression, Part, Reference, StatementId, StatementKind};
 use super::lists::{Item, List};
 use super::text::EditedText;
 use super::{CONTAINS_MACRO, Change, Draft, FileWriter};
-use crate::layout::replacement::{Conversion, LoopedDimension, Obstacle, UseEdit};
+use crate::layout::repair::{Conversion, LoopedDimension, Obstacle, UseEdit};
 use crate::record::collect::listed_values;
 use crate::record::directives::clause_references;
 use crate::snapshot::affine::{Atom, SymbolicSum, is_inquiry, map_atoms, variables_in_sum, written};

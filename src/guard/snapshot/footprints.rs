@@ -14,8 +14,8 @@ use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::affine::{
-    Atom, SymbolicSubscript, SymbolicSum, map_atoms, minus, names_in_list, plus_scaled,
-    renamed, NewNames, written_operand,
+    Atom, NewNames, SymbolicSubscript, SymbolicSum, map_atoms, minus, names_in_list, plus_scaled, renamed,
+    written_operand,
 };
 use super::{ArgumentPosition, Head, Provenance};
 use crate::message::{Message, message, quoted};
@@ -101,7 +101,8 @@ impl FootprintKind {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Footprint {
     pub kind: FootprintKind,
-    /// The variable or procedure, without subscripts: `grid%t`. For operands, it is a verbatim phrase such as `condition`.
+    /// The variable or procedure, without subscripts: `grid%t`. For operands, it is a verbatim phrase such as
+    /// `condition`.
     pub target: Atom,
     /// The procedure, if the operands are those of a CALL.
     pub callee: Option<String>,

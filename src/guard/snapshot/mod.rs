@@ -65,7 +65,7 @@ pub(crate) struct UnitSnapshot {
     pub kind: UnitKind,
     /// The path of the file, relative to the root of the comparison and with slashes.
     pub file: String,
-    /// The path by which callers know a procedure. Its interface bodies and its twins have the same one.
+    /// The path by which callers know a procedure. Its interface bodies and its namesakes have the same one.
     pub public_path: UnitPath,
     /// The dummy arguments in order.
     pub dummies: Vec<String>,

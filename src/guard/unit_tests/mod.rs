@@ -472,7 +472,8 @@ fn uses_that_no_changed_file_names_are_dropped() {
                 subroutine quiet\n real :: a(9)\n do i = 1, 9\n  a(i) = 0\n end do\nend\n";
     let mut units = snapshot(&[("a.f90", text)]).units;
     retain_affected_uses(&mut units, &changed_words);
-    let heads = |unit: usize| units[unit].statements.iter().map(|statement| statement.head.keywords).collect::<Vec<_>>();
+    let heads =
+        |unit: usize| units[unit].statements.iter().map(|statement| statement.head.keywords).collect::<Vec<_>>();
     let unit = |name: &str| units.iter().position(|unit| unit.path.name() == name).expect("recorded");
     assert_eq!(heads(unit("s")), ["do", "=", "call"]);
     assert!(heads(unit("quiet")).is_empty());

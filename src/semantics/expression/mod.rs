@@ -329,9 +329,12 @@ impl ResolvedExpression {
     /// Returns the form of the operand with which the expression starts.
     pub fn leading_form(&self) -> &Form {
         match self.form() {
-            Form::Component { .. } | Form::Reference | Form::Image | Form::Operation(_) | Form::Section | Form::Keyword => {
-                self.parts()[0].leading_form()
-            }
+            Form::Component { .. }
+            | Form::Reference
+            | Form::Image
+            | Form::Operation(_)
+            | Form::Section
+            | Form::Keyword => self.parts()[0].leading_form(),
             form => form,
         }
     }

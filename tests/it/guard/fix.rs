@@ -589,14 +589,14 @@ fn nothing_is_edited_if_a_kept_name_is_misspelt() {
     assert!(outcome.status == 2 && outcome.output.is_empty() && outcome.notes.contains("'bufer'"), "{}", outcome.notes);
 }
 
-/// Swaps an array that is passed to one of two twins, given the bounds in the second.
-fn swap_with_twins(bounds: &str) -> (Refactoring, Ran) {
-    let twin = |bounds| format!("subroutine wrap(n, m, x)\nreal :: x({bounds})\nx(1,2) = 0\nend\n");
+/// Swaps an array that is passed to one of two namesakes, given the bounds in the second.
+fn swap_with_namesakes(bounds: &str) -> (Refactoring, Ran) {
+    let namesake = |bounds| format!("subroutine wrap(n, m, x)\nreal :: x({bounds})\nx(1,2) = 0\nend\n");
     let main = |bounds| format!("parameter (n = 4, m = 3)\nreal :: t({bounds})\ncall wrap(n, m, t)\nend\n");
     let refactoring = Refactoring::of(&[
         ("main.f90", &main("n,m"), &main("m,n")),
-        ("parallel.f90", &twin("n,m"), &twin("n,m")),
-        ("serial.f90", &twin(bounds), &twin(bounds)),
+        ("parallel.f90", &namesake("n,m"), &namesake("n,m")),
+        ("serial.f90", &namesake(bounds), &namesake(bounds)),
     ]);
     refactoring.guard(&["--fix", "--fix-code"]);
     let verdict = refactoring.guard(&[]);
@@ -604,8 +604,8 @@ fn swap_with_twins(bounds: &str) -> (Refactoring, Ran) {
 }
 
 #[test]
-fn all_twins_of_a_callee_follow_a_swap() {
-    let (refactoring, verdict) = swap_with_twins("n,m");
+fn all_namesakes_of_a_callee_follow_a_swap() {
+    let (refactoring, verdict) = swap_with_namesakes("n,m");
     assert_eq!(verdict.status, 0, "{}", verdict.output);
     for file in ["now/parallel.f90", "now/serial.f90"] {
         assert!(refactoring.0.text(file).contains("x(m,n)\nx(2,1) = 0"), "{file}");
@@ -613,8 +613,8 @@ fn all_twins_of_a_callee_follow_a_swap() {
 }
 
 #[test]
-fn a_twin_with_other_bounds_needs_a_review_after_a_swap() {
+fn a_namesake_with_other_bounds_needs_a_review_after_a_swap() {
     for bounds in ["n,m-1", "m,n", "2,6"] {
-        assert_eq!(swap_with_twins(bounds).1.status, 3, "{bounds}");
+        assert_eq!(swap_with_namesakes(bounds).1.status, 3, "{bounds}");
     }
 }

@@ -180,7 +180,7 @@ fn a_constant_or_a_function_of_another_file_is_compared_where_it_is_used() {
 }
 
 #[test]
-fn an_accepted_edit_does_not_cover_its_twin_in_another_branch() {
+fn an_accepted_edit_does_not_cover_its_copy_in_another_branch() {
     let old = kernel("#ifdef WET\nwest = p(i-1)\n#else\nwest = p(i-1)\n#endif\nu(i) = p(i) - west");
     let folder = versions(&old, &old.replacen("i-1", "i+1", 1));
     assert_eq!(guard(&folder, &["--same-results", "--write-baseline"]).status, 0);

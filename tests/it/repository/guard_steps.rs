@@ -4,18 +4,19 @@
 use std::path::Path;
 
 /// The folders and top-level files of `src/guard`, in the order that its `lib.rs` documents.
-const STEPS: [&str; 18] = [
+const STEPS: [&str; 19] = [
     "rules",
     "base",
     "message",
     "snapshot",
     "record",
     "align",
+    "influence",
     "layout",
     "footprint",
     "compare",
     "account",
-    "influence",
+    "other_edits",
     "comments",
     "rewrite",
     "findings",

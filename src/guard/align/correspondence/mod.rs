@@ -27,8 +27,8 @@ use self::declarations::Declarations;
 pub use self::report::PairRecord;
 pub use self::units::{UnitPair, Unpaired};
 use super::types::MovedTypes;
-use crate::snapshot::outline::expression_of;
 use crate::snapshot::affine::NewNames;
+use crate::snapshot::outline::expression_of;
 use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline, path_of};
 use crate::snapshot::{Snapshot, UnitSnapshot};
 

@@ -32,8 +32,9 @@ pub struct UnitPair {
 
 impl UnitPair {
     pub(super) fn new(units @ [old, new]: [&UnitOutline; 2], new_names: NewNames) -> Self {
-        let position =
-            |name: &String| new.dummies.iter().position(|dummy| dummy == new_names.get(name).map_or(&**name, Atom::path));
+        let position = |name: &String| {
+            new.dummies.iter().position(|dummy| dummy == new_names.get(name).map_or(&**name, Atom::path))
+        };
         UnitPair {
             paths: units.map(|unit| unit.path.clone()),
             files: units.map(|unit| unit.file.clone()),

@@ -2,19 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_semantics::expression::Form;
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::expression::Form;
 use camfort_semantics::identity::{EntityId, Owner};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::constants::Constants;
 use super::written::SourceVersions;
-use crate::snapshot::IntegerDefinition;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
-use crate::layout::constants::Constants;
-use crate::layout::replacement::{BoundsOrigin, UseEdit};
+use crate::layout::repair::{BoundsOrigin, UseEdit};
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
+use crate::snapshot::IntegerDefinition;
 use crate::snapshot::affine::{
     Atom, SymbolicSubscript, SymbolicSum, is_zero, minus, names_in_list, names_in_sum, replace_references,
 };
@@ -122,7 +122,8 @@ impl<'s> DeclarationPair<'s> {
         let scopes = self.new.units.iter().copied().chain(program.modules());
         let mut lost_names = names_in_list(old).filter(|&name| names_in_list(new).all(|other| other != name));
         lost_names.any(|name| {
-            let mut variables = program.units.iter().flat_map(|unit| &unit.definitions).filter_map(IntegerDefinition::variable);
+            let mut variables =
+                program.units.iter().flat_map(|unit| &unit.definitions).filter_map(IntegerDefinition::variable);
             let is_visible = |variable: &EntityId| match variable.unit() {
                 Some(owner) => self.new.units.iter().any(|unit| owner.encloses(&unit.path.with_file(None))),
                 None => !variable.is_component(),
@@ -332,7 +333,8 @@ impl<'a> BoundNames<'a> {
             let is_replaced = old_names.contains(old) && !new_names.contains(old);
             old == new || is_replaced && new_names.contains(new) && !old_names.contains(new)
         };
-        let [old, new] = bounds.map(|bounds| Atom::new(Form::Parentheses, bounds.iter().map(SymbolicSubscript::written).collect()));
+        let [old, new] =
+            bounds.map(|bounds| Atom::new(Form::Parentheses, bounds.iter().map(SymbolicSubscript::written).collect()));
         differ_in_names([&old, &new], &is_renamed)
     }
 }
@@ -343,7 +345,8 @@ fn differ_in_names([old, new]: [&Atom; 2], is_renamed: &dyn Fn(&str, &str) -> bo
         return is_renamed(old, new);
     }
     let is_component = |expression: &Atom| matches!(expression.form(), Form::Component { .. });
-    let has_same_form = old.form() == new.form() || is_component(old) && is_component(new) && is_renamed(old.path(), new.path());
+    let has_same_form =
+        old.form() == new.form() || is_component(old) && is_component(new) && is_renamed(old.path(), new.path());
     has_same_form
         && old.parts().len() == new.parts().len()
         && old.parts().iter().zip(new.parts()).all(|parts| differ_in_names(parts.into(), is_renamed))

@@ -1,20 +1,20 @@
 //! Deduces the change of each array's layout.
 //!
 //! The evidence is weighed in this order: the array's bounds ([`declarations`], [`written`]), its subscripts
-//! ([`votes`]), and the arrays that it meets ([`links`], [`groups`]) or that its bounds name ([`inquiries`]). An array
-//! that must follow another with new bounds is one of the [`followers`]. If the subscripts contradict the bounds, the
-//! declaration may be the [`forgotten`] edit. A repair lets the followers pass their layouts on, in a [`plan`].
+//! ([`votes`]), and the arrays that it meets ([`groups`]). If the subscripts contradict the bounds, the declaration may
+//! be the [`forgotten`] edit.
+//!
+//! [`callee_allocations`], [`constants`] and [`halo_widths`] supply what the text of the bounds does not show.
+//! [`elements`] states the result element by element.
 
+pub(crate) mod callee_allocations;
+mod constants;
 mod declarations;
-mod followers;
+pub(crate) mod elements;
 mod forgotten;
 mod groups;
-mod inquiries;
-mod links;
-mod plan;
-mod sequences;
+pub(crate) mod halo_widths;
 mod votes;
-mod wanted;
 mod written;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,20 +23,20 @@ use camfort_project::workspace::Side::{New, Old};
 use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use self::constants::Constants;
 use self::declarations::{BoundNames, DeclarationPair, add_declarations};
-use self::followers::{Follower, Lead};
 use self::forgotten::LayoutOfUses;
 pub(super) use self::groups::Helper;
-use self::links::Links;
+use self::groups::followers::{Follower, Lead};
+use self::groups::links::Links;
 use self::votes::{count_votes, withdraw_lone_swaps};
 use self::written::SourceVersions;
 use super::BoundsPair;
 use super::array_report::ArrayReport;
-use super::constants::Constants;
-use super::replacement::BoundsOrigin;
-use crate::snapshot::affine::designators_in_list;
+use super::repair::BoundsOrigin;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, MatchedUse, Renamings};
+use crate::snapshot::affine::designators_in_list;
 use crate::snapshot::affine::{Atom, is_zero, names_in_list};
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
 

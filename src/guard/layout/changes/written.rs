@@ -1,7 +1,7 @@
 //! Decides whether bounds that differ after preprocessing were edited, or were only read in other configurations.
 
-use camfort_source::words;
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_source::words;
 use rustc_hash::FxHashSet;
 
 use crate::snapshot::written::{UnexpandedSource, WrittenBounds};

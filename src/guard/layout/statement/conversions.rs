@@ -8,8 +8,8 @@ use camfort_syntax::intrinsics;
 
 use super::{ComparedStatement, UseContext};
 use crate::layout::array_report::UseClass;
-use crate::layout::replacement::{Conversion, LoopedDimension, Obstacle, Replacement};
-use crate::layout::shape::ShapeChange;
+use crate::layout::repair::{Conversion, LoopedDimension, Obstacle, Replacement};
+use crate::layout::shapes::ShapeChange;
 use crate::snapshot::{ArrayUse, StorageUse, UseKind};
 
 /// A replacement for each use of a statement. The error is `None` if no conversion suits the fault.

@@ -67,7 +67,9 @@ impl ComparedStatement<'_, '_> {
 
         let mut names = Vec::from_iter(index.designators());
         for around @ LoopBounds { variable, bounds } in context.new_loops.iter().rev() {
-            if names.iter().any(|name| name.path() == &**variable) && !(context.old_loops.contains(around) && keeps_meaning(variable)) {
+            if names.iter().any(|name| name.path() == &**variable)
+                && !(context.old_loops.contains(around) && keeps_meaning(variable))
+            {
                 names.extend(bounds.designators());
             }
         }

@@ -57,7 +57,8 @@ impl ComparedStatement<'_, '_> {
     /// Returns whether the value of a subscript reads a changed array, so that its text cannot be compared.
     fn is_indexed_by_changed_array(&self, array_use: &ArrayUse) -> bool {
         let values = array_use.inlined_values.as_deref().or(array_use.values.as_deref());
-        let is_changed = |index: &Atom| self.changes.changed_arrays().any(|(array, _)| array.name() == index.last_name());
+        let is_changed =
+            |index: &Atom| self.changes.changed_arrays().any(|(array, _)| array.name() == index.last_name());
         designators_in_list(values.unwrap_or_default()).any(is_changed)
     }
 

@@ -7,16 +7,16 @@ use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use super::{ComparedStatement, UseContext};
-use crate::snapshot::affine::designators_in_list;
 use crate::align::dimensions::extent;
-use crate::layout::agreement::{Agreement, Meeting, Party, Site};
 use crate::layout::array_report::{Cause, Doubt, UseClass};
-use crate::layout::assumed_shapes::{NewExtent, is_indexed_through};
 use crate::layout::calls::Dummy;
 use crate::layout::changes::Helper;
-use crate::layout::shape::ShapeChange;
+use crate::layout::shapes::ShapeChange;
+use crate::layout::shapes::agreement::{Agreement, Meeting, Party, Site};
+use crate::layout::shapes::assumed_shapes::{NewExtent, is_indexed_through};
 use crate::layout::subscripts::UseVerdict;
 use crate::message::{Message, message, quoted};
+use crate::snapshot::affine::designators_in_list;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, is_never_negative, is_zero, minus, names_in_sum, plus_scaled};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, UseKind, subscripted};
@@ -228,7 +228,8 @@ impl<'s> ComparedStatement<'_, 's> {
         let meeting = &self.call_meeting(uses, dummies, [shape, dummy_shape], context);
 
         // If some caller passes other bounds now, the fault is in this call and not in the declaration.
-        let gets_other_bounds = !self.changes.is_changed(&dummy.array) && self.edits.may_change(callee, designators_in_list(&dummy.bounds));
+        let gets_other_bounds =
+            !self.changes.is_changed(&dummy.array) && self.edits.may_change(callee, designators_in_list(&dummy.bounds));
         let cause = if gets_other_bounds { None } else { self.odd_one_out(arrays) };
         let is_unmatched = self.may_have_other_dimensions(arrays);
         let argument = ArgumentFault::new(uses[New], dummies[New], cause);

@@ -7,8 +7,8 @@ use camfort_semantics::identity::EntityId;
 use camfort_syntax::UnitKind;
 
 use super::{ComparedStatement, UseContext};
-use crate::layout::contiguity::lost_contiguity;
-use crate::layout::replacement::{BoundsOrigin, NewSubscript, Replacement};
+use crate::layout::repair::{BoundsOrigin, NewSubscript, Replacement};
+use crate::layout::storage::contiguity::lost_contiguity;
 use crate::layout::subscripts::BOUND_INQUIRIES;
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_never_negative, is_zero, names_in_sum, plus_scaled};
 use crate::snapshot::footprints::inquiry_atom;

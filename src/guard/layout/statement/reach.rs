@@ -4,10 +4,10 @@ use camfort_project::workspace::Side::{New, Old};
 
 use super::ComparedStatement;
 use crate::align::dimensions::LayoutChange;
-use crate::layout::agreement::SizeContext;
 use crate::layout::array_report::{Cause, Doubt, UseClass};
-use crate::layout::ranges::{clearances, range_in_loops};
+use crate::layout::shapes::agreement::SizeContext;
 use crate::layout::subscripts::UseVerdict;
+use crate::layout::subscripts::ranges::{clearances, range_in_loops};
 use crate::message::{Message, fortran, message, quoted};
 use crate::snapshot::ArrayUse;
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero, names_in_sum};

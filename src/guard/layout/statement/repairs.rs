@@ -11,7 +11,7 @@ use camfort_semantics::identity::EntityId;
 use super::{ComparedStatement, UseContext};
 use crate::align::dimensions::single_element_bounds;
 use crate::layout::array_report::{Cause, Doubt, UseClass};
-use crate::layout::replacement::{Obstacle, Purpose, Replacement, UseEdit, UseRepair};
+use crate::layout::repair::{Obstacle, Purpose, Replacement, UseEdit, UseRepair};
 use crate::layout::subscripts::UseVerdict;
 use crate::snapshot::affine::names_in_sum;
 use crate::snapshot::{ArrayUse, Provenance, StatementSnapshot, UseKind};

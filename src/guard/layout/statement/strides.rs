@@ -2,7 +2,7 @@
 
 use super::ComparedStatement;
 use crate::layout::array_report::{Doubt, UseClass};
-use crate::layout::contiguity::{Certainty, Hazard, LocatedUse, can_be_remapped, lost_contiguity};
+use crate::layout::storage::contiguity::{Certainty, Hazard, LocatedUse, can_be_remapped, lost_contiguity};
 use crate::layout::subscripts::UseVerdict;
 use crate::message::{message, quoted};
 use crate::snapshot::affine::SymbolicSubscript;

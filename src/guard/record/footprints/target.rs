@@ -19,7 +19,7 @@ use super::values::UnitValues;
 use crate::snapshot::Provenance;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{
-    ElementRead, Footprint, Arithmetic, FootprintKind, choices, inquiry_atom, substituted_subscript, swept_range,
+    Arithmetic, ElementRead, Footprint, FootprintKind, choices, inquiry_atom, substituted_subscript, swept_range,
     triplet,
 };
 

@@ -1,4 +1,5 @@
-//! The *collect* phase: lists the sizes and deferred arrays of one file, their changes, and the sizes that its calls pass.
+//! The *collect* phase: lists the sizes and deferred arrays of one file, their changes, and the sizes that its calls
+//! pass.
 
 use std::sync::Arc;
 

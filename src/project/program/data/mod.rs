@@ -1,8 +1,8 @@
 //! Linear facts about sizes and array bounds that hold in the whole program.
 //!
-//! The facts about shared variables come from [`super::definitions`]. `callers` adds the extents that assumed-shape dummy
-//! arguments have in all calls, which `collect` lists for each file. The result is [`DataFacts`]. A [`StatedFact`] comes
-//! from the configuration instead.
+//! The facts about shared variables come from [`super::definitions`]. `callers` adds the extents that assumed-shape
+//! dummy arguments have in all calls, which `collect` lists for each file. The result is [`DataFacts`]. A
+//! [`StatedFact`] comes from the configuration instead.
 
 mod callers;
 mod collect;

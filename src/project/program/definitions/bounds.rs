@@ -5,7 +5,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use std::sync::Arc;
 
-use super::record::{BoundsChange, Formula, Place, Subject};
+use super::record::{BoundsChange, DefiningExpression, Place, Subject};
 use super::search::{Found, Node, Search, dummies_for, may_be_in_project};
 use super::size::{KnownExtents, SizeOperand, SizeSum, bounds_distance, replace_operands};
 use super::{Answer, Refusal};
@@ -19,7 +19,7 @@ pub struct Allocation {
     /// The ALLOCATE statements. All have the same formulas for the known bounds.
     pub sites: Vec<AllocationSite>,
     /// The lower and the upper bound of each dimension, where they are known.
-    pub(super) bounds: Vec<[Option<Formula>; 2]>,
+    pub(super) bounds: Vec<[Option<DefiningExpression>; 2]>,
     /// The assignments that may allocate the array again, unless an operand has its shape.
     assignments: Vec<Found>,
 }
@@ -79,7 +79,7 @@ pub struct AllocatingCall {
 struct Allocated {
     change: Found,
     site: AllocationSite,
-    bounds: Vec<[Option<Formula>; 2]>,
+    bounds: Vec<[Option<DefiningExpression>; 2]>,
 }
 
 /// The statements that may give an array other bounds.
@@ -137,7 +137,7 @@ impl Search<'_> {
         let copies = Vec::from_iter(allocations.iter().map(|allocation| &allocation.change));
         let releases = Vec::from_iter(&releases);
         let mut verdicts = FxHashMap::default();
-        let mut lasting_bound = |dimension: usize, side: usize| -> Result<Formula, Refusal> {
+        let mut lasting_bound = |dimension: usize, side: usize| -> Result<DefiningExpression, Refusal> {
             let formula = first.bounds[dimension][side].as_ref().ok_or(None)?;
             let hash = |allocation: &Allocated| Some(allocation.bounds[dimension][side].as_ref()?.hash);
             if let Some(other) = allocations.iter().find(|allocation| hash(allocation) != Some(formula.hash)) {
@@ -247,7 +247,9 @@ impl Search<'_> {
                 BoundsChange::Released => history.releases.push(change),
                 BoundsChange::Allocated(object, bounds) if is_direct => {
                     let site = AllocationSite { place: change.place.clone(), object: *object, call: None };
-                    let closed = |bound: &Formula| (bound.is_closed && bound.dummies.is_empty()).then(|| bound.clone());
+                    let closed = |bound: &DefiningExpression| {
+                        (bound.is_closed && bound.dummies.is_empty()).then(|| bound.clone())
+                    };
                     let bounds = bounds.iter().map(|bounds| bounds.each_ref().map(closed)).collect();
                     history.allocations.push(Allocated { change, site, bounds });
                 }
@@ -262,7 +264,12 @@ impl Search<'_> {
     }
 
     /// Adds the effect of a call on the bounds of its argument. A callee without source is taken to keep them.
-    fn add_call(self, change: &Found, actuals: Option<&Vec<(Option<String>, Formula)>>, history: &mut BoundsHistory) {
+    fn add_call(
+        self,
+        change: &Found,
+        actuals: Option<&Vec<(Option<String>, DefiningExpression)>>,
+        history: &mut BoundsHistory,
+    ) {
         let Some(argument) = &change.argument else { return };
         let callee = change.callee(argument);
         for procedure in self.callees(callee).unwrap_or_default() {
@@ -299,16 +306,16 @@ impl Search<'_> {
 /// Returns a bound in a procedure in terms of the actual arguments of a call, if that is closed. Adds the dummy
 /// arguments that it needs, with the positions of their actual arguments.
 fn with_actuals(
-    bound: &Formula,
+    bound: &DefiningExpression,
     procedure: &Node,
-    actuals: &[(Option<String>, Formula)],
+    actuals: &[(Option<String>, DefiningExpression)],
     needed: &mut Vec<(String, usize)>,
-) -> Option<Formula> {
-    let mut formula = Formula { dummies: Vec::new(), ..bound.is_closed.then_some(bound)?.clone() };
+) -> Option<DefiningExpression> {
+    let mut formula = DefiningExpression { dummies: Vec::new(), ..bound.is_closed.then_some(bound)?.clone() };
     for name in &bound.dummies {
         let dummies = procedure.dummies.as_ref()?.iter().map(|dummy| &*dummy.name);
         let position = dummies.clone().position(|dummy| dummy == name)?;
-        let is_for_dummy = |(index, (keyword, _)): &(usize, &(Option<String>, Formula))| {
+        let is_for_dummy = |(index, (keyword, _)): &(usize, &(Option<String>, DefiningExpression))| {
             camfort_syntax::dummy_index(keyword.as_deref(), *index, dummies.clone()) == Some(position)
         };
         let (index, (_, actual)) = actuals.iter().enumerate().find(is_for_dummy)?;

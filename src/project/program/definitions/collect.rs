@@ -14,9 +14,9 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
-use super::Formulas;
+use super::ExpressionClass;
+use super::expressions::ExpressionRecorder;
 use super::extents::ExtentEvaluator;
-use super::formula::FormulaBuilder;
 use super::position::ControlPositions;
 use super::record::*;
 use super::size::SizeSum;
@@ -53,7 +53,7 @@ impl FileRecord {
             let text = ScannedText::new(&calls, hidden.as_ref());
             let scan = FileScan::new(&text);
             let sums = SumEvaluator::new(&scan);
-            record.add_configuration(view, &ExtentEvaluator::new(&sums), Formulas::Any);
+            record.add_configuration(view, &ExtentEvaluator::new(&sums), ExpressionClass::Any);
         }
         record.finish()
     }
@@ -61,18 +61,18 @@ impl FileRecord {
     /// Lists the changes of sizes and of deferred arrays in one configuration of a file, as sums, and its calls.
     pub(in crate::program) fn of_sums(view: &FileView<'_>, extents: &ExtentEvaluator<'_, '_>) -> Self {
         let mut record = FileRecord::default();
-        record.add_configuration(view, extents, Formulas::Sums);
+        record.add_configuration(view, extents, ExpressionClass::Sums);
         record.finish()
     }
 
-    fn add_configuration(&mut self, view: &FileView<'_>, extents: &ExtentEvaluator<'_, '_>, formulas: Formulas) {
+    fn add_configuration(&mut self, view: &FileView<'_>, extents: &ExtentEvaluator<'_, '_>, class: ExpressionClass) {
         let sums = extents.sums;
         let units = sums.scan.units.iter().copied().filter(|&unit| !view.repeats_primary(unit));
         let collector = Collector {
             scan: sums.scan,
             positions: &sums.positions,
             extents,
-            formulas,
+            class,
             view,
             configuration: self.callees.len(),
             procedures: units.zip(self.procedures.len()..).collect(),
@@ -102,7 +102,7 @@ pub(super) struct Collector<'c, 't> {
     configuration: usize,
     pub positions: &'c ControlPositions<'t>,
     pub extents: &'c ExtentEvaluator<'c, 't>,
-    pub formulas: Formulas,
+    pub class: ExpressionClass,
     /// The position in the record of each procedure that the primary configuration does not already have.
     procedures: FxHashMap<UnitId, usize>,
     /// Whether a missing include file may have executable statements.
@@ -230,19 +230,21 @@ impl Collector<'_, '_> {
             (self.variable(symbol)?, Some(symbol))
         };
 
-        let formula = if self.formulas == Formulas::Sums {
+        let formula = if self.class == ExpressionClass::Sums {
             value
                 .and_then(|value| resolved.integer_constant(tree, id, value))
                 .map(SizeSum::constant)
-                .map(Formula::from_sum)
+                .map(DefiningExpression::from_sum)
         } else {
             let formula = value.and_then(|value| {
-                let mut builder = FormulaBuilder::new(self, id, &Reference::from_name(name));
+                let mut builder = ExpressionRecorder::new(self, id, &Reference::from_name(name));
                 builder.add(id, value);
                 builder.finish()
             });
             let text = || statement_text(&tree.statements[id].kind, &tree.names, Style::Fortran);
-            formula.or_else(|| Some(Formula { hash: FxBuildHasher.hash_one(text()), ..Formula::default() }))
+            formula.or_else(|| {
+                Some(DefiningExpression { hash: FxBuildHasher.hash_one(text()), ..DefiningExpression::default() })
+            })
         };
         let is_reliable = symbol.is_none_or(|symbol| self.is_reliable(symbol));
         let value = match formula {
@@ -331,7 +333,7 @@ impl Collector<'_, '_> {
             }
             None => (self.variable(base)?, self.is_reliable(base) && reference.parts.len() == 1),
         };
-        let is_wanted = self.formulas != Formulas::Sums || self.extents.sums.class(id, reference).is_some();
+        let is_wanted = self.class != ExpressionClass::Sums || self.extents.sums.class(id, reference).is_some();
         is_wanted.then_some((Subject::Variable(variable), is_reliable))
     }
 
@@ -404,7 +406,7 @@ impl Collector<'_, '_> {
     }
 
     pub(super) fn variable(&self, symbol: SymbolId) -> Option<EntityId> {
-        let identify = if self.formulas == Formulas::Sums { module_or_program_variable } else { shared_variable };
+        let identify = if self.class == ExpressionClass::Sums { module_or_program_variable } else { shared_variable };
         let find = || identify(self.scan.tree, self.scan.resolved, symbol);
         self.variables.borrow_mut().entry(symbol).or_insert_with(find).clone()
     }

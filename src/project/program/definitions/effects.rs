@@ -5,10 +5,10 @@ use camfort_syntax::forms::{ShiftedExpression, as_name};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
-use super::Formulas;
+use super::ExpressionClass;
 use super::collect::Collector;
-use super::formula::FormulaBuilder;
-use super::record::{Assignment, BoundsChange, Change, Formula, Subject, ValueChange};
+use super::expressions::ExpressionRecorder;
+use super::record::{Assignment, BoundsChange, Change, DefiningExpression, Subject, ValueChange};
 use super::size::SizeSum;
 use super::variable::DataClass;
 use crate::program::scan::{VariableWrite, WriteKind};
@@ -21,7 +21,7 @@ impl<'t> Collector<'_, 't> {
     pub(super) fn assign(&self, change: &mut Change, write: &VariableWrite<'_>, value: &Expression) {
         let (tree, id, target) = (self.scan.tree, write.statement, &*write.reference);
         let (Subject::Variable(variable), false) = (&change.subject, tree.is_masked(id)) else { return };
-        if self.formulas == Formulas::Sums {
+        if self.class == ExpressionClass::Sums {
             return self.assign_sum(change, write, value);
         }
         let subscripts = target.parts.last().and_then(|part| part.lists.first()).map_or(&[][..], |list| &list.items);
@@ -35,7 +35,7 @@ impl<'t> Collector<'_, 't> {
         let is_entry = change.elements.iter().all(Option::is_some)
             || subscripts.iter().all(|subscript| subscript.expression().is_none());
         let follows_locals = is_entry && !variable.is_component();
-        let mut builder = FormulaBuilder::new(self, id, target);
+        let mut builder = ExpressionRecorder::new(self, id, target);
         (builder.target, builder.follows_locals) = (Some(variable), follows_locals);
         builder.counters.extend(loops.iter().flat_map(|(_, counters)| counters).map(|(name, _)| name));
         builder.add_subscripts(id, target);
@@ -44,7 +44,8 @@ impl<'t> Collector<'_, 't> {
             counters.iter().flat_map(|(_, bounds)| bounds).for_each(|bound| builder.add(construct.headers[0], bound));
         }
         let first_read = self.positions.position(builder.first_read);
-        let is_usable = |formula: &Formula| follows_locals || formula.is_closed && formula.dummies.is_empty();
+        let is_usable =
+            |formula: &DefiningExpression| follows_locals || formula.is_closed && formula.dummies.is_empty();
         let Some(formula) = builder.finish().filter(is_usable) else { return };
         let mut statements = id.raw()..id.raw();
         if let Some((outermost, _)) = loops.last() {
@@ -126,9 +127,11 @@ impl<'t> Collector<'_, 't> {
                 if let Some(object) = objects.iter().position(|object| std::ptr::eq(object, reference)) =>
             {
                 let bounds = Vec::from_iter(list.items.iter().flat_map(Argument::allocation_bounds));
-                let formulas = match self.formulas {
-                    Formulas::Sums => self.extents.sums.formulas(change, write, &bounds),
-                    Formulas::Closed | Formulas::Any => bounds.iter().map(|&bound| self.bound(write, bound)).collect(),
+                let formulas = match self.class {
+                    ExpressionClass::Sums => self.extents.sums.formulas(change, write, &bounds),
+                    ExpressionClass::Closed | ExpressionClass::Any => {
+                        bounds.iter().map(|&bound| self.bound(write, bound)).collect()
+                    }
                 };
                 BoundsChange::Allocated(object, formulas.as_chunks().0.to_vec())
             }
@@ -161,19 +164,23 @@ impl<'t> Collector<'_, 't> {
     }
 
     /// Returns the formula of a bound that a write may give its array. `None` is an omitted lower bound.
-    fn bound(&self, write: &VariableWrite<'_>, bound: Option<&Expression>) -> Formula {
-        let Some(bound) = bound else { return Formula::from_sum(SizeSum::constant(1)) };
-        let mut builder = FormulaBuilder::new(self, write.statement, &write.reference);
+    fn bound(&self, write: &VariableWrite<'_>, bound: Option<&Expression>) -> DefiningExpression {
+        let Some(bound) = bound else { return DefiningExpression::from_sum(SizeSum::constant(1)) };
+        let mut builder = ExpressionRecorder::new(self, write.statement, &write.reference);
         builder.add(write.statement, bound);
         builder.finish().unwrap_or_default()
     }
 
     /// Returns the arguments of a CALL that passes an array directly, each with its keyword. They may be its bounds.
-    fn actual_arguments(&self, write: &VariableWrite<'_>, statement: &StatementKind) -> Vec<(Option<String>, Formula)> {
+    fn actual_arguments(
+        &self,
+        write: &VariableWrite<'_>,
+        statement: &StatementKind,
+    ) -> Vec<(Option<String>, DefiningExpression)> {
         let StatementKind::Call { procedure, .. } = statement else { return Vec::new() };
         let is_passed =
             procedure.arguments().filter_map(Argument::reference).any(|passed| std::ptr::eq(passed, &*write.reference));
-        if !is_passed || self.formulas == Formulas::Sums {
+        if !is_passed || self.class == ExpressionClass::Sums {
             return Vec::new();
         }
 

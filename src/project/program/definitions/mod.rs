@@ -18,9 +18,9 @@
 mod bounds;
 mod collect;
 mod effects;
+mod expressions;
 mod extents;
 mod files;
-mod formula;
 mod order;
 mod position;
 mod record;
@@ -87,9 +87,9 @@ pub type Answer<T> = Result<Arc<T>, Refusal>;
 /// The elements of a variable that the changes at these positions in its history concern.
 type Elements = (VariableKey, Vec<usize>);
 
-/// The formulas that the user of an index can evaluate.
+/// The expressions that the user of an index can evaluate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Formulas {
+pub enum ExpressionClass {
     /// Only closed ones. Most searches then end early.
     #[default]
     Closed,
@@ -103,7 +103,7 @@ pub enum Formulas {
 /// depends on.
 #[derive(Debug, Default)]
 pub struct Definitions {
-    formulas: Formulas,
+    class: ExpressionClass,
     files: PerFile<FileRecord>,
     histories: Memo<VariableKey, Traced<Answer<Vec<Found>>>>,
     values: Memo<Elements, Traced<Answer<Relation>>>,
@@ -121,8 +121,8 @@ pub struct Definitions {
 
 impl Definitions {
     /// Creates an empty index. All lookups must pass the same project.
-    pub fn new(formulas: Formulas) -> Self {
-        Definitions { formulas, ..Definitions::default() }
+    pub fn new(class: ExpressionClass) -> Self {
+        Definitions { class, ..Definitions::default() }
     }
 
     /// Returns the relation for a scalar, or for the element of an array with these subscripts. It holds in the

@@ -103,7 +103,7 @@ pub(super) struct Event<'f> {
 }
 
 /// A statement that evaluates a formula, such as `allocate (x(n))`.
-pub(super) struct FormulaSite<'f> {
+pub(super) struct Evaluation<'f> {
     pub event: Event<'f>,
     /// The first statement that reads an operand, as `m = n` does before `allocate (x(m))`.
     pub first_read: &'f ControlPosition,
@@ -112,23 +112,23 @@ pub(super) struct FormulaSite<'f> {
 }
 
 /// All statements that evaluate one formula. Each change of an operand is checked against them.
-pub(super) struct FormulaSites<'g, 'f> {
+pub(super) struct Evaluations<'g, 'f> {
     program: &'g CallOrder<'f>,
-    formulas: Vec<FormulaSite<'f>>,
+    formulas: Vec<Evaluation<'f>>,
     /// The statements that release the array, if the formula gives bounds.
     releases: Option<Vec<Event<'f>>>,
     /// The procedures that evaluate the formula every time they are called.
     always_evaluating: OnceCell<FixedBitSet>,
 }
 
-impl<'g, 'f> FormulaSites<'g, 'f> {
+impl<'g, 'f> Evaluations<'g, 'f> {
     /// Creates the set for a value, or for the bounds of an array that has these `releases`.
     pub(super) fn new(
         program: &'g CallOrder<'f>,
-        formulas: Vec<FormulaSite<'f>>,
+        formulas: Vec<Evaluation<'f>>,
         releases: Option<Vec<Event<'f>>>,
     ) -> Self {
-        FormulaSites { program, formulas, releases, always_evaluating: OnceCell::new() }
+        Evaluations { program, formulas, releases, always_evaluating: OnceCell::new() }
     }
 
     /// Returns whether the formula still holds after a statement changes one of its operands.
@@ -201,7 +201,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         if local_formulas.peek().is_none() {
             return self.local_releases(change).any(|release| !release.position.excludes(position));
         }
-        local_formulas.any(|FormulaSite { event, first_read, stores }| {
+        local_formulas.any(|Evaluation { event, first_read, stores }| {
             let is_before =
                 || position.index < first_read.index && !self.is_seen_too_early(change, event.position.index);
             // A module variable is an operand for every object, and a procedure repairs only one of them.
@@ -294,7 +294,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         let program = self.program;
         let (mut pending, mut visited) = (vec![(procedure, start, true)], FxHashSet::default());
         while let Some((node, position, is_start)) = pending.pop() {
-            let is_direct = self.formulas.iter().any(|FormulaSite { event, first_read, stores }| {
+            let is_direct = self.formulas.iter().any(|Evaluation { event, first_read, stores }| {
                 let is_store = is_start && stores.contains(&position.index) && !position.may_precede(position);
                 let is_before = first_read.may_precede(position) || event.position.may_precede(position);
                 event.procedure == node && is_before && !is_store

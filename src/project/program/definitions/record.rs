@@ -212,7 +212,7 @@ impl Change {
     }
 
     /// Returns the formula of an assignment or of an initial value.
-    pub(super) fn formula(&self) -> Option<&Formula> {
+    pub(super) fn formula(&self) -> Option<&DefiningExpression> {
         match &self.value {
             ValueChange::Initial(formula) => Some(formula),
             ValueChange::Assigned(assignment) => Some(&assignment.formula),
@@ -238,7 +238,7 @@ impl Change {
 pub(super) enum ValueChange {
     Kept,
     /// A declaration or a DATA statement gives the value.
-    Initial(Box<Formula>),
+    Initial(Box<DefiningExpression>),
     Assigned(Box<Assignment>),
     /// The statement puts the variable in a namelist group that other procedures may read.
     Listed(String),
@@ -250,12 +250,12 @@ pub(super) enum ValueChange {
 pub(super) enum BoundsChange {
     Kept,
     /// The array is the object at this position in an ALLOCATE statement, and gets these lower and upper bounds.
-    Allocated(usize, Vec<[Formula; 2]>),
+    Allocated(usize, Vec<[DefiningExpression; 2]>),
     Released,
     /// An assignment gives the array the extents that all its array operands have. These are the known ones.
     Like(Vec<KnownExtents>),
     /// The array is an argument of a call with these actual arguments, each with its keyword.
-    Passed(Vec<(Option<String>, Formula)>),
+    Passed(Vec<(Option<String>, DefiningExpression)>),
     Unknown,
 }
 
@@ -263,7 +263,7 @@ pub(super) enum BoundsChange {
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Assignment {
     /// The value, with the subscripts of the target and the bounds of the loops.
-    pub formula: Formula,
+    pub formula: DefiningExpression,
     /// The constant, if the value is one shared variable plus a constant.
     pub offset: Option<i64>,
     /// The first statement of the branch or loop that executes it once for all elements.
@@ -274,7 +274,7 @@ pub(super) struct Assignment {
 
 /// The meaning of some expressions, as far as a comparison with others needs it.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
-pub(super) struct Formula {
+pub(super) struct DefiningExpression {
     /// A hash of the text and of the entities that it names.
     pub hash: u64,
     /// Each reference to a shared variable, with the hash of its subscripts.
@@ -283,14 +283,15 @@ pub(super) struct Formula {
     pub dummies: Vec<String>,
     /// Whether nothing else is needed, apart from constants and intrinsic functions.
     pub is_closed: bool,
-    /// The value as a sum of sizes, if the index is for [sums](super::Formulas::Sums) or the value is an omitted 1.
+    /// The value as a sum of sizes, if the index is for [sums](super::ExpressionClass::Sums) or the value is an omitted
+    /// 1.
     pub sum: Option<SizeSum>,
 }
 
-impl Formula {
+impl DefiningExpression {
     /// Creates the formula that equals all others with the same sum.
     pub(super) fn from_sum(sum: SizeSum) -> Self {
         let operands = sum.atoms().filter_map(SizeOperand::shared_variable).map(|size| (size.clone(), 0)).collect();
-        Formula { hash: digest(&sum) as u64, operands, dummies: Vec::new(), is_closed: true, sum: Some(sum) }
+        DefiningExpression { hash: digest(&sum) as u64, operands, dummies: Vec::new(), is_closed: true, sum: Some(sum) }
     }
 }

@@ -13,11 +13,11 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
 use super::files::{CollectedRecords, Files};
-use super::record::{FileRecord, Formula, Place, ValueChange};
+use super::record::{DefiningExpression, FileRecord, Place, ValueChange};
 use super::search::{Found, Search};
 use super::size::SizeSum;
 use super::variable::{DataClass, data_class};
-use super::{Definitions, Formulas, Refusal};
+use super::{Definitions, ExpressionClass, Refusal};
 use crate::program::scan::FileScan;
 use crate::workspace::mentions::Mention;
 
@@ -141,7 +141,7 @@ impl SizeFacts {
         is_closed: bool,
     ) -> Self {
         let records = CollectedRecords::new(records);
-        let index = Definitions::new(Formulas::Sums);
+        let index = Definitions::new(ExpressionClass::Sums);
         let search = Search { index: &index, files: Files::Collected(&records), home: None };
         let mut declared = FxHashMap::<_, &DeclaredData>::default();
         for declaration in declarations {
@@ -158,7 +158,7 @@ impl SizeFacts {
                 && (!search.operand_changes(size).is_empty()
                     || search.changes(size, Mention::Any).any(|change| is_initial(&change)))
         };
-        let usable_sum = |formula: &Formula| {
+        let usable_sum = |formula: &DefiningExpression| {
             if formula.operands.iter().all(|(size, _)| is_set(size)) { formula.sum.clone() } else { None }
         };
         let mut result = SizeFacts::default();
@@ -183,7 +183,7 @@ impl SizeFacts {
 }
 
 /// A function that returns the sum of a formula, if a fact may use it.
-type UsableSum<'u> = &'u dyn Fn(&Formula) -> Option<SizeSum>;
+type UsableSum<'u> = &'u dyn Fn(&DefiningExpression) -> Option<SizeSum>;
 
 impl Search<'_> {
     fn bounds_fact(self, array: &EntityId, usable_sum: UsableSum<'_>) -> Option<DataFact> {

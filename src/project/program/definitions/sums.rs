@@ -14,7 +14,7 @@ use camfort_syntax::{Argument, Expression, ExpressionKind, Name, Reference, Stat
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::position::ControlPositions;
-use super::record::{Change, Formula, ObjectKey};
+use super::record::{Change, DefiningExpression, ObjectKey};
 use super::size::{SizeOperand, SizeSum, replace_operands, solve_for};
 use super::variable::{DataClass, data_class};
 use crate::program::scan::{FileScan, VariableWrite, WriteKind};
@@ -169,14 +169,14 @@ impl<'t> SumEvaluator<'t> {
         Some(sum)
     }
 
-    /// Evaluates the value or the bounds that a write sets, and tells its `change` where the operands are read. An entry
-    /// `None` in `expressions` is an omitted lower bound, which is 1.
+    /// Evaluates the value or the bounds that a write sets, and tells its `change` where the operands are read. An
+    /// entry `None` in `expressions` is an omitted lower bound, which is 1.
     pub(super) fn formulas(
         &self,
         change: &mut Change,
         write: &VariableWrite<'_>,
         expressions: &[Option<&Expression>],
-    ) -> Vec<Formula> {
+    ) -> Vec<DefiningExpression> {
         let id = write.statement;
         let mut context = SumContext { object: change.object, first_read: id, depth: 0 };
         let (mut formulas, mut stores) = (Vec::new(), Vec::new());
@@ -191,7 +191,7 @@ impl<'t> SumEvaluator<'t> {
                     Some(sum)
                 })
             });
-            formulas.push(sum.map(Formula::from_sum).unwrap_or_default());
+            formulas.push(sum.map(DefiningExpression::from_sum).unwrap_or_default());
         }
         change.first_read = Some(self.positions.position(stores.iter().copied().fold(context.first_read, Ord::min)));
         change.stores = stores.iter().map(|store| store.raw()).collect();

@@ -7,11 +7,11 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
-use super::order::{CallOrder, FormulaSite, FormulaSites};
+use super::order::{CallOrder, Evaluation, Evaluations};
 use super::record::{Assignment, BoundsChange, Place, ValueChange};
 use super::search::{Callers, Found, Search};
 use super::size::SizeSum;
-use super::{Answer, Elements, Formulas, Refusal};
+use super::{Answer, Elements, ExpressionClass, Refusal};
 use crate::workspace::mentions::Mention;
 
 /// The statements that give a variable, or one of its elements, the value that it has after set-up.
@@ -41,7 +41,8 @@ pub enum RelationKind {
 }
 
 impl Relation {
-    /// Returns the sum that the variable equals whenever it is defined, if the index is for [sums](Formulas::Sums).
+    /// Returns the sum that the variable equals whenever it is defined, if the index is for
+    /// [sums](ExpressionClass::Sums).
     pub(super) fn as_sum(&self) -> Option<&SizeSum> {
         let first = self.assignments.first()?;
         let is_uniform = self.replaced.is_none() && self.assignments.iter().all(|other| hash(other) == hash(first));
@@ -105,7 +106,7 @@ impl Search<'_> {
     }
 
     fn is_definition(self, variable: &EntityId, change: &Found) -> bool {
-        let is_usable = |assigned: &Assignment| assigned.formula.is_closed || self.index.formulas == Formulas::Any;
+        let is_usable = |assigned: &Assignment| assigned.formula.is_closed || self.index.class == ExpressionClass::Any;
         change.is_about(variable) && hash(change).is_some() && assignment(change).is_none_or(is_usable)
     }
 
@@ -173,7 +174,7 @@ impl Search<'_> {
             let readers = self.procedures(reader)?;
             let callers = self.callers(readers.iter().cloned().chain(assignments.iter().filter_map(Found::node)))?;
             let order = callers.order();
-            let sites = FormulaSites::new(&order, formula_sites(&callers, &Vec::from_iter(assignments)), None);
+            let sites = Evaluations::new(&order, evaluations_of(&callers, &Vec::from_iter(assignments)), None);
             Some((0..readers.len()).all(|reader| sites.precede(reader, &mut FxHashSet::default())))
         };
         if is_set_up() == Some(true) { Ok(()) } else { Err(initial.obstacle(still_initial(variable))) }
@@ -190,7 +191,7 @@ impl Search<'_> {
         let procedures = readers.iter().cloned().chain(assignments.iter().filter_map(Found::node));
         let Some(callers) = self.callers(procedures) else { return Ok(()) };
         let order = callers.order();
-        let sites = FormulaSites::new(&order, formula_sites(&callers, &Vec::from_iter(assignments)), None);
+        let sites = Evaluations::new(&order, evaluations_of(&callers, &Vec::from_iter(assignments)), None);
         if (0..readers.len()).any(|reader| sites.follow(reader)) {
             return Err(first.obstacle(format!("'{reader}' is called before '{}' is set", variable.name())));
         }
@@ -217,7 +218,7 @@ impl Search<'_> {
                 releases.map(|releases| releases.iter().filter(|release| is_released_with(release, change)));
             let releases =
                 related_releases.map(|releases| releases.filter_map(|release| callers.event(release)).collect());
-            let sites = FormulaSites::new(&order, formula_sites(&callers, copies), releases);
+            let sites = Evaluations::new(&order, evaluations_of(&callers, copies), releases);
             let is_harmless = copies.iter().all(|copy| keeps_step_with(change, operand, copy))
                 && callers.event(change).is_some_and(|event| sites.hold_after(event));
             if !is_harmless {
@@ -245,7 +246,7 @@ impl Search<'_> {
             return false;
         };
         let order = callers.order();
-        let releases = FormulaSites::new(&order, formula_sites(&callers, releases), None);
+        let releases = Evaluations::new(&order, evaluations_of(&callers, releases), None);
         callers.event(statement).is_some_and(|event| releases.come_after(event))
     }
 
@@ -308,10 +309,10 @@ fn changed_elsewhere(variable: &EntityId) -> String {
     format!("'{}' may also get another value", variable.name())
 }
 
-fn formula_sites<'f>(callers: &Callers, copies: &[&'f Found]) -> Vec<FormulaSite<'f>> {
+fn evaluations_of<'f>(callers: &Callers, copies: &[&'f Found]) -> Vec<Evaluation<'f>> {
     let site = |&copy: &&'f Found| {
         let first_read = copy.first_read.as_ref().unwrap_or(&copy.position);
-        Some(FormulaSite { event: callers.event(copy)?, first_read, stores: &copy.stores })
+        Some(Evaluation { event: callers.event(copy)?, first_read, stores: &copy.stores })
     };
     copies.iter().filter_map(site).collect()
 }

@@ -1,0 +1,200 @@
+//! Finds the bounds that a callee gives to an array, in terms of the caller's arguments.
+//!
+//! A call that allocates its argument is treated as an allocation of that argument. A callee may also allocate a
+//! component, a module variable or its result, or use bounds that cannot be traced. The uses of such an array are not
+//! compared, but a change of the call is reported.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use camfort_semantics::identity::{EntityId, UnitPath};
+use rustc_hash::FxHashMap;
+
+use crate::align::Renamings;
+use crate::align::dimensions::deduce_layout;
+use crate::layout::allocations;
+use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
+use crate::layout::calls::{Procedures, callee_of, find_designated, procedures_by_name};
+use crate::message::{message, quoted};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, designators_in_list};
+use crate::snapshot::footprints::{ResolvedCall, substituted_subscript};
+use crate::snapshot::{ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind};
+
+/// The maximum number of procedures that pass an array on before one allocates it.
+const MAX_DEPTH: usize = 4;
+
+/// A call that may allocate an array, and that is not treated as an allocation.
+#[derive(Debug)]
+pub(crate) struct IndirectAllocation {
+    array: EntityId,
+    unit: UnitPath,
+    call: ResolvedCall,
+    /// The bounds, unless they cannot be traced.
+    bounds: Option<Vec<SymbolicSubscript>>,
+}
+
+/// The new role and bounds of an actual argument.
+struct ArgumentEdit {
+    unit_index: usize,
+    location: Provenance,
+    role: UseKind,
+    bounds: Option<Arc<[SymbolicSubscript]>>,
+}
+
+/// Turns the arguments that a callee allocates into allocations, in the changed files of a program. Returns the other
+/// calls that may allocate an array.
+pub(crate) fn inline_allocations(program: &mut Snapshot) -> Vec<IndirectAllocation> {
+    let (mut edits, mut indirect_allocations) = find_allocations(program);
+    // If the argument is a dummy array itself, the next pass finds that the caller allocates its argument too.
+    for _ in 0..MAX_DEPTH {
+        if !edits.iter().any(|edit| edit.role == UseKind::Allocate) {
+            break;
+        }
+        edits.retain(|edit| edit.role == UseKind::Allocate);
+        apply(program, edits);
+        (edits, indirect_allocations) = find_allocations(program);
+    }
+    apply(program, edits);
+    indirect_allocations
+}
+
+fn apply(program: &mut Snapshot, edits: Vec<ArgumentEdit>) {
+    for ArgumentEdit { unit_index, location, role, bounds } in edits {
+        let statements = Arc::make_mut(&mut program.units[unit_index].statements);
+        let uses = statements.iter_mut().flat_map(|statement| &mut statement.uses);
+        for array_use in uses.filter(|array_use| is_argument_at(array_use, &location)) {
+            array_use.role = role.clone();
+            array_use.subscripts = bounds.clone();
+            array_use.values = bounds.clone();
+        }
+    }
+}
+
+fn is_argument_at(array_use: &ArrayUse, location: &Provenance) -> bool {
+    let provenance = &array_use.provenance;
+    matches!(array_use.role, UseKind::Argument(..))
+        && provenance.end == location.end
+        && provenance.path == location.path
+}
+
+/// Returns the edits for the arguments that a callee allocates, and the other calls that may allocate an array.
+fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAllocation>) {
+    let procedures = procedures_by_name(program);
+    let mut edits = Vec::new();
+    let mut indirect_allocations = Vec::new();
+    for (unit_index, unit) in program.units.iter().enumerate() {
+        for call in unit.footprints.iter().flat_map(|footprints| &footprints.calls) {
+            let Some(callee) = find_designated(&procedures, unit, &*call.procedure, call.path.as_ref()) else {
+                continue;
+            };
+            let mut allocated_arrays = allocated_arrays(callee, call);
+            let mut add = |array: &EntityId, bounds| {
+                let array = array.clone();
+                let unit = unit.path.clone();
+                let call = call.clone();
+                indirect_allocations.push(IndirectAllocation { array, unit, call, bounds });
+            };
+
+            for (dummy, location) in &call.arrays {
+                let dummy = callee.path.entity(dummy);
+                let bounds = Vec::from_iter(allocated_arrays.remove(&dummy).into_iter().flatten());
+                let Some(argument) = unit.uses().find(|array_use| is_argument_at(array_use, location)) else {
+                    continue;
+                };
+                let edit = |role, bounds| ArgumentEdit { unit_index, location: location.clone(), role, bounds };
+                // Only a callee with one known list of bounds makes the call an allocation.
+                match &bounds[..] {
+                    [Some(bounds)] => edits.push(edit(UseKind::Allocate, Some(bounds[..].into()))),
+                    [] if !may_allocate(&procedures, callee, &dummy, MAX_DEPTH) => {}
+                    [] => add(&argument.array, None),
+                    _ => {
+                        // The dummy argument gets new bounds, so its old ones need not match.
+                        edits.push(edit(UseKind::Sequence, None));
+                        add(&argument.array, None);
+                    }
+                }
+            }
+
+            // The remaining arrays are not passed to the callee as a whole, like `grid%t` in `call create(grid, n)`.
+            for (array, bounds) in allocated_arrays {
+                bounds.into_iter().flatten().for_each(|bounds| add(&array, Some(bounds)));
+            }
+        }
+    }
+    (edits, indirect_allocations)
+}
+
+/// Returns whether a unit allocates an array, or passes it through at most `depth` procedures to one that does.
+fn may_allocate(procedures: &Procedures<'_>, unit: &UnitSnapshot, array: &EntityId, depth: usize) -> bool {
+    let mut dummies = BTreeMap::new();
+    for array_use in unit.uses().filter(|array_use| array_use.array == *array) {
+        match &array_use.role {
+            UseKind::Allocate => return true,
+            UseKind::Argument(_, Some(position)) if depth > 0 && array_use.subscripts.is_none() => {
+                if let Some(callee) = callee_of(procedures, unit, array_use)
+                    && let Some(dummy) = callee.dummy_at(position)
+                {
+                    dummies.insert(callee.path.entity(dummy), callee);
+                }
+            }
+            _ => {}
+        }
+    }
+    dummies.iter().any(|(dummy, callee)| may_allocate(procedures, callee, dummy, depth - 1))
+}
+
+/// Returns the different bounds with which a call allocates each array. They are `None` if they depend on a local
+/// variable of the callee, or on an argument that is not an integer scalar.
+fn allocated_arrays(
+    callee: &UnitSnapshot,
+    call: &ResolvedCall,
+) -> BTreeMap<EntityId, BTreeSet<Option<Vec<SymbolicSubscript>>>> {
+    let is_unknown = |size: &Atom| {
+        let base = size.leading_name().unwrap_or_default();
+        callee.arrays.iter().any(|declaration| declaration.array.name() == base)
+            || callee.defines(base)
+            || callee.has_dummy(base) && !call.integers.contains_key(size.path())
+    };
+
+    let value = |name: &Atom| call.integers.get(name.as_variable()?).cloned();
+    let mut arrays: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    for (allocation, bounds) in allocations(callee) {
+        let bounds = allocation.values.as_deref().unwrap_or(bounds);
+        let is_known = !designators_in_list(bounds).any(is_unknown);
+        let in_caller = is_known.then(|| bounds.iter().map(|bounds| substituted_subscript(bounds, &value)).collect());
+        arrays.entry(allocation.array.clone()).or_default().insert(in_caller);
+    }
+    arrays
+}
+
+/// Reports each call whose new arguments may move the indices of an array.
+pub(crate) fn report_indirect_allocations(
+    [old, new]: &[Vec<IndirectAllocation>; 2],
+    renamings: &Renamings,
+    arrays: &mut FxHashMap<EntityId, ArrayReport>,
+) {
+    let mut old_calls: FxHashMap<(EntityId, &UnitPath), Vec<&IndirectAllocation>> = FxHashMap::default();
+    for old in old {
+        old_calls.entry((renamings.current_name(&old.array), &old.unit)).or_default().push(old);
+    }
+
+    for IndirectAllocation { array, unit, call, bounds } in new {
+        let Some(old_calls) = old_calls.get(&(array.clone(), unit)) else { continue };
+        let may_move = |old: &&IndirectAllocation| {
+            let layout = old.bounds.as_ref().zip(bounds.as_ref()).map(|(old, new)| deduce_layout(old, new, &|_| 0));
+            old.call.integers != call.integers && layout.is_none_or(|layout| layout.moves_indices())
+        };
+        if old_calls.iter().all(may_move) {
+            let name = array.name();
+            let procedure = &call.procedure;
+            let message = message!(
+                quoted(&procedure),
+                " may now allocate ",
+                quoted(&name),
+                " with another layout; its uses are not compared"
+            );
+            let report = ComparedUse::not_compared(Doubt::Layout, &call.location, unit, message);
+            ArrayReport::entry(arrays, array).uses.push(report);
+        }
+    }
+}

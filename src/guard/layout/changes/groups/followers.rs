@@ -1,0 +1,169 @@
+//! Reports the arrays that need new bounds to follow an array that they meet, each with its repair.
+
+use camfort_diagnostics::Location;
+use camfort_project::workspace::Side::New;
+use camfort_semantics::code::Code;
+use camfort_semantics::identity::EntityId;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::links::{End, Link};
+use crate::align::dimensions::LayoutChange;
+use crate::layout::array_report::{ArrayReport, Cause, ComparedUse, UseClass};
+use crate::layout::changes::ChangedArrays;
+use crate::layout::changes::declarations::BoundsPlace;
+use crate::layout::repair::UseEdit;
+use crate::message::{message, quoted};
+use crate::snapshot::affine::{SymbolicSubscript, is_zero, minus, written};
+use crate::snapshot::{Provenance, subscripted};
+
+/// The reason why an array takes a layout.
+#[derive(Clone, Copy)]
+pub(crate) struct Lead<'s> {
+    /// The array that has the layout already.
+    pub leader: &'s EntityId,
+    /// The place where the two meet.
+    pub place: &'s Provenance,
+}
+
+impl<'s> Lead<'s> {
+    pub(crate) fn new(link: Option<Link<'s>>, [leader, follower]: [End<'s>; 2]) -> Self {
+        let place = match (link, follower) {
+            (Some(Link { first: uses, .. }), _) | (None, End::Use(uses)) => &uses[New].provenance,
+            (None, End::Dummy((_, declaration))) => &declaration.provenance,
+        };
+        Lead { leader: leader.array(), place }
+    }
+}
+
+/// An array whose bounds were not edited, although it meets a changed array.
+pub(crate) struct Follower<'s> {
+    /// The change that it needs.
+    pub layout: LayoutChange,
+    /// One of the arrays that require that change.
+    pub lead: Lead<'s>,
+    /// The places where it meets these arrays. There are none if it follows its interface body or its procedure.
+    pub links: Vec<Link<'s>>,
+    /// Whether the layout of the leader is more than a guess.
+    pub is_certain: bool,
+}
+
+impl ChangedArrays<'_> {
+    /// Reports the declarations and allocations of the followers. Only a fault at a link shows that they are stale,
+    /// because a call may have been adapted instead, or the old bounds may have the same values.
+    pub(crate) fn report_followers(&self, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
+        let uses = arrays.values().flat_map(|array| &array.uses).filter(|report| report.class != UseClass::UpToDate);
+        let faults = FxHashMap::from_iter(uses.map(|report| (report.location.location(), report.class)));
+        let mut reports = Vec::new();
+        let mut causes = FxHashMap::default();
+        for (&array, follower) in &self.followers {
+            let Some(class) = follower.fault(array, &faults) else { continue };
+            let places = self.declarations[array].places(array);
+            reports.extend(places.iter().filter_map(|place| Some((array, follower.report(array, place, class)?))));
+            let uses = follower.links.iter().flat_map(|link| link.uses());
+            causes.extend(uses.map(|array_use| (array_use.provenance.location(), (class, array))));
+        }
+        // The doubts at the links of a follower become one finding with its bounds.
+        for report in arrays.values_mut().flat_map(|array| &mut array.uses) {
+            if let Some(&(UseClass::NotCompared, array)) = causes.get(&report.location.location())
+                && report.class == UseClass::NotCompared
+            {
+                report.cause = Some(Cause::Bounds(array.clone()));
+            }
+        }
+
+        // A conversion is the repair only where no array has to follow.
+        let statements = FxHashSet::from_iter(
+            arrays
+                .values()
+                .flat_map(|array| &array.uses)
+                .filter(|report| causes.contains_key(&report.location.location()))
+                .map(|report| report.statement_location.location()),
+        );
+        for report in arrays.values_mut().flat_map(|array| &mut array.uses) {
+            if report.edits().iter().any(UseEdit::is_at_border)
+                && statements.contains(&report.statement_location.location())
+            {
+                report.repair =
+                    report.has_stale_subscripts().then_some(Err("an array that it meets must follow first"));
+            }
+        }
+        for (array, report) in reports {
+            let uses = &mut ArrayReport::entry(arrays, array).uses;
+            uses.retain(|other| other.location.location() != report.location.location());
+            uses.push(report);
+        }
+    }
+}
+
+impl Follower<'_> {
+    /// Returns the class of the stale bounds of this array, given the classes of the faulty uses. Returns `None` if new
+    /// bounds are not the way to repair its links.
+    fn fault(&self, array: &EntityId, faults: &FxHashMap<Location, UseClass>) -> Option<UseClass> {
+        let fault_at = |link: &Link<'_>| {
+            let class = *link.uses().filter_map(|array_use| faults.get(&array_use.provenance.location())).min()?;
+            match (class, link.second) {
+                // A mere doubt about a dummy array is better removed by passing the old section. But `p => a` needs the
+                // whole array, and an actual argument must follow its dummy array unless the call was adapted.
+                (UseClass::NotCompared, second) => {
+                    let is_actual = matches!(second, End::Dummy(_)) && second.array() != array;
+                    (link.shares_bounds() || is_actual && !link.has_edited_sizes()).then_some(class)
+                }
+                (_, End::Dummy(_)) => Some(UseClass::ArgumentMismatch),
+                (_, End::Use(_)) => Some(UseClass::Stale),
+            }
+        };
+        // Other extents would break a call that was adapted to the present ones.
+        let is_adapted = |link: &Link<'_>| link.has_edited_sizes() && fault_at(link).is_none();
+        if self.layout.is_resized() && self.links.iter().any(is_adapted) {
+            return None;
+        }
+        self.links.iter().filter_map(fault_at).min()
+    }
+
+    /// Reports one declaration or allocation, unless it needs no edit.
+    pub(crate) fn report(&self, array: &EntityId, place: &BoundsPlace<'_>, class: UseClass) -> Option<ComparedUse> {
+        let required = self.layout.moved_bounds(place.bounds, place.is_deferred).filter(|new| new != place.bounds)?;
+        let name = array.name();
+        let texts = Vec::from_iter(self.layout.old_dimensions.iter().zip(&required).map(|(old, new)| match old {
+            Some(old) => bounds_text([&place.bounds[*old], new]),
+            None => Code::new(new),
+        }));
+        let message = message!(
+            quoted(&subscripted(name, place.bounds)),
+            " was not updated: it must match ",
+            quoted(self.lead.leader.name()),
+            if class == UseClass::NotCompared { ", which may now require " } else { ", which now requires " },
+            quoted(&subscripted(name, &texts))
+        );
+
+        let repair = if !self.is_certain {
+            Err("the bounds alone do not determine the new layout")
+        } else if !place.is_written {
+            Err("the bounds are arguments of a call")
+        } else {
+            UseEdit::of_bounds(array, place.location, &self.layout, [place.bounds, &required])
+        };
+        Some(ComparedUse {
+            repair: Some(repair),
+            cause: Some(Cause::Bounds(array.clone())),
+            ..ComparedUse::new(class, place.location, array.unit(), message)
+        })
+    }
+}
+
+/// Returns the text of new bounds, with the terms of the old ones first: `1-h:n+h`.
+fn bounds_text([old, new]: [&SymbolicSubscript; 2]) -> Code {
+    let Some((old_upper, upper)) = old.upper().zip(new.upper()) else { return Code::new(new) };
+    let size = old_upper.clone().with_constant(0);
+    let margin = minus(upper, &size);
+    let only_adds_width = margin.as_constant().is_none() && margin.terms().all(|(_, factor)| factor > 0);
+    if is_zero(&size) || !only_adds_width {
+        return Code::new(new);
+    }
+    let lower = if let SymbolicSubscript::Index(_) = new {
+        Code::default()
+    } else {
+        Code::new(written(&new.lower())).then_verbatim(":")
+    };
+    lower.then(written(&size)).then_verbatim("+").then(written(&margin))
+}

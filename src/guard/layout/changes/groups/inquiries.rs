@@ -1,0 +1,145 @@
+//! Carries a swap to the arrays that are sized by the swapped array, as `w(size(q,1),size(q,2))` is by `q`.
+
+use std::collections::BTreeMap;
+
+use camfort_semantics::identity::EntityId;
+
+use super::followers::Lead;
+use crate::align::dimensions::{LayoutChange, deduce_layout};
+use crate::align::{AlignedVersions, StatementPairs};
+use crate::layout::all_bounds;
+use crate::layout::changes::ChangedArrays;
+use crate::layout::changes::votes::count_votes;
+use crate::snapshot::Head;
+use crate::snapshot::affine::designators_in_list;
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_inquiry, names_in_list, replace_references};
+use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
+use crate::snapshot::{ArrayUse, Provenance, UnitSnapshot, UseKind};
+
+/// The inquiries about swapped arrays on which the bounds of an array depend.
+#[derive(Default)]
+struct Inquiries<'s> {
+    uses: Vec<&'s ArrayUse>,
+    /// The value of each variable in the bounds that holds an inquiry, as after `n = size(q,1)`.
+    stored: BTreeMap<&'s str, SymbolicSum>,
+}
+
+impl<'s> ChangedArrays<'s> {
+    /// Deduces the layouts again for the arrays whose bounds inquire about a swapped array.
+    pub(crate) fn follow_inquiries(&mut self, versions: &AlignedVersions<'s>) {
+        let sized_arrays = self.sized_arrays(versions);
+        let uses = versions.matched_uses(&|array| sized_arrays.contains_key(array));
+        for (array, inquiries) in sized_arrays {
+            let Some(bounds) = self.bounds(array) else { continue };
+            let value = |name: &Atom| inquiries.stored.get(name.as_variable()?).cloned();
+            let [old, new] =
+                bounds.map(|bounds| Vec::from_iter(bounds.iter().map(|bounds| substituted_subscript(bounds, &value))));
+            let mut uses = uses.get(array).cloned().unwrap_or_default();
+            uses.retain(|matched| !matched.new.has_bounds());
+            let votes = |layout: &LayoutChange| count_votes(layout, &uses);
+            let layout = deduce_layout(&self.with_new_dimension_numbers(&old, &inquiries.uses), &new, &votes);
+
+            // Otherwise the inquiry is stale, as in `w(3,size(q,2))`, or where the subscripts keep their order. A
+            // stored size has other uses too, so only swapped subscripts show that it is meant to change.
+            let required_votes = votes(&self.layout(array, new.len())) + usize::from(!inquiries.stored.is_empty());
+            if !layout.is_resized() && votes(&layout) >= required_votes {
+                let inquiry = inquiries.uses[0];
+                self.inherited.insert(array, Lead { leader: &inquiry.array, place: &inquiry.provenance });
+                self.layouts.insert(array.clone(), layout);
+                self.following_inquiries.extend(inquiries.uses.iter().map(|inquiry| &inquiry.provenance));
+            }
+        }
+    }
+
+    fn sized_arrays(&self, versions: &AlignedVersions<'s>) -> BTreeMap<&'s EntityId, Inquiries<'s>> {
+        let mut sized_arrays = BTreeMap::new();
+        for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
+            let Some(old) = pairs else { continue };
+            if !unit.uses().any(|array_use| self.is_inquiry_about_swap(array_use)) {
+                continue;
+            }
+            for (array, bounds, location) in
+                all_bounds(unit).filter(|(array, ..)| !self.inherited.contains_key(array) && !self.kept.contains(array))
+            {
+                let mut inquiries = self.stored_inquiries(unit, old, bounds);
+                if names_in_list(bounds).any(is_inquiry) {
+                    inquiries.uses.extend(self.inquiries_about_swaps(unit, location, bounds));
+                }
+                if !inquiries.uses.is_empty() {
+                    sized_arrays.insert(array, inquiries);
+                }
+            }
+        }
+        sized_arrays
+    }
+
+    fn is_inquiry_about_swap(&self, array_use: &ArrayUse) -> bool {
+        matches!(array_use.role, UseKind::Inquiry(..)) && self.layout(&array_use.array, 0).is_permuted()
+    }
+
+    /// Returns the unedited inquiries that a unit assigns to the variables in some bounds.
+    fn stored_inquiries(
+        &self,
+        unit: &'s UnitSnapshot,
+        (old_unit, pairs): &(&UnitSnapshot, StatementPairs),
+        bounds: &'s [SymbolicSubscript],
+    ) -> Inquiries<'s> {
+        let mut inquiries = Inquiries::default();
+        for size in designators_in_list(bounds) {
+            let (name, head) = (size.path(), Head { control: "", keywords: "=", subject: Some(size.clone()) });
+            for (index, statement) in unit.statements.iter().enumerate().filter(|(_, statement)| statement.head == head)
+            {
+                if let [inquiry @ ArrayUse { role: UseKind::Inquiry(function, number @ 1..), .. }] = &statement.uses[..]
+                    && self.is_inquiry_about_swap(inquiry)
+                    && pairs.old_index(index).is_some_and(|old| old_unit.statements[old].uses == statement.uses)
+                {
+                    inquiries.uses.push(inquiry);
+                    inquiries.stored.insert(
+                        name,
+                        SymbolicSum::atom(inquiry_atom(function.text(), &inquiry.name, *number as usize - 1)),
+                    );
+                }
+            }
+        }
+        inquiries
+    }
+
+    /// Returns the inquiries about swapped arrays in some bounds, which the statement at a location has.
+    fn inquiries_about_swaps(
+        &self,
+        unit: &'s UnitSnapshot,
+        location: &Provenance,
+        bounds: &[SymbolicSubscript],
+    ) -> Vec<&'s ArrayUse> {
+        let location = location.location();
+        let statement = unit.statements.iter().find(|statement| statement.provenance.location().encloses(&location));
+        let mut inquiries = Vec::from_iter(statement.into_iter().flat_map(|statement| &statement.uses));
+        inquiries.retain(|inquiry| {
+            self.is_inquiry_about_swap(inquiry) && names_in_list(bounds).any(|name| *name == *inquiry.name.path())
+        });
+
+        // If the bounds follow the name, the other inquiries belong to other arrays. A DIMENSION attribute precedes it.
+        let follows_name = |inquiry: &&ArrayUse| location.encloses(&inquiry.provenance.location());
+        if inquiries.iter().any(follows_name) {
+            inquiries.retain(follows_name);
+        }
+        inquiries
+    }
+
+    /// Rewrites old bounds so that they keep their values: `size(q,1)` becomes `size(q,2)` after a swap of `q`.
+    fn with_new_dimension_numbers(
+        &self,
+        bounds: &[SymbolicSubscript],
+        inquiries: &[&ArrayUse],
+    ) -> Vec<SymbolicSubscript> {
+        let mut replacements = Vec::new();
+        for ArrayUse { array, name, .. } in inquiries {
+            for (old, new) in self.layout(array, 0).common_dimensions() {
+                for function in ["size", "lbound", "ubound"] {
+                    replacements.push([old, new].map(|dimension| inquiry_atom(function, name, dimension)));
+                }
+            }
+        }
+        bounds.iter().map(|bounds| bounds.map(&|bound| replace_references(bound, &replacements))).collect()
+    }
+}

@@ -1,0 +1,73 @@
+//! Finds the names whose users must be recorded, so that a changed layout can spread through its whole group.
+
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
+use camfort_semantics::identity::{EntityId, UnitPath};
+use rustc_hash::FxHashSet;
+
+use crate::align::AlignedVersions;
+use crate::layout::calls::{dummy_declaration, procedures_by_name};
+use crate::layout::changes::ChangedArrays;
+use crate::layout::shapes::callers::IndirectCalls;
+use crate::snapshot::{StatementSnapshot, UseKind};
+
+impl ChangedArrays<'_> {
+    /// Returns the names of the changed arrays and the followers that other files may use, and of the procedures that
+    /// declare or get one. The comparison needs all files that mention these.
+    pub(crate) fn wanted_words<'a>(
+        &'a self,
+        versions: &AlignedVersions<'_>,
+        former_scalars: impl Iterator<Item = &'a EntityId>,
+    ) -> BTreeSet<String> {
+        let mut words = self.partners_without_bounds(versions);
+        for array_use in versions.new.units.iter().flat_map(|unit| unit.uses()) {
+            if let UseKind::Argument(procedure, Some(_)) = &array_use.role
+                && self.is_changed(&array_use.array)
+            {
+                words.insert(procedure.text().to_owned());
+                // The procedure may be renamed, and a type in any file may override a binding.
+                let names = array_use.callee.iter().flat_map(|callee| [callee.path.name(), callee.written_name.text()]);
+                words.extend(names.map(str::to_owned));
+            }
+        }
+
+        let indirect_calls = LazyCell::new(|| IndirectCalls::new(versions.new));
+        let modules = FxHashSet::from_iter(versions.new.modules().map(|module| &module.path));
+        for array in
+            self.changed_arrays().map(|(array, _)| array).chain(self.followers.keys().copied()).chain(former_scalars)
+        {
+            let procedure = array.unit().filter(|owner| !modules.contains(owner));
+            words.insert(procedure.map_or(array.name(), UnitPath::name).to_owned());
+            let other_names = procedure.into_iter().flat_map(|procedure| indirect_calls.other_names(procedure.name()));
+            words.extend(other_names.map(str::to_owned));
+        }
+        words
+    }
+
+    /// Returns the names of the arrays that meet a changed array, and whose declaration or allocation was not recorded.
+    fn partners_without_bounds(&self, versions: &AlignedVersions<'_>) -> BTreeSet<String> {
+        let mut names = BTreeSet::new();
+        if self.changed_arrays().next().is_none() {
+            return names;
+        }
+
+        let procedures = procedures_by_name(versions.new);
+        let lacks_bounds = |array: &EntityId| self.declaration(array).is_none() || self.has_unknown_bounds(array);
+        for unit in &versions.new.units {
+            for StatementSnapshot { uses, .. } in unit.statements.iter() {
+                for partner in
+                    uses.iter().filter(|partner| partner.spanned_dimensions != 0 && lacks_bounds(&partner.array))
+                {
+                    let operands =
+                        uses.iter().filter(|other| partner.is_combined_with(other)).map(|other| &other.array);
+                    let dummy = dummy_declaration(&procedures, unit, partner).map(|(_, dummy)| &dummy.array);
+                    if operands.chain(dummy).any(|array| self.is_changed(array)) && !unit.declares(&partner.array) {
+                        names.insert(partner.public_name().to_owned());
+                    }
+                }
+            }
+        }
+        names
+    }
+}

@@ -1,0 +1,156 @@
+//! Checks that two arrays whose shapes agreed still agree.
+//!
+//! Two arrays *meet* as operands, or as an actual and a dummy argument. Their extents are subtracted within each
+//! version, so that it does not matter which edit changed them: a declaration, a section or an argument. [`shapes`]
+//! finds the extents that each array may have, [`case`] compares one choice of them, and [`sizes`] decides whether a
+//! difference is 0.
+//!
+//! Entry point: [`ShapeComparer::compare`]; result: [`Agreement`].
+
+mod case;
+mod shapes;
+mod sizes;
+
+use std::cell::OnceCell;
+use std::cmp::Ordering;
+
+use camfort_project::workspace::Side::{self, New, Old};
+
+use self::case::{Case, Outcome};
+pub(crate) use self::shapes::Site;
+use self::shapes::{Shape, Shapes, in_terms_of_caller};
+pub(crate) use self::sizes::SizeContext;
+use self::sizes::Sizes;
+use super::{AxisChange, ShapeChange};
+use crate::influence::Influence;
+use crate::layout::calls::Dummy;
+use crate::layout::subscripts::LoopChange;
+use crate::message::Message;
+use crate::snapshot::footprints::substituted;
+use crate::snapshot::{Provenance, Snapshot};
+
+/// The result of comparing two arrays that meet.
+pub(crate) enum Agreement {
+    Kept,
+    /// The shapes may differ, or other elements are now combined.
+    Unknown,
+    Broken {
+        /// The dimension of the values, from 0.
+        dimension: usize,
+        /// The declarations or allocations of the two arrays, each with a label that gives its bounds.
+        evidence: Vec<(Provenance, Message)>,
+    },
+}
+
+/// One of two arrays that meet.
+pub(crate) struct Party<'s> {
+    name: String,
+    /// The shapes that it may have in each version.
+    shapes: [Vec<Shape<'s>>; 2],
+    axes: Vec<AxisChange>,
+    /// The new procedure and declaration, if this is a dummy array.
+    dummy: Option<Dummy<'s>>,
+}
+
+impl<'s> Party<'s> {
+    /// Describes a dummy array, given both versions of its procedure and its declaration, and of the actual argument.
+    pub(crate) fn dummy(dummies: [Dummy<'s>; 2], calls: [Site<'s, '_>; 2], change: &ShapeChange) -> Self {
+        let shapes = [Old, New].map(|side| {
+            // Each configuration of the preprocessor may have another declaration.
+            let (callee, dummy) = dummies[side];
+            let declarations = callee.arrays.iter().filter(|declaration| declaration.array == dummy.array);
+            declarations.map(|declaration| Shape::of_dummy(callee, declaration, calls[side])).collect()
+        });
+        let (callee, dummy) = dummies[New];
+        let mut axes = change.axes.clone();
+        for AxisChange { bounds, .. } in &mut axes {
+            bounds.shift = substituted(&bounds.shift, &|name| in_terms_of_caller(name, callee, calls[New]));
+        }
+        Party { name: dummy.array.name().to_owned(), shapes, axes, dummy: Some(dummies[New]) }
+    }
+
+    /// Returns the old and the new shape for each origin. If origins came or went, any two may belong together.
+    fn histories(&self) -> Vec<[&Shape<'s>; 2]> {
+        let [old, new] = &self.shapes;
+        if old.len() == new.len() {
+            return old.iter().zip(new).map(Into::into).collect();
+        }
+        old.iter().flat_map(|old| new.iter().map(move |new| [old, new])).collect()
+    }
+}
+
+/// Two arrays that meet in a statement. Only the second can be a dummy array.
+pub(crate) struct Meeting<'m, 's> {
+    /// The old and the new version of the first array's use.
+    pub sites: [Site<'s, 'm>; 2],
+    pub parties: [Party<'s>; 2],
+    pub loop_change: &'m LoopChange,
+    /// Whether the layout of either array changed. If not, a section may start elsewhere on purpose.
+    pub has_changed_layout: bool,
+}
+
+/// Compares shapes in the two versions of a program. Most commits need no comparison, so the tables are built on first
+/// use.
+pub(crate) struct ShapeComparer<'a, 's> {
+    programs: [&'s Snapshot; 2],
+    edits: &'a Influence,
+    shapes: [OnceCell<Shapes<'s>>; 2],
+    sizes: [OnceCell<Sizes<'s>>; 2],
+}
+
+impl<'a, 's> ShapeComparer<'a, 's> {
+    pub(crate) fn new(programs: [&'s Snapshot; 2], edits: &'a Influence) -> Self {
+        ShapeComparer { programs, edits, shapes: Default::default(), sizes: Default::default() }
+    }
+
+    pub(crate) fn sizes(&self, side: Side) -> &Sizes<'s> {
+        self.sizes[side].get_or_init(|| Sizes::new(self.programs[side]))
+    }
+
+    /// Describes an operand or an actual argument, given its old and its new version.
+    pub(crate) fn party(&self, sites: [Site<'s, '_>; 2], change: &ShapeChange) -> Party<'s> {
+        let shapes = |side: Side| self.shapes[side].get_or_init(|| Shapes::new(self.programs[side])).at(sites[side]);
+        let name = sites[New].array_use.name.to_string();
+        Party { name, shapes: [Old, New].map(shapes), axes: change.axes.clone(), dummy: None }
+    }
+
+    /// Compares the number of extents that are known to be equal with the old number. `Greater` is a better fit.
+    pub(crate) fn change_of_fit(&self, meeting: &Meeting<'_, 's>) -> Ordering {
+        let cases = self.cases(meeting);
+        let [old, new] = [Old, New].map(|side| cases.iter().map(|case| case.unequal_extents(side)).min());
+        old.cmp(&new)
+    }
+
+    /// Compares the shapes of two arrays whose dimensions correspond.
+    pub(crate) fn compare(&self, meeting: &Meeting<'_, 's>) -> Agreement {
+        let cases = self.cases(meeting);
+        let outcomes = Vec::from_iter(cases.iter().map(Case::outcome));
+        let is_ever_kept = outcomes.contains(&Outcome::Kept);
+
+        let mut is_doubtful = !is_ever_kept && outcomes.contains(&Outcome::Unknown);
+        for (case, outcome) in cases.iter().zip(outcomes) {
+            let Outcome::Broken { dimension } = outcome else { continue };
+            // If another allocation fits, this one may never reach the use.
+            if !is_ever_kept || case.has_suspect_allocation() {
+                return Agreement::Broken { dimension, evidence: case.evidence() };
+            }
+            is_doubtful = true;
+        }
+        if is_doubtful { Agreement::Unknown } else { Agreement::Kept }
+    }
+
+    /// Returns whether some old dimensions of the first array are known to have had the extents of some of the second.
+    pub(crate) fn had_equal_extents(&self, meeting: &Meeting<'_, 's>, [first, second]: [&[usize]; 2]) -> bool {
+        let pairs = || first.iter().zip(second).map(|(&left, &right)| [left, right]);
+        self.cases(meeting).iter().all(|case| pairs().all(|pair| case.had_equal_extents(pair)))
+    }
+
+    fn cases<'c>(&'c self, meeting: &'c Meeting<'c, 's>) -> Vec<Case<'c, 's>> {
+        let [first, second] = meeting.parties.each_ref().map(Party::histories);
+        let mut cases = Vec::new();
+        for &left in &first {
+            cases.extend(second.iter().map(|&right| Case { comparer: self, meeting, histories: [left, right] }));
+        }
+        cases
+    }
+}

@@ -1,0 +1,357 @@
+//! Decides whether two sizes are equal, from the definitions of the variables in their difference.
+//!
+//! A variable is replaced by its value if all its definitions agree, and a dummy argument if all its callers do. The
+//! order of the statements is ignored, and module variables and components are known by their names alone.
+
+use std::cell::RefCell;
+
+use camfort_math::symbolic::Affine;
+use camfort_semantics::identity::EntityId;
+use camfort_source::limits;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::layout::calls::{find_callee, procedures_by_name};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_never_negative, is_zero};
+use crate::snapshot::designators::{PartName, last_part};
+use crate::snapshot::{IntegerDefinition, Snapshot, Target, UnitSnapshot};
+
+/// The maximum number of definitions and calls through which a value is followed.
+const MAX_DEPTH: usize = 24;
+
+/// How one size compares with another. Sizes that are equal only for a special width or input count as different.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Relation {
+    Equal,
+    Greater,
+    Less,
+    /// Either size may be the greater one.
+    Unrelated,
+    Unknown,
+}
+
+impl Relation {
+    pub(super) fn is_different(self) -> bool {
+        !matches!(self, Relation::Equal | Relation::Unknown)
+    }
+
+    /// Returns the relation that a difference implies, if all its numbers that are not 0 have the same sign.
+    fn from_signs(numbers: impl IntoIterator<Item = i64>) -> Self {
+        let numbers = Vec::from_iter(numbers);
+        match (numbers.iter().any(|&number| number > 0), numbers.iter().any(|&number| number < 0)) {
+            (false, false) => Relation::Equal,
+            (true, false) => Relation::Greater,
+            (false, true) => Relation::Less,
+            (true, true) => Relation::Unknown,
+        }
+    }
+}
+
+/// The place in which the names of a difference are looked up.
+#[derive(Default)]
+pub(crate) struct SizeContext<'s> {
+    /// The unit of the statement, followed by those that give its arrays their bounds.
+    pub units: Vec<&'s UnitSnapshot>,
+    /// The bounds of these arrays.
+    pub bounds: Vec<Vec<SymbolicSubscript>>,
+}
+
+impl SizeContext<'_> {
+    /// Returns whether an atom is the width of a halo, as `h` is in `a(1-h:n)` and in `a(n+2*h)`.
+    pub(super) fn is_width(&self, atom: &Atom) -> bool {
+        let pads = |upper: &SymbolicSum| upper.coefficient(atom) == 2 && upper.terms().any(|(_, factor)| factor == 1);
+        self.bounds
+            .iter()
+            .flatten()
+            .any(|bounds| bounds.lower().coefficient(atom) < 0 || bounds.upper().is_some_and(pads))
+    }
+
+    /// Returns whether a difference is between the sizes of two dimensions of one array, as `n-m` is for `a(n,m)`.
+    fn mixes_dimensions(&self, difference: &SymbolicSum) -> bool {
+        let [first, second] = Vec::from_iter(difference.atoms())[..] else { return false };
+        self.bounds.iter().any(|bounds| {
+            let has =
+                |bounds: &SymbolicSubscript, atom| bounds.upper().is_some_and(|upper| upper.coefficient(atom) != 0);
+            let is_alone = |atom, other| bounds.iter().any(|bounds| has(bounds, atom) && !has(bounds, other));
+            is_alone(first, second) && is_alone(second, first)
+        })
+    }
+}
+
+/// A value that cannot be replaced by a sum of others.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Operand {
+    Variable(EntityId),
+    Expression(Atom),
+}
+
+/// The source of an [`Operand`].
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Source {
+    /// The value is read from a file.
+    Input,
+    /// The value varies, and may be related to others.
+    Computed,
+    /// The value may be any constant, such as one from a missing module.
+    Unknown,
+}
+
+#[derive(Clone, PartialEq)]
+struct Value {
+    sum: Affine<(Source, Operand)>,
+    /// Whether the sum rests on a default such as `integer :: nx = 0`, which code that was not recorded may replace.
+    is_default: bool,
+}
+
+impl Value {
+    fn constant(number: i64) -> Self {
+        Value { sum: Affine::constant(number), is_default: false }
+    }
+
+    fn variable(source: Source, variable: EntityId) -> Self {
+        Value { sum: Affine::atom((source, Operand::Variable(variable))), is_default: false }
+    }
+
+    fn expression(source: Source, expression: &Atom) -> Self {
+        Value { sum: Affine::atom((source, Operand::Expression(expression.clone()))), is_default: false }
+    }
+}
+
+/// The definitions of the integers in one version of a program.
+#[derive(Default)]
+pub(crate) struct Sizes<'s> {
+    /// The definitions of each variable, each with the unit that contains it.
+    definitions: FxHashMap<EntityId, Vec<(&'s UnitSnapshot, &'s IntegerDefinition)>>,
+    dummies: FxHashSet<EntityId>,
+    /// The variables that are actual arguments, each with its dummy arguments. `None` is that of an unknown procedure.
+    passed_to: FxHashMap<EntityId, Vec<Option<EntityId>>>,
+    /// Those of them that a callee is likely to define, as in `call get_option('nx', nx)`.
+    outputs: FxHashSet<EntityId>,
+    values: RefCell<FxHashMap<EntityId, Value>>,
+}
+
+impl<'s> Sizes<'s> {
+    pub(super) fn new(program: &'s Snapshot) -> Self {
+        let mut sizes = Sizes::default();
+        let procedures = procedures_by_name(program);
+        for unit in &program.units {
+            sizes.dummies.extend(unit.dummies.iter().map(|name| unit.path.entity(name)));
+            for definition in &unit.definitions {
+                let mut variable = definition.variable().map(|variable| unit.qualified(variable));
+                if let Target::Argument(procedure, position, actual) = &definition.target {
+                    let callee = find_callee(&procedures, unit, procedure);
+                    let dummy = callee.and_then(|callee| Some((callee, callee.dummy_at(position)?)));
+                    let actual = actual.as_ref().map(|actual| unit.qualified(actual));
+                    if dummy.is_none_or(|(callee, dummy)| callee.defines(dummy)) {
+                        sizes.outputs.extend(actual.clone());
+                    }
+                    variable = dummy.map(|(callee, dummy)| callee.path.entity(dummy));
+                    if let Some(actual) = actual {
+                        sizes.passed_to.entry(actual).or_default().push(variable.clone());
+                    }
+                }
+                if let Some(variable) = variable {
+                    sizes.definitions.entry(variable).or_default().push((unit, definition));
+                }
+            }
+        }
+        sizes
+    }
+
+    /// Returns the relation of two sizes, given their difference.
+    pub(super) fn relation(&self, difference: &SymbolicSum, context: &SizeContext<'s>) -> Relation {
+        let Some(Value { sum, is_default }) = self.evaluate(difference, &context.units, 0) else {
+            return Relation::Unknown;
+        };
+        if let Some(number) = sum.as_constant()
+            && (number == 0 || !is_default)
+        {
+            return Relation::from_signs([number]);
+        }
+        if sum.atoms().any(|(source, _)| *source == Source::Unknown) {
+            return Relation::Unknown;
+        }
+
+        // `2*h-2` is 0 only for one width, and `extra` only if it is 0 itself. But `n-10` may always be 0.
+        let has_only_widths = difference.atoms().all(|atom| context.is_width(atom));
+        let constant = if has_only_widths { 0 } else { difference.constant_term() };
+        let by_signs = Relation::from_signs(difference.terms().map(|(_, coefficient)| coefficient).chain([constant]));
+        debug_assert!(by_signs != Relation::Equal || is_zero(difference));
+        if by_signs != Relation::Unknown {
+            return by_signs;
+        }
+
+        // After `isd = is-h` and `ied = ie+h`, the difference of `isd:ied` and `is:ie` is `2*h`.
+        if let (Some((_, factor @ (2 | -2))), 0) = (sum.single_term(), sum.constant_term()) {
+            return Relation::from_signs([factor]);
+        }
+
+        // Two widths in one scope are different things. But `nh` in one procedure may be `ng` in another.
+        let unit = context.units[0];
+        let is_in_scope = |name: &str| {
+            unit.has_dummy(name)
+                || self.find(PartName::Plain(name), &context.units).is_some_and(|found| found.unit().is_none())
+        };
+        let has_two_widths =
+            has_only_widths && difference.atoms().all(|atom| atom.as_variable().is_some_and(is_in_scope));
+        let has_only_inputs = !is_default && sum.atoms().all(|(source, _)| *source == Source::Input);
+        if has_only_inputs || has_two_widths || context.mixes_dimensions(difference) {
+            Relation::Unrelated
+        } else {
+            Relation::Unknown
+        }
+    }
+
+    /// Returns whether a sum is 0, or depends on a constant whose value is unknown.
+    pub(crate) fn may_always_be_zero(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> bool {
+        let Some(Value { sum, .. }) = self.evaluate(sum, &context.units, 0) else { return true };
+        sum.as_constant() == Some(0) || sum.atoms().any(|(source, _)| *source == Source::Unknown)
+    }
+
+    /// Returns whether a sum of sizes and widths is known to be at least 0.
+    pub(crate) fn is_never_negative(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> bool {
+        let value = self.evaluate(sum, &context.units, 0).filter(|value| !value.is_default);
+        match value.as_ref().and_then(|value| value.sum.as_constant()) {
+            Some(number) => number >= 0,
+            None => is_never_negative(sum) || value.is_some_and(|value| is_never_negative(&value.sum)),
+        }
+    }
+
+    /// Returns the value of a sum, if the recorded code gives each of its names one number.
+    pub(crate) fn recorded_value(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> Option<i64> {
+        self.evaluate(sum, &context.units, 0)?.sum.as_constant()
+    }
+
+    /// Returns whether a name is a dummy argument of a unit that keeps its value throughout a call.
+    pub(crate) fn is_fixed_argument(&self, unit: &'s UnitSnapshot, name: &str) -> bool {
+        let mut pending = vec![unit.path.entity(name)];
+        let mut seen = FxHashSet::default();
+        while let Some(variable) = pending.pop() {
+            if !self.dummies.contains(&variable) || self.assignments(&variable).next().is_some() {
+                return false;
+            }
+            for dummy in self.passed_to.get(&variable).into_iter().flatten() {
+                let Some(dummy) = dummy else { return false };
+                pending.extend(seen.insert(dummy).then(|| dummy.clone()));
+            }
+        }
+        true
+    }
+
+    /// Returns whether a size may change after an array has been allocated with it, as in `n = n + 1`.
+    pub(super) fn is_reassigned(&self, size: &Atom, units: &[&'s UnitSnapshot]) -> bool {
+        let Some(variable) = self.find(last_part(size), units) else { return false };
+        let values = Vec::from_iter(
+            self.assignments(&variable)
+                .filter(|assignment| !assignment.is_opaque)
+                .map(|assignment| assignment.value.as_deref()),
+        );
+        let is_counter = values
+            .iter()
+            .flatten()
+            .any(|value| value.atoms().any(|atom| atom.as_variable().is_some() && last_part(atom) == last_part(size)));
+        // Several numbers are usually the choices of a set-up, such as the width of the halo for each scheme.
+        let is_computed = values.iter().any(|value| value.and_then(SymbolicSum::as_constant).is_none());
+        let count = values.len() + usize::from(self.dummies.contains(&variable));
+        is_counter || is_computed && count > 1 && variable.unit().is_some()
+    }
+
+    /// Returns the definitions of a variable other than the arguments that callers pass for it.
+    fn assignments(&self, variable: &EntityId) -> impl Iterator<Item = &'s IntegerDefinition> {
+        let definitions = self.definitions.get(variable).into_iter().flatten().map(|&(_, definition)| definition);
+        definitions.filter(|definition| !matches!(definition.target, Target::Argument(..)))
+    }
+
+    /// Returns the value of a sum, if that is known to be a number.
+    pub(super) fn constant(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> Option<i64> {
+        let value = self.evaluate(sum, &context.units, 0)?;
+        value.sum.as_constant().filter(|&number| number == 0 || !value.is_default)
+    }
+
+    /// Returns the variable that a name denotes in the first of some units that has one, or else the global one.
+    fn find(&self, name: PartName<&str>, units: &[&'s UnitSnapshot]) -> Option<EntityId> {
+        let (locals, globals): (Vec<_>, Vec<_>) =
+            units.iter().flat_map(|unit| unit.meanings(name)).partition(|variable| variable.unit().is_some());
+        locals.into_iter().chain(globals).find(|variable| {
+            self.definitions.contains_key(variable)
+                || self.dummies.contains(variable)
+                || self.outputs.contains(variable)
+        })
+    }
+
+    /// Returns the value of a sum, unless a number overflows.
+    fn evaluate(&self, sum: &SymbolicSum, units: &[&'s UnitSnapshot], depth: usize) -> Option<Value> {
+        let mut total = Value::constant(sum.constant_term());
+        for (atom, coefficient) in sum.terms() {
+            let value = self.evaluate_atom(atom, units, depth);
+            total.sum = total.sum.checked_add_multiple(&value.sum, coefficient)?;
+            total.is_default |= value.is_default;
+        }
+        Some(total)
+    }
+
+    fn evaluate_atom(&self, atom: &Atom, units: &[&'s UnitSnapshot], depth: usize) -> Value {
+        if let Some(&number) = units.iter().find_map(|unit| unit.constants.get(atom.as_variable()?)) {
+            return Value::constant(number);
+        }
+        let name = last_part(atom);
+        if atom.as_variable().is_some()
+            && let Some(variable) = self.find(name, units)
+        {
+            let value = self.value_of(variable, depth);
+            // `coarse%n` and `fine%n` have the same definitions, but are different variables.
+            if !name.is_component() || value.sum.as_constant().is_some() {
+                return value;
+            }
+            return Value::expression(Source::Computed, atom);
+        }
+
+        // `halo(1)`, `grid%halo` and `max(halo, 1)` may vary although no definition of them was recorded.
+        let operands = atom.as_intrinsic_call().map_or(std::slice::from_ref(atom), |(_, arguments)| arguments);
+        let mut variables = operands.iter().filter_map(Atom::leading_name);
+        let is_variable =
+            variables.any(|name| units.iter().any(|unit| unit.has_dummy(name) || unit.variables.contains(name)));
+        Value::expression(if is_variable { Source::Computed } else { Source::Unknown }, atom)
+    }
+
+    fn value_of(&self, variable: EntityId, depth: usize) -> Value {
+        if let Some(value) = self.values.borrow().get(&variable) {
+            return value.clone();
+        }
+        if limits::exceeds!(depth, MAX_DEPTH) {
+            return Value::variable(Source::Unknown, variable);
+        }
+
+        // This entry also ends a cycle of definitions.
+        let itself = Value::variable(Source::Computed, variable.clone());
+        self.values.borrow_mut().insert(variable.clone(), itself.clone());
+        let value = self.defined_value(&variable, depth + 1).unwrap_or(itself);
+        self.values.borrow_mut().insert(variable, value.clone());
+        value
+    }
+
+    /// Returns the value on which all definitions of a variable agree.
+    fn defined_value(&self, variable: &EntityId, depth: usize) -> Option<Value> {
+        let mut is_read = false;
+        let mut values = Vec::new();
+        for &(unit, definition) in self.definitions.get(variable)? {
+            if definition.is_opaque {
+                is_read = true;
+            } else {
+                values.push(self.evaluate(definition.value.as_deref()?, &[unit], depth)?);
+            }
+        }
+
+        if is_read {
+            // A number is the default of an input, as in `nx = 64` before a namelist is read.
+            let has_only_defaults = values.iter().all(|value| value.sum.as_constant().is_some());
+            return has_only_defaults.then(|| Value::variable(Source::Input, variable.clone()));
+        }
+        let mut value = values.pop()?;
+        if values.iter().any(|other| *other != value) {
+            return None;
+        }
+        let may_be_replaced = variable.unit().is_none() || self.outputs.contains(variable);
+        value.is_default |= may_be_replaced && value.sum.as_constant().is_some();
+        Some(value)
+    }
+}

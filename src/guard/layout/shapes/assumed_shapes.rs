@@ -1,0 +1,139 @@
+//! Shows that a procedure does not depend on an extent of its assumed-shape dummy array, or adapts to it.
+
+use camfort_source::limits;
+use camfort_syntax::intrinsics::{self, IntrinsicClass};
+use rustc_hash::FxHashSet;
+
+use crate::layout::calls::{Dummy, ProceduresByName};
+use crate::snapshot::affine::{SymbolicSubscript, names_in_list, names_in_sum};
+use crate::snapshot::{ArrayUse, DeclarationKind, StatementSnapshot, UnitSnapshot, UseKind};
+
+/// The maximum number of further procedures through which a dummy array is followed.
+const MAX_CALL_DEPTH: usize = 3;
+
+/// A dimension of an actual argument that has another upper end.
+pub(crate) struct NewExtent<'a, 's> {
+    pub calls: &'a ProceduresByName<'a, 's>,
+    /// The dimension, from 0.
+    pub dimension: usize,
+    /// Whether all old elements are known to remain.
+    pub only_grows: bool,
+}
+
+impl NewExtent<'_, '_> {
+    /// Returns whether no use of a dummy array can notice the extent.
+    pub(crate) fn is_ignored_by(&self, dummy: Dummy<'_>) -> bool {
+        self.is_ignored_at_depth(dummy, 0)
+    }
+
+    fn is_ignored_at_depth(&self, (callee, dummy): Dummy<'_>, depth: usize) -> bool {
+        let Some(units) = self.calls.units_of(callee) else { return false };
+        // In an unchanged file, only a procedure that gets a changed array is sure to have all its uses recorded.
+        let is_recorded = depth == 0 || units[0].footprints.is_some();
+        if dummy.kind != DeclarationKind::AssumedShape || !is_recorded || limits::exceeds!(depth, MAX_CALL_DEPTH) {
+            return false;
+        }
+
+        for unit in units {
+            if unit.mentions.iter().any(|mention| mention.name.borrowed() == (&dummy.array).into()) {
+                return false;
+            }
+            for statement in unit.statements.iter() {
+                let mut uses = statement.uses.iter().filter(|array_use| array_use.array == dummy.array);
+                if !uses.all(|array_use| self.is_ignored_by_use(unit, statement, array_use, depth)) {
+                    return false;
+                }
+            }
+        }
+        true
+    }
+
+    fn is_ignored_by_use(
+        &self,
+        unit: &UnitSnapshot,
+        statement: &StatementSnapshot,
+        array_use: &ArrayUse,
+        depth: usize,
+    ) -> bool {
+        let subscript = array_use.subscripts.as_deref().and_then(|subscripts| subscripts.get(self.dimension));
+        if let Some(SymbolicSubscript::Index(_) | SymbolicSubscript::Section(_, Some(_), _)) = subscript {
+            return self.only_grows;
+        }
+
+        // Dimension 2 of `x` is the first of the value `x(i,:)`.
+        let Some(dimension) = array_use.axes().iter().position(|&axis| axis == self.dimension) else { return false };
+        match &array_use.role {
+            // `x = 2*x` gives each old element the same value as before.
+            UseKind::Read | UseKind::Write => {
+                let mut operands = statement.uses.iter().filter(|other| array_use.is_combined_with(other));
+                let is_same = |other: &ArrayUse| {
+                    other.array == array_use.array
+                        && other.subscripts == array_use.subscripts
+                        && other.axis_order == array_use.axis_order
+                };
+                !array_use.operands.has_unknown_shape && operands.all(is_same)
+            }
+            UseKind::Inquiry(name, number) => {
+                let is_constant = *number != 0;
+                name.text() == "lbound" || array_use.is_inquiry() && is_constant && *number as usize != dimension + 1
+            }
+            UseKind::Argument(name, None) => {
+                matches!(name.text(), "present" | "lbound")
+                    || intrinsics::function(name.text()).is_some_and(|known| known.class == IntrinsicClass::TypeInquiry)
+            }
+            UseKind::Argument(_, Some(_)) => {
+                let is_alone = !statement.uses.iter().any(|other| array_use.is_combined_with(other));
+                let extent = NewExtent { dimension, ..*self };
+                is_alone
+                    && self
+                        .calls
+                        .dummy(unit, array_use)
+                        .is_some_and(|dummy| extent.is_ignored_at_depth(dummy, depth + 1))
+            }
+            _ => false,
+        }
+    }
+}
+
+/// Returns whether a procedure finds the elements of a dummy array by means of its dummy arguments `widths`: these flow
+/// into the bounds of the array, or into each use of its elements.
+pub(crate) fn is_indexed_through(
+    calls: &ProceduresByName<'_, '_>,
+    (callee, dummy): Dummy<'_>,
+    widths: &[&str],
+) -> bool {
+    let Some(units) = calls.units_of(callee) else { return false };
+    let dependents = dependent_names(&units, widths);
+    if names_in_list(&dummy.bounds).any(|name| dependents.contains(name)) {
+        return true;
+    }
+
+    let uses = units.iter().flat_map(|unit| unit.uses());
+    let mut uses = uses.filter(|array_use| array_use.array == dummy.array && !array_use.is_inquiry()).peekable();
+    uses.peek().is_some()
+        && uses.all(|array_use| {
+            let indices = names_in_list(array_use.subscripts.as_deref().unwrap_or_default());
+            indices.chain(array_use.integer_arguments().flat_map(names_in_sum)).any(|name| dependents.contains(name))
+        })
+}
+
+/// Returns some names with the local integers that the units compute from them.
+fn dependent_names<'s>(units: &[&'s UnitSnapshot], names: &[&'s str]) -> FxHashSet<&'s str> {
+    let mut dependents = FxHashSet::from_iter(names.iter().copied());
+    loop {
+        let previous_count = dependents.len();
+        for definition in units.iter().flat_map(|unit| &unit.definitions) {
+            if let Some(target) = definition.variable().filter(|variable| variable.unit().is_some())
+                && definition
+                    .operands
+                    .iter()
+                    .any(|operand| !operand.is_component() && dependents.contains(operand.name()))
+            {
+                dependents.insert(target.name());
+            }
+        }
+        if dependents.len() == previous_count {
+            return dependents;
+        }
+    }
+}

@@ -1,0 +1,477 @@
+//! Decides whether the subscripts of one use of an array were updated correctly for the array's new dimensions.
+//!
+//! [`loops`], [`sections`] and [`ranges`] cover the edits of loops that go with a new layout. [`new_dimensions`],
+//! [`removed_dimensions`] and [`removed_uses`] check what only one version has, and [`directives`] the subscripts
+//! outside statements.
+
+pub(crate) mod directives;
+pub(crate) mod loops;
+pub(crate) mod new_dimensions;
+pub(crate) mod ranges;
+pub(crate) mod removed_dimensions;
+pub(crate) mod removed_uses;
+pub(crate) mod sections;
+
+use std::borrow::Cow;
+
+use camfort_diagnostics::counts::counted;
+use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::code::Code;
+use rustc_hash::FxHashMap;
+
+use super::BoundsPair;
+use super::array_report::{Cause, Doubt, UseClass};
+use super::repair::{NewSubscript, Replacement};
+use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
+use crate::message::{Message, message, quoted};
+use crate::snapshot::affine::{
+    Atom, SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in_sum, plus_scaled, renamed_sum,
+};
+use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
+use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind, subscripted};
+
+/// The intrinsic functions that give the lower and the upper end of a dimension.
+pub(super) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
+
+/// The explanation of a verdict.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) enum UseMessage {
+    Text(Message),
+    /// The use `old` has become `new` in place of `expected`. A later step may quote another form of the old use.
+    Unexplained {
+        new: Code,
+        old: Code,
+        expected: Code,
+    },
+}
+
+impl UseMessage {
+    pub(super) fn into_message(self) -> Message {
+        match self {
+            UseMessage::Text(text) => text,
+            UseMessage::Unexplained { new, old, expected } => {
+                message!(quoted(&new), " was ", quoted(&old), ", so the new layout requires ", quoted(&expected))
+            }
+        }
+    }
+}
+
+/// The verdict on one use of an array.
+#[derive(Clone, Debug)]
+pub(super) struct UseVerdict {
+    pub class: UseClass,
+    /// The message that explains the verdict. It is empty if the use was updated correctly.
+    pub message: UseMessage,
+    /// The index of each wrong subscript, from 0, with a label that gives the expected subscript.
+    pub wrong_subscripts: Vec<(usize, Message)>,
+    /// The replacement that a stale use needs, if it is known.
+    pub repair: Option<Replacement>,
+    pub cause: Option<Cause>,
+    /// If the use no longer has the extents of an array that it meets, the bounds of both with their labels.
+    pub disagreement: Option<Vec<(Provenance, Message)>>,
+}
+
+impl UseVerdict {
+    /// Creates a verdict that blames no subscript.
+    pub(super) fn new(class: UseClass, message: Message) -> Self {
+        UseVerdict {
+            class,
+            message: UseMessage::Text(message),
+            wrong_subscripts: Vec::new(),
+            repair: None,
+            cause: None,
+            disagreement: None,
+        }
+    }
+
+    pub(super) fn not_compared(doubt: Doubt, message: Message) -> Self {
+        UseVerdict { cause: Some(Cause::Doubt(doubt)), ..UseVerdict::new(UseClass::NotCompared, message) }
+    }
+
+    pub(super) fn up_to_date() -> Self {
+        UseVerdict::new(UseClass::UpToDate, Message::default())
+    }
+}
+
+/// How the loops around a statement changed.
+#[derive(Clone, Debug, Default)]
+pub(super) struct LoopChange {
+    /// The new name of each loop variable that was renamed.
+    pub renamings: FxHashMap<String, String>,
+    /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
+    pub shift: FxHashMap<String, SymbolicSum>,
+    /// The variables of the loops that gained or lost a constant number of iterations.
+    pub resized_loops: Vec<String>,
+    /// The variables of the loops whose first value is unrelated to the old one, as from `1, n` to `first, last`.
+    pub rebased_loops: Vec<String>,
+    /// The new loops that match no old one.
+    pub added_loops: Vec<LoopBounds>,
+    /// The old loops that match no new one.
+    pub removed_loops: Vec<LoopBounds>,
+}
+
+impl LoopChange {
+    /// Computes the change from the old loops to the new loops. Loops are matched by variable and bounds, then by
+    /// bounds, by variable, and by length. The variable comes first if the bounds name a dimension, which may move.
+    pub(super) fn between(old: &[&LoopBounds], new: &[&LoopBounds]) -> Self {
+        let mut pairs = Vec::new();
+        let mut old_left = old.to_vec();
+        let mut new_left = new.to_vec();
+        let criteria: [fn(&LoopBounds, &LoopBounds) -> bool; 5] = [
+            |old_loop, new_loop| old_loop == new_loop,
+            |old_loop, new_loop| old_loop.variable == new_loop.variable && names_dimension(old_loop),
+            |old_loop, new_loop| old_loop.bounds == new_loop.bounds,
+            |old_loop, new_loop| old_loop.variable == new_loop.variable,
+            |old_loop, new_loop| has_same_extent(&old_loop.bounds, &new_loop.bounds),
+        ];
+        for is_match in criteria {
+            for old_loop in std::mem::take(&mut old_left) {
+                match new_left.iter().position(|new_loop| is_match(old_loop, new_loop)) {
+                    Some(position) => pairs.push((old_loop, new_left.remove(position))),
+                    None => old_left.push(old_loop),
+                }
+            }
+        }
+
+        let [removed_loops, added_loops] = [old_left, new_left].map(|loops| loops.into_iter().cloned().collect());
+        let mut change = LoopChange { added_loops, removed_loops, ..LoopChange::default() };
+        // The bounds of a loop may depend on the loops around it.
+        pairs.sort_by_key(|(_, new_loop)| new.iter().position(|candidate| candidate == new_loop));
+        pairs.into_iter().for_each(|(old_loop, new_loop)| change.add(old_loop, new_loop));
+        change
+    }
+
+    /// Records the shift, the change of length and the renaming of one loop.
+    fn add(&mut self, old_loop: &LoopBounds, new_loop: &LoopBounds) {
+        let gain = |old: &SymbolicSum, new: &SymbolicSum| {
+            normal_form(&minus(new, &self.expected_index(old, &SymbolicSum::default())))
+        };
+        if let (
+            SymbolicSubscript::Section(Some(old_first), Some(old_last), old_step),
+            SymbolicSubscript::Section(Some(first), Some(last), step),
+        ) = (&*old_loop.bounds, &*new_loop.bounds)
+            && step == old_step
+        {
+            // A loop is shifted if both ends move alike, as from `do i = 1, n` to `do i = 0, n-1`.
+            let shift = gain(old_first, first);
+            let variable = new_loop.variable.to_string();
+            match shift.distance_from(&gain(old_last, last)) {
+                Some(0) if !is_zero(&shift) => {
+                    self.shift.insert(variable, shift);
+                }
+                None if shift.as_constant().is_none() => self.rebased_loops.push(variable),
+                Some(0) | None => {}
+                Some(_) => self.resized_loops.push(variable),
+            }
+        }
+        if old_loop.variable != new_loop.variable {
+            self.renamings.insert(old_loop.variable.to_string(), new_loop.variable.to_string());
+        }
+    }
+
+    /// Returns the renaming and the shift of the loop with this new variable.
+    pub(super) fn of_loop(&self, variable: &str) -> Self {
+        let mut change = LoopChange::merged([self]);
+        change.renamings.retain(|_, name| name == variable);
+        change.shift.retain(|name, _| name == variable);
+        change
+    }
+
+    /// Combines the renamings and the shifts of different loops.
+    pub(super) fn merged<'c>(changes: impl IntoIterator<Item = &'c LoopChange>) -> Self {
+        let mut merged = LoopChange::default();
+        for change in changes {
+            merged.renamings.extend(change.renamings.clone());
+            merged.shift.extend(change.shift.clone());
+        }
+        merged
+    }
+
+    /// Returns the index that should replace `old`, in an array whose indices increased by `shift`.
+    pub(super) fn expected_index(&self, old: &SymbolicSum, shift: &SymbolicSum) -> SymbolicSum {
+        let index = renamed_sum(old, &self.renamings);
+        let old_value = |variable: &Atom| {
+            Some(minus(&SymbolicSum::atom(variable.clone()), self.shift.get(variable.as_variable()?)?))
+        };
+        let index = if self.shift.is_empty() { index } else { with_values(&index, &old_value) };
+        plus_scaled(&index, 1, shift)
+    }
+}
+
+/// Returns whether the bounds of a loop refer to a dimension of an array, as `size(a, 2)` does.
+fn names_dimension(loop_bounds: &LoopBounds) -> bool {
+    loop_bounds.bounds.names().any(is_inquiry)
+}
+
+/// The old and new version of an array use, with the change to the array's dimensions.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct UsePair<'s> {
+    pub old: &'s ArrayUse,
+    pub new: &'s ArrayUse,
+    pub layout: &'s LayoutChange,
+    /// The old and new bounds of the array's declaration or allocations, where they are known.
+    pub bounds: Option<BoundsPair<'s>>,
+    /// How the loops around the use changed.
+    pub loop_change: &'s LoopChange,
+    /// Whether a section may have other bounds, because it is combined with an array that was resized. Conformity then
+    /// decides.
+    pub may_resize: bool,
+}
+
+impl<'s> UsePair<'s> {
+    /// Classifies the subscripts of a use. A whole array counts as a section of all its elements.
+    pub(super) fn verdict(self) -> UseVerdict {
+        let layout = self.layout;
+        let new = self.new;
+        if self.old.subscripts.is_none() && new.subscripts.is_none() {
+            return UseVerdict::up_to_date();
+        }
+
+        let old_subscripts = self.old_subscripts();
+        let new_subscripts = self.new_subscripts();
+        if new_subscripts.len() != layout.rank() && (layout.is_known || layout.rank() != layout.old_rank) {
+            let message = rank_mismatch_message(new, new_subscripts.len(), layout);
+            let is_old = new_subscripts.len() == layout.old_rank;
+            return UseVerdict::new(if is_old { UseClass::Stale } else { UseClass::UnexplainedChange }, message);
+        }
+        if !layout.is_known {
+            return UseVerdict::not_compared(
+                Doubt::Layout,
+                message!("The old dimensions of ", quoted(&new.name), " cannot be matched to the new ones"),
+            );
+        }
+        if old_subscripts.len() != layout.old_rank {
+            return UseVerdict::not_compared(
+                Doubt::Subscripts,
+                message!(quoted(&new.name), " had ", counted(old_subscripts.len(), "subscript"), " before"),
+            );
+        }
+
+        // The ALLOCATE statement that defines the new layout cannot disagree with it.
+        if self.is_bounds() && self.bounds.is_some_and(|[_, new_bounds]| *new_subscripts == *new_bounds) {
+            return UseVerdict::up_to_date();
+        }
+        let verdict = self.compare(&old_subscripts, &new_subscripts);
+        if verdict.class != UseClass::UpToDate && new.subscripts.is_none() {
+            return UseVerdict::not_compared(
+                Doubt::Subscripts,
+                message!(quoted(&new.name), " is now used as a whole array, but had subscripts before"),
+            );
+        }
+        verdict
+    }
+
+    /// Returns whether the list after the name holds bounds or extents, and not subscripts.
+    pub(super) fn is_bounds(self) -> bool {
+        self.old.has_bounds()
+    }
+
+    fn old_subscripts(self) -> Cow<'s, [SymbolicSubscript]> {
+        subscripts_of(self.old, self.layout.old_rank)
+    }
+
+    fn new_subscripts(self) -> Cow<'s, [SymbolicSubscript]> {
+        subscripts_of(self.new, self.layout.rank())
+    }
+
+    /// Returns the subscript that a current dimension should have, or `None` if the dimension is new.
+    fn expected_subscript(self, dimension: usize) -> Option<SymbolicSubscript> {
+        let old = self.old_subscripts().get((*self.layout.old_dimensions.get(dimension)?)?)?.clone();
+        let shift = &self.layout.bounds[dimension].shift;
+        Some(match self.old.role {
+            UseKind::Reshape => old,
+            UseKind::Allocate if !is_zero(shift) => old.with_lower_bound().map(&|bound| plus_scaled(bound, 1, shift)),
+            UseKind::Allocate => old,
+            _ => old.map(&|index| self.loop_change.expected_index(index, shift)),
+        })
+    }
+
+    /// Returns the number of elements that the section in a current dimension gained at each end, or `None` if that is
+    /// unknown.
+    pub(super) fn growth(self, dimension: usize) -> Option<Growth> {
+        use SymbolicSubscript::Section;
+        let change = self.layout.bounds.get(dimension)?;
+        let expected = self.expected_subscript(dimension)?;
+        let new = self.new_subscripts().get(dimension)?.clone();
+        let (Section(old_first, old_last, old_stride), Section(first, last, stride)) = (&expected, &new) else {
+            return (expected == new).then(Growth::default);
+        };
+
+        let ends = |side: Side, dimension: usize| {
+            let bounds = self.bounds?[side].get(dimension)?;
+            Some([bounds.lower(), bounds.upper()?.clone()])
+        };
+        let (old_ends, new_ends) = (ends(Old, self.layout.old_dimensions[dimension]?), ends(New, dimension));
+        // An omitted end is the bound of the array, so `a(:)` grows with the array.
+        let gain = |end: usize, old: &Option<SymbolicSum>, new: &Option<SymbolicSum>| {
+            if old.is_none() && new.is_none() {
+                return Some(change.growth[end].clone());
+            }
+            // `a(:ubound(a,1)-1)` has one element less than `a(:)`, whatever the bounds are.
+            if let (None, Some(margin)) = (old, new.as_ref().and_then(|new| self.margin(new, dimension, end))) {
+                return Some(minus(&change.growth[end], &margin));
+            }
+            let old = old.clone().or_else(|| Some(plus_scaled(&old_ends.as_ref()?[end], 1, &change.shift)))?;
+            let new = new.clone().or_else(|| Some(new_ends.as_ref()?[end].clone()))?;
+            Some(if end == 0 { minus(&old, &new) } else { minus(&new, &old) })
+        };
+        let growth = [gain(0, old_first, first)?, gain(1, old_last, last)?];
+        // With a stride, as in `a(1:n:2)`, a distance between indices is not a number of elements.
+        (old_stride == stride && (stride.is_none() || growth.iter().all(is_zero))).then_some(growth)
+    }
+
+    /// Returns the number of elements between an index and an end of a current dimension, if the index is written with
+    /// LBOUND or UBOUND of that dimension.
+    fn margin(self, index: &SymbolicSum, dimension: usize, end: usize) -> Option<SymbolicSum> {
+        let is_bound = |atom: &&Atom| {
+            let Some((function, [array, number])) = atom.as_intrinsic_call() else { return false };
+            function == BOUND_INQUIRIES[end]
+                && array.as_array_element().is_none()
+                && array.path() == self.new.name.path()
+                && number.as_integer() == Some(dimension as i64 + 1)
+        };
+        let bound = SymbolicSum::atom(index.atoms().find(is_bound)?.clone());
+        Some(if end == 0 { minus(index, &bound) } else { minus(&bound, index) })
+    }
+
+    /// Returns whether the subscript in a current dimension differs from the expected one.
+    fn is_wrong(self, dimension: usize, expected: Option<&SymbolicSubscript>, new: &SymbolicSubscript) -> bool {
+        // A new dimension may have any subscript.
+        let Some(expected) = expected else { return false };
+        if expected == new || expected.map(&normal_form) == new.map(&normal_form) {
+            return false;
+        }
+        match (expected, new) {
+            // `a(:)` and `a(1:n)` may have the same elements.
+            (SymbolicSubscript::Section(..), SymbolicSubscript::Section(..)) if !self.is_bounds() => {
+                !self.may_resize && self.growth(dimension) != Some(Growth::default())
+            }
+            _ => true,
+        }
+    }
+
+    /// Returns whether an index may be the expected one under a new name, as if `do i = 1, n` has become
+    /// `do group = 1, groups`, or `allocate(a(n))` has become `allocate(a(groups,sets))`.
+    fn may_be_renamed(self, [expected, new]: [&SymbolicSum; 2]) -> bool {
+        let (Some((old_name, 1)), Some((new_name, 1))) = (expected.single_term(), new.single_term()) else {
+            return false;
+        };
+        // Any other atom is neither the variable of a loop nor an index, but may be a size.
+        let [old_name, new_name] = [old_name, new_name].map(|atom| atom.as_variable().unwrap_or_default());
+        let counts = |loops: &[LoopBounds], name: &str| loops.iter().any(|around| *around.variable == *name);
+        let is_loop_replaced =
+            counts(&self.loop_change.removed_loops, old_name) && counts(&self.loop_change.added_loops, new_name);
+        let is_size_replaced =
+            self.is_bounds() && !self.new.is_indexed_by(old_name) && !self.old.is_indexed_by(new_name);
+        expected.constant_term() == new.constant_term() && (is_loop_replaced || is_size_replaced)
+    }
+
+    /// Returns whether an index may have the expected value, although it is written differently.
+    fn may_be_same_index(self, [expected, new]: [&SymbolicSum; 2], is_stale: bool) -> bool {
+        // Not every way to write a shift has one normal form: `mod(i+n,n)` may equal `mod(i,n)`.
+        let is_shifted = self.layout.shifts_indices() || !self.loop_change.shift.is_empty();
+        let may_hide_shift = is_shifted && may_vanish(&normal_form(&minus(expected, new)));
+
+        // `a(i)` may have become `a(i-1)` because `do i = 1, n` has become `do i = first, last`.
+        let is_rebased = |name: &str| self.loop_change.rebased_loops.iter().any(|variable| variable == name);
+        let may_follow_loop = !is_stale && expected.has_same_terms(new) && names_in_sum(new).any(is_rebased);
+        may_hide_shift || may_follow_loop || self.may_be_renamed([expected, new])
+    }
+
+    /// Compares the subscripts of a use that has the right rank in both versions.
+    fn compare(self, old: &[SymbolicSubscript], new_subscripts: &[SymbolicSubscript]) -> UseVerdict {
+        let expected: Vec<_> = (0..new_subscripts.len()).map(|dimension| self.expected_subscript(dimension)).collect();
+        let is_wrong =
+            |&dimension: &usize| self.is_wrong(dimension, expected[dimension].as_ref(), &new_subscripts[dimension]);
+        let differing_dimensions: Vec<usize> = (0..new_subscripts.len()).filter(is_wrong).collect();
+        if differing_dimensions.is_empty() {
+            return UseVerdict::up_to_date();
+        }
+
+        let subscript_texts: Vec<Code> =
+            expected.iter().map(|subscript| subscript.as_ref().map_or(Code::verbatim("…"), Code::new)).collect();
+        let expected_text = subscripted(&self.new.name, &subscript_texts);
+
+        let rename = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loop_change.renamings));
+        // The use is stale if it is still `a(i,j)` after a swap. `a(i)` for `a(i,j)` has a new rank, so it was edited.
+        let is_in_old_order = old.iter().zip(new_subscripts).all(|(old, new)| old == new || rename(old) == *new);
+        let is_unmoved = is_in_old_order && old.len() <= new_subscripts.len() && self.layout.moves_indices();
+        // It is stale too if only a shift is missing, as in `a(j,i)` where `a(j,i-1)` is expected.
+        let is_unshifted = |&dimension: &usize| {
+            !is_zero(&self.layout.bounds[dimension].shift)
+                && self.layout.old_dimensions[dimension]
+                    .is_some_and(|old_dimension| rename(&old[old_dimension]) == new_subscripts[dimension])
+        };
+        let is_stale = is_unmoved || differing_dimensions.iter().all(is_unshifted);
+
+        let text = self.new.text();
+        // The variable in a shift may have another name or value here, so an edited subscript may be right.
+        let has_unknown_shift = |&dimension: &usize| self.layout.bounds[dimension].shift.as_constant().is_none();
+        let may_be_equal = |&dimension: &usize| match (&expected[dimension], &new_subscripts[dimension]) {
+            (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Index(new)) => {
+                self.may_be_same_index([expected, new], is_stale)
+            }
+            // `w(2:2)` keeps the rank of `w(:,2)` after a dimension was removed.
+            (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Section(Some(first), Some(last), _)) => {
+                first == expected && last == expected
+            }
+            // `a(1:2,e)` may have been split into `a(e,1)` here and `a(e,2)` in a further statement.
+            (Some(SymbolicSubscript::Section(..)), SymbolicSubscript::Index(_)) => {
+                !self.is_bounds() && !is_in_old_order
+            }
+            _ => false,
+        };
+        let (class, message) = if differing_dimensions.iter().all(may_be_equal) {
+            let message =
+                message!(quoted(&text), " may differ from ", quoted(&expected_text), ", which the new layout requires");
+            (UseClass::NotCompared, UseMessage::Text(message))
+        } else if !is_stale && differing_dimensions.iter().any(has_unknown_shift) {
+            let message = message!(
+                "The indices of ",
+                quoted(&text),
+                " shift by a variable, which may require ",
+                quoted(&expected_text)
+            );
+            (UseClass::NotCompared, UseMessage::Text(message))
+        } else if is_stale {
+            let message = message!(quoted(&text), " was not updated: the new layout requires ", quoted(&expected_text));
+            (UseClass::Stale, UseMessage::Text(message))
+        } else {
+            let message = UseMessage::Unexplained { new: text, old: self.old.text(), expected: expected_text };
+            (UseClass::UnexplainedChange, message)
+        };
+
+        let label = |dimension: usize| (dimension, message!("expected ", quoted(&subscript_texts[dimension])));
+        let wrong_subscripts = differing_dimensions.into_iter().map(label).collect();
+        let repair =
+            if class == UseClass::Stale { self.repair(new_subscripts, &expected, is_in_old_order) } else { None };
+        let cause = (class == UseClass::NotCompared).then_some(Cause::Doubt(Doubt::Subscripts));
+        UseVerdict { class, message, wrong_subscripts, repair, cause, disagreement: None }
+    }
+
+    /// Derives each expected subscript from a present one, by moving or shifting it.
+    fn repair(
+        self,
+        new_subscripts: &[SymbolicSubscript],
+        expected: &[Option<SymbolicSubscript>],
+        is_in_old_order: bool,
+    ) -> Option<Replacement> {
+        let subscript = |(dimension, expected): (usize, &Option<SymbolicSubscript>)| {
+            let position = if is_in_old_order { self.layout.old_dimensions[dimension]? } else { dimension };
+            Some(NewSubscript::between(position, [new_subscripts.get(position)?, expected.as_ref()?]))
+        };
+        let list = expected.iter().enumerate().map(subscript).collect::<Option<_>>()?;
+        Some(Replacement { list, ..Replacement::default() })
+    }
+}
+
+/// Returns the subscripts of a use, with `:` in each dimension of a whole array.
+fn subscripts_of(array_use: &ArrayUse, rank: usize) -> Cow<'_, [SymbolicSubscript]> {
+    array_use.subscripts.as_deref().map_or_else(|| vec![SymbolicSubscript::WHOLE; rank].into(), Cow::Borrowed)
+}
+
+/// Returns the message for a use whose number of subscripts differs from the array's rank.
+pub(super) fn rank_mismatch_message(array_use: &ArrayUse, subscripts: usize, layout: &LayoutChange) -> Message {
+    let number = counted(subscripts, "subscript");
+    message!(quoted(&array_use.text()), " has ", number, ", but the array now has rank ", layout.rank())
+}
