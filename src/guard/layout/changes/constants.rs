@@ -11,7 +11,7 @@ use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, expanded, ma
 use crate::snapshot::footprints::substituted_subscript;
 
 /// The integer constants of both versions that have one value in all preprocessor configurations.
-pub(super) struct Constants<'s> {
+pub(crate) struct Constants<'s> {
     /// The names that have several values in some unit.
     configurable: FxHashSet<&'s str>,
 }

@@ -23,7 +23,7 @@ use crate::snapshot::{ArrayUse, UseKind};
 
 /// The change in one dimension of an array value.
 #[derive(Clone)]
-pub(super) struct AxisChange {
+pub(crate) struct AxisChange {
     /// The position of the dimension in the old value, or `None` if it is new.
     pub old_position: Option<usize>,
     /// The elements that the dimension gained, or `None` if that is unknown.
@@ -46,7 +46,7 @@ impl AxisChange {
 }
 
 /// The change in the dimensions that a use spans. For example, `a(:,j,:)` spans dimensions 1 and 3.
-pub(super) struct ShapeChange {
+pub(crate) struct ShapeChange {
     pub axes: Vec<AxisChange>,
     /// The number of dimensions that the old use spanned.
     pub old_rank: usize,

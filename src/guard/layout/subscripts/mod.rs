@@ -35,7 +35,7 @@ pub(super) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
 
 /// The explanation of a verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum UseMessage {
+pub(crate) enum UseMessage {
     Text(Message),
     /// The use `old` has become `new` in place of `expected`. A later step may quote another form of the old use.
     Unexplained {
@@ -58,7 +58,7 @@ impl UseMessage {
 
 /// The verdict on one use of an array.
 #[derive(Clone, Debug)]
-pub(super) struct UseVerdict {
+pub(crate) struct UseVerdict {
     pub class: UseClass,
     /// The message that explains the verdict. It is empty if the use was updated correctly.
     pub message: UseMessage,
@@ -95,7 +95,7 @@ impl UseVerdict {
 
 /// How the loops around a statement changed.
 #[derive(Clone, Debug, Default)]
-pub(super) struct LoopChange {
+pub(crate) struct LoopChange {
     /// The new name of each loop variable that was renamed.
     pub renamings: FxHashMap<String, String>,
     /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
@@ -205,7 +205,7 @@ fn names_dimension(loop_bounds: &LoopBounds) -> bool {
 
 /// The old and new version of an array use, with the change to the array's dimensions.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct UsePair<'s> {
+pub(crate) struct UsePair<'s> {
     pub old: &'s ArrayUse,
     pub new: &'s ArrayUse,
     pub layout: &'s LayoutChange,

@@ -17,7 +17,7 @@ use crate::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, U
 
 /// One of two arrays that meet.
 #[derive(Clone, Copy)]
-pub(super) enum End<'s> {
+pub(crate) enum End<'s> {
     /// The old and the new version of a whole array or a section.
     Use([&'s ArrayUse; 2]),
     Dummy(Dummy<'s>),
@@ -44,7 +44,7 @@ impl<'s> End<'s> {
 
 /// A place where the elements of two arrays must correspond.
 #[derive(Clone, Copy)]
-pub(super) struct Link<'s> {
+pub(crate) struct Link<'s> {
     /// The unit with the statement.
     pub unit: &'s UnitSnapshot,
     pub statement: &'s StatementSnapshot,
