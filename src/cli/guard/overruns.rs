@@ -254,7 +254,7 @@ fn has_layout_error(PlacedFinding { finding, unit, statement }: &PlacedFinding, 
         let is_visible = procedure.is_none_or(|owner| unit.as_deref() == Some(owner.name()));
         let is_named = finding.subjects.iter().any(|subject| last_name(subject) == name) || mentions(name);
         // Wrong bounds of a local array contradict the other statements of its procedure, and the calls of that.
-        // A name does not tell which of several twins it means.
+        // A name does not tell which of several namesakes it means.
         let owner = procedure.or(group.array.unit().filter(|owner| owner.file().is_none())).map(UnitPath::name);
         let is_local = owner.is_some_and(|owner| unit.as_deref() == Some(owner) || mentions(owner));
 

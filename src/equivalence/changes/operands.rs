@@ -132,7 +132,8 @@ impl<'t> Operands<'_, 't> {
                 id: node.expression.into(),
                 span: node.expression.span,
                 probe: Probe { role: node.role, is_constant: is_constant(self.context(), node.expression) },
-                differs_at_tie: keys.is_some_and(|[key, twin]| this.exceeds(other, key) && other.exceeds(this, twin)),
+                differs_at_tie: keys
+                    .is_some_and(|[key, other_key]| this.exceeds(other, key) && other.exceeds(this, other_key)),
             });
         }
     }

@@ -130,8 +130,8 @@ impl UnitChanges {
     }
 
     /// Returns the other version of a statement of `side` that has not changed.
-    pub(crate) fn twin(&self, side: Side, id: StatementId) -> Option<StatementId> {
-        twin(&self.matches, side, id)
+    pub(crate) fn matching_statement(&self, side: Side, id: StatementId) -> Option<StatementId> {
+        matching_statement(&self.matches, side, id)
     }
 
     /// Returns the changed statements of `side` in a range.
@@ -192,7 +192,8 @@ impl<'d, 'm> StatementDiff<'d, 'm> {
                 let Some(branch) = construct.branch_header(id) else { continue };
                 let keeps = |&copy: &StatementId| {
                     let mut branches = other_tree.constructs_around(copy).filter_map(|outer| outer.branch_header(copy));
-                    twin(&self.matches, side, branch).is_none_or(|twin| branches.any(|header| header == twin))
+                    matching_statement(&self.matches, side, branch)
+                        .is_none_or(|other| branches.any(|header| header == other))
                 };
                 let has_moved = matches!(
                     tree.statements[id].kind.executed_statement(),
@@ -239,9 +240,9 @@ impl<'d, 'm> StatementDiff<'d, 'm> {
             }
         }
 
-        // A header that is listed only because its block has changed is itself unchanged, and so has a twin.
+        // A header that is listed only because its block has changed is itself unchanged, and so has a match.
         for statement in statements.iter_mut().filter(|changed| changed.partner.is_none()) {
-            statement.partner = twin(&self.matches, side, statement.id);
+            statement.partner = matching_statement(&self.matches, side, statement.id);
         }
         // A statement is not in its old place if its END or a label before it has moved.
         displaced.into_iter().for_each(|index| statements[index].counterpart = None);
@@ -327,7 +328,7 @@ impl<'d, 'm> StatementDiff<'d, 'm> {
 }
 
 /// Returns the other version of a statement of `side`, given the pairs of unchanged statements in their order.
-fn twin(matches: &[[StatementId; 2]], side: Side, id: StatementId) -> Option<StatementId> {
+fn matching_statement(matches: &[[StatementId; 2]], side: Side, id: StatementId) -> Option<StatementId> {
     Some(matches[matches.binary_search_by_key(&id, |ids| ids[side]).ok()?][side.other()])
 }
 
@@ -484,11 +485,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_inserted_statement_has_no_twin_and_shifts_the_later_ones() {
+    fn an_inserted_statement_has_no_match_and_shifts_the_later_ones() {
         let id = StatementId::new;
         let matches = [[id(1), id(1)], [id(2), id(3)]];
-        assert_eq!(twin(&matches, Old, id(2)), Some(id(3)));
-        assert_eq!(twin(&matches, New, id(3)), Some(id(2)));
-        assert_eq!(twin(&matches, New, id(2)), None);
+        assert_eq!(matching_statement(&matches, Old, id(2)), Some(id(3)));
+        assert_eq!(matching_statement(&matches, New, id(3)), Some(id(2)));
+        assert_eq!(matching_statement(&matches, New, id(2)), None);
     }
 }

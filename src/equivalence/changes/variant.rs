@@ -167,9 +167,9 @@ impl<'p> Variant<'p> {
     }
 
     /// Returns the other version of an unchanged statement of `side`, with its unit.
-    pub(crate) fn twin(&self, side: Side, site: Site) -> Option<(ProgramUnit<'_>, StatementId)> {
+    pub(crate) fn matching_statement(&self, side: Side, site: Site) -> Option<(ProgramUnit<'_>, StatementId)> {
         let unit = self.unit_at(side, site)?;
-        Some((self.counterpart(side, unit)?, self.changes(side, unit)?.twin(side, site.statement)?))
+        Some((self.counterpart(side, unit)?, self.changes(side, unit)?.matching_statement(side, site.statement)?))
     }
 
     /// Returns the unit that contains a statement of `side`.

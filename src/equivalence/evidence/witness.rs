@@ -173,7 +173,7 @@ impl Witness<'_> {
         };
         is_computed(Old, before)
             && is_computed(New, after)
-            && variant.twin(New, new.site).is_some_and(|(unit, id)| unit.file.site(id) == old.site)
+            && variant.matching_statement(New, new.site).is_some_and(|(unit, id)| unit.file.site(id) == old.site)
     }
 
     /// Returns the clause for a call without a counterpart. `change` describes the first argument that differs.

@@ -159,7 +159,7 @@ impl<'p> OtherVersion<'p> {
     fn are_unchanged(&self, unit: ProgramUnit<'_>, statements: &RangeInclusive<StatementId>) -> Option<bool> {
         let side = self.side;
         let changes = self.variant.changes(self.side, unit)?;
-        let first = changes.twin(side, *statements.start())?;
+        let first = changes.matching_statement(side, *statements.start())?;
         let others = if statements.start() == statements.end() {
             first..=first
         } else {
@@ -326,7 +326,7 @@ impl Environment for OtherVersion<'_> {
     }
 
     fn old_site(&self, statement: Site) -> Site {
-        let old = if self.side == New { self.variant.twin(New, statement) } else { None };
+        let old = if self.side == New { self.variant.matching_statement(New, statement) } else { None };
         old.map_or(statement, |(unit, id)| unit.file.site(id))
     }
 

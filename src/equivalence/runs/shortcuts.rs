@@ -133,7 +133,8 @@ pub(crate) fn shorten_loop(variant: &Variant<'_>, versions: &mut [OtherVersion<'
     let is_time_loop = |pair: &[(ProgramUnit<'_>, StatementId); 2]| {
         [Old, New].into_iter().all(|side| is_time_loop(variant, side, pair[side]))
     };
-    let Some(pair) = headers.into_iter().filter_map(|(_, header)| twins(variant, header)).find(is_time_loop) else {
+    let Some(pair) = headers.into_iter().filter_map(|(_, header)| in_both_versions(variant, header)).find(is_time_loop)
+    else {
         return false;
     };
     if has_other_integer_kinds(variant) || has_other_interval(variant) {
@@ -146,9 +147,9 @@ pub(crate) fn shorten_loop(variant: &Variant<'_>, versions: &mut [OtherVersion<'
     true
 }
 
-/// Returns an unchanged statement of the old version and its twin, each with its unit.
-fn twins<'v>(variant: &'v Variant<'_>, site: Site) -> Option<[(ProgramUnit<'v>, StatementId); 2]> {
-    Some([(variant.unit_at(Old, site)?, site.statement), variant.twin(Old, site)?])
+/// Returns an unchanged statement of the old version and its match, each with its unit.
+fn in_both_versions<'v>(variant: &'v Variant<'_>, site: Site) -> Option<[(ProgramUnit<'v>, StatementId); 2]> {
+    Some([(variant.unit_at(Old, site)?, site.statement), variant.matching_statement(Old, site)?])
 }
 
 /// Returns whether a statement opens a loop whose counter is not a subscript, and whose end no changed statement
@@ -182,7 +183,7 @@ fn is_time_loop(variant: &Variant<'_>, side: Side, (unit, header): (ProgramUnit<
         .is_some_and(|changes| !changes.within(side, tree.units[unit.id].first..=*extent.end()).any(decides))
 }
 
-/// Skips a statement of the old version and its twin, with the unchanged loops around them. Returns false if that is
+/// Skips a statement of the old version and its match, with the unchanged loops around them. Returns false if that is
 /// not allowed, or has been tried.
 pub(crate) fn skip(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2], site: Site) -> bool {
     let Some(unit) = variant.unit_at(Old, site) else { return false };
@@ -195,7 +196,7 @@ pub(crate) fn skip(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2], 
         constructs().filter(|construct| construct.kind == ConstructKind::Do).map(|construct| construct.headers[0]);
     let outermost =
         [first].into_iter().chain(loops).take_while(|&id| versions[Old].may_skip(unit, unit.file.extent(id))).last();
-    let Some(pair) = outermost.and_then(|id| twins(variant, unit.file.site(id))) else { return false };
+    let Some(pair) = outermost.and_then(|id| in_both_versions(variant, unit.file.site(id))) else { return false };
 
     let [old, new] = pair.map(|(unit, id)| unit.file.site(id));
     versions[New].shortcuts.skipped.insert(new);

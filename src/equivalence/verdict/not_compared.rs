@@ -65,8 +65,8 @@ impl Obstacle {
                 return (reason, finding);
             }
             Some(((New, site), file)) => finding.location = location(file, site.statement),
-            // A finding can mark only the new version, so an old statement without a twin is quoted.
-            Some(((side, site), file)) => match variant.twin(side, site) {
+            // A finding can mark only the new version, so an old statement without a match is quoted.
+            Some(((side, site), file)) => match variant.matching_statement(side, site) {
                 Some((unit, id)) => finding.location = location(unit.file, id),
                 None => {
                     let old = location(file, site.statement);

@@ -222,7 +222,7 @@ impl UnitPaths {
     ) -> Option<(Condition, Vec<SymbolicVariable>)> {
         let rename = |original| {
             let is_fixed = matches!(self.unit.value_info(original).origin, ValueOrigin::Entry(_));
-            (!is_fixed).then(|| variable_term((0..copy).fold(original, |version, _| self.unit.twin(version))))
+            (!is_fixed).then(|| variable_term((0..copy).fold(original, |version, _| self.unit.second_copy(version))))
         };
         let loops = self.unit.loops.iter().filter(|do_loop| do_loop.header == write.statement);
         let mut counters = loops.flat_map(|do_loop| &do_loop.counter);

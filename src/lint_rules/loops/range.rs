@@ -20,8 +20,8 @@ use crate::context::{Mention, MentionContext, SubscriptSite};
 /// The largest literal that is taken to be a lower bound, as `1` is in `do k = n, 1`.
 const MAX_LITERAL_LOWER_BOUND: i64 = 2;
 
-/// The maximum distance, in statements, between such a loop and its twin.
-const MAX_TWIN_DISTANCE: usize = 16;
+/// The maximum distance, in statements, between a loop and a wider one with the same formula.
+const MAX_WIDER_LOOP_DISTANCE: usize = 16;
 
 /// How often each pair of expressions, ignoring constant offsets, occurs as the lower and upper bound of a loop or
 /// dimension in a file.
@@ -147,7 +147,7 @@ fn reversed_range(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>, counts: &R
 
 /// Returns a nearby loop that shares one bound with `do_loop`, and applies the same formulas to other arrays. Nothing
 /// else may assign the arrays of `do_loop`.
-fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, do_loop: &CountedLoop<'_>) -> Option<&'u CountedLoop<'t>> {
+fn wider_loop<'u, 't>(unit: &'u LoopUnit<'_, 't>, do_loop: &CountedLoop<'_>) -> Option<&'u CountedLoop<'t>> {
     let stores = |candidate: &CountedLoop<'_>| {
         let (mentions, body) = (unit.mentions.all(), unit.body(candidate.id));
         let first = mentions.partition_point(|mention| mention.position < *body.start());
@@ -165,7 +165,7 @@ fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, do_loop: &CountedLoop<'_>) -> 
     };
     let (these_stores, bound, header) =
         (stores(do_loop), ShiftedExpression::new(do_loop.start), unit.flow.loops.loops[do_loop.id].first_position);
-    let window = header.index().saturating_sub(MAX_TWIN_DISTANCE)..header.index() + MAX_TWIN_DISTANCE;
+    let window = header.index().saturating_sub(MAX_WIDER_LOOP_DISTANCE)..header.index() + MAX_WIDER_LOOP_DISTANCE;
     window.filter_map(|position| unit.loop_at(FlowPosition::new(position))).find(|other_loop| {
         (ShiftedExpression::new(other_loop.start) == bound) != (ShiftedExpression::new(other_loop.limit) == bound)
             && !these_stores.is_empty()
@@ -199,15 +199,15 @@ fn single_iteration(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Optio
     let mut counter_uses = unit.mentions.references_within(&counter, body.clone()).take(MAX_REFERENCES);
     let leaves_rest_unset =
         counter_uses.any(|mention| matches!(&mention.context, MentionContext::Subscript(site) if fills_one_row(site)));
-    let twin = wider_twin(unit, do_loop);
-    let reason = (!leaves_rest_unset && twin.is_none()).then_some(LoopReason::BoundaryRow);
+    let wider = wider_loop(unit, do_loop);
+    let reason = (!leaves_rest_unset && wider.is_none()).then_some(LoopReason::BoundaryRow);
     let start = file.quote(id, do_loop.start.span);
     let message = format!("The loop starts and ends at '{start}'");
     let site = SuspectToken { statement: id, span: range_span(do_loop), label: "only one iteration" };
     let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, reason, site, message);
     finding.add_subject(&start);
-    if let Some(twin) = twin {
-        file.add_evidence(&mut finding, range_span(twin), "the same formula for another array has this range");
+    if let Some(wider) = wider {
+        file.add_evidence(&mut finding, range_span(wider), "the same formula for another array has this range");
     } else if leaves_rest_unset {
         finding.add_remark("The loop fills only part of an array, and nothing else in this procedure assigns the rest");
     }

@@ -215,11 +215,11 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     }
 
     fn instance_variable(&self, variable: SymbolicVariable) -> SymbolicVariable {
-        if self.is_second { self.unit.twin(variable) } else { variable }
+        if self.is_second { self.unit.second_copy(variable) } else { variable }
     }
 
     fn original_variable(&self, variable: SymbolicVariable) -> SymbolicVariable {
-        let offset = self.unit.twin(SymbolicVariable(0)).0;
+        let offset = self.unit.second_copy(SymbolicVariable(0)).0;
         SymbolicVariable(variable.0.checked_sub(offset).unwrap_or(variable.0))
     }
 

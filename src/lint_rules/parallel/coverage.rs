@@ -178,6 +178,6 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
 
     /// Returns one subscript of the element in question: a symbolic variable that no term of the unit uses.
     fn element_index(&self, dimension: u32) -> Term {
-        variable_term(self.nest.unit.twin(SymbolicVariable(dimension)))
+        variable_term(self.nest.unit.second_copy(SymbolicVariable(dimension)))
     }
 }

@@ -259,7 +259,7 @@ impl<'a> ArrayRead<'_, 'a> {
     ) -> bool {
         let unit = self.variable.unit;
         let mut is_impossible = |shared_loop: Option<AccessLoopId>, order: Condition| {
-            let renaming = unit.twin_substitution(shared_loop);
+            let renaming = unit.second_execution(shared_loop);
             let mut conditions = vec![premise.clone(), self.read.guard.clone(), order];
             conditions.extend(unit.execution_condition(write).substitute(&renaming));
             for (read, write_subscript) in face.subscripts.iter().zip(&write.subscripts) {
@@ -277,7 +277,7 @@ impl<'a> ArrayRead<'_, 'a> {
             && unit.loop_and_ancestors(common_loop).all(|id| {
                 let order = unit.loops[id].counter.as_ref().and_then(|counter| {
                     let [read_iteration, write_iteration] =
-                        [counter.variable, unit.twin(counter.variable)].map(variable_term);
+                        [counter.variable, unit.second_copy(counter.variable)].map(variable_term);
                     let (low, high) = if counter.step? > 0 {
                         (write_iteration, read_iteration)
                     } else {

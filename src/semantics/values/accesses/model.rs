@@ -273,7 +273,7 @@ impl UnitAccesses {
         self.cycles.iter().find(|cycle| cycle.contains(&statement))
     }
 
-    /// Returns the description of a symbolic variable. A [twin](Self::twin) has the same description as its original.
+    /// Returns the description of a symbolic variable. A [second copy](Self::second_copy) has that of its original.
     pub fn value_info(&self, variable: SymbolicVariable) -> &ValueInfo {
         &self.values[variable.0 as usize % self.values.len()]
     }
@@ -291,18 +291,18 @@ impl UnitAccesses {
     }
 
     /// Returns a second copy of a symbolic variable. The copy stands for the variable's value in another iteration.
-    pub fn twin(&self, variable: SymbolicVariable) -> SymbolicVariable {
+    pub fn second_copy(&self, variable: SymbolicVariable) -> SymbolicVariable {
         SymbolicVariable(variable.0 + self.values.len() as u32)
     }
 
     /// Returns a substitution that rewrites a term or condition for a second execution of its statement within the same
     /// iteration of `common_loop`. Each variable that is not [fixed](Self::is_fixed_in) in that iteration is replaced
-    /// by its second copy (`twin`).
-    pub fn twin_substitution(
+    /// by its [second copy](Self::second_copy).
+    pub fn second_execution(
         &self,
         common_loop: Option<AccessLoopId>,
     ) -> impl Fn(SymbolicVariable) -> Option<Term> + '_ {
-        move |variable| (!self.is_fixed_in(variable, common_loop)).then(|| variable_term(self.twin(variable)))
+        move |variable| (!self.is_fixed_in(variable, common_loop)).then(|| variable_term(self.second_copy(variable)))
     }
 
     /// Returns the condition under which an access is executed: its path condition and the known ranges of its loop

@@ -19,12 +19,12 @@ pub(super) fn disorder(statement: &CheckedStatement<'_>, change: &Change) -> usi
     }
 
     let old_reads = statement.reads(array);
-    let is_twin = |read: &ClassifiedRead| {
+    let is_repeated = |read: &ClassifiedRead| {
         let has_same_coordinates =
             |candidate: &ClassifiedRead| candidate.span == change.span && candidate.coordinates == read.coordinates;
         read.span != change.span && old_reads.iter().any(has_same_coordinates)
     };
-    if !old_reads.iter().any(is_twin) {
+    if !old_reads.iter().any(is_repeated) {
         return 0;
     }
     let (upwards, downwards) = count_directions(new_reads);
