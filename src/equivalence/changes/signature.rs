@@ -39,15 +39,6 @@ pub(crate) enum Fate<'p> {
     Unmatched,
 }
 
-/// The means by which both versions know a dummy argument.
-#[derive(PartialEq)]
-enum DummyIdentity<'p> {
-    /// The identity of a variable that was renamed or has moved.
-    Paired(&'p EntityPath),
-    Named(&'p str),
-    AlternateReturn,
-}
-
 /// The dummy arguments of both versions of a procedure.
 pub(crate) struct Signature<'p> {
     pair: &'p ProgramPair<'p>,
@@ -87,7 +78,7 @@ impl<'p> Signature<'p> {
     }
 
     /// Returns the new position of an old dummy argument, given the [identities](Signature::identity) of all.
-    fn new_position(&self, [old_names, new_names]: &[Vec<DummyIdentity<'p>>; 2], old: usize) -> Option<usize> {
+    fn new_position(&self, [old_names, new_names]: &[Vec<Option<EntityPath>>; 2], old: usize) -> Option<usize> {
         // The same position comes first, because all alternate returns have one identity.
         let name = &old_names[old];
         if new_names.get(old) == Some(name) {
@@ -108,13 +99,11 @@ impl<'p> Signature<'p> {
         self.pair.surroundings.correspondence.pair(side, &self.units[side].path(), &dummy.identity().into())
     }
 
-    /// Returns the name by which both versions know a dummy argument.
-    fn identity(&self, side: Side, dummy: Option<Entity<'p>>) -> DummyIdentity<'p> {
-        let Some(dummy) = dummy else { return DummyIdentity::AlternateReturn };
-        match self.variable_pair(side, dummy) {
-            Some(pair) => DummyIdentity::Paired(&pair.identity),
-            None => DummyIdentity::Named(dummy.name()),
-        }
+    /// Returns the identity by which both versions know a dummy argument, or `None` for an alternate return. It has no
+    /// owner unless the variable has a pair, because the procedure may have been renamed.
+    fn identity(&self, side: Side, dummy: Option<Entity<'p>>) -> Option<EntityPath> {
+        let paired = self.variable_pair(side, dummy?).map(|pair| pair.identity.clone());
+        paired.or(Some(dummy?.identity().without_owner().into()))
     }
 
     /// Returns whether two dummy arguments have the same type, and the same rank or a known change of it.

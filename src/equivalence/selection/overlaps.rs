@@ -38,7 +38,7 @@ struct Callee<'p> {
     unit: ProgramUnit<'p>,
     words: FxHashSet<String>,
     /// The module and COMMON variables that it mentions, by their [storage].
-    globals: FxHashMap<StorageId<'p>, Entity<'p>>,
+    globals: FxHashMap<EntityId, Entity<'p>>,
 }
 
 /// Returns the obstacle for a call of a changed procedure that passes overlapping variables, if the change may affect
@@ -97,21 +97,12 @@ fn obstacle(call: &Location, [first, second]: [&str; 2]) -> Obstacle {
     Obstacle::new(Cause::Hazard, reason).with_help(help)
 }
 
-/// The identity of a variable's storage.
-#[derive(PartialEq, Eq, Hash)]
-enum StorageId<'p> {
-    /// A member of a COMMON block, for which each unit may have another name.
-    Member {
-        block: &'p str,
-        position: usize,
-    },
-    Variable(EntityId),
-}
-
-fn storage(variable: Entity<'_>) -> StorageId<'_> {
+/// Returns the identity of a variable's storage. Each unit may have another name for a member of a COMMON block, so its
+/// position serves as the name.
+fn storage(variable: Entity<'_>) -> EntityId {
     match variable.file.names.common_block(variable.id) {
-        Some((block, position)) => StorageId::Member { block: block.text(&variable.file.tree.names), position },
-        None => StorageId::Variable(variable.identity()),
+        Some((block, position)) => EntityId::in_common(block.text(&variable.file.tree.names), &position.to_string()),
+        None => variable.identity(),
     }
 }
 
