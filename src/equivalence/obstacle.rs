@@ -1,7 +1,6 @@
 //! The reasons why a procedure is not compared.
 
 use camfort_diagnostics::{Finding, Location};
-use camfort_guard::pairing::last_name;
 use camfort_interpreter::program::Site;
 use camfort_project::workspace::Side;
 
@@ -47,7 +46,7 @@ impl Obstacle {
     }
 
     pub(crate) fn about(self, name: &str) -> Self {
-        Obstacle { name: Some(last_name(name).to_owned()), ..self }
+        Obstacle { name: Some(name.to_owned()), ..self }
     }
 
     pub(crate) fn marking(self, location: Option<Location>) -> Self {

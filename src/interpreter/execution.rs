@@ -7,6 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
 use crate::forms::{Constraint, InputId};
+use crate::label::Label;
 use crate::probe::{Evaluation, ExpressionId};
 use crate::program::{Site, UnitKey};
 use crate::trace::{Trace, Traces};
@@ -37,12 +38,33 @@ pub enum HaltKind {
     /// The exhausted resource.
     #[error("the budget for {0} ran out")]
     Budget(Resource),
-    /// An action that the language forbids, as a clause: `an integer is divided by zero`.
-    #[error("{0}")]
-    Fault(String),
+    /// An action that the language forbids.
+    #[error("{}", .0.message)]
+    Fault(Fault),
     /// The inputs do not satisfy the assumption with this index. The trace is that of its value.
     #[error("an assumption does not hold")]
     Excluded(usize, Trace),
+}
+
+/// An action that the language forbids.
+#[derive(Clone, Debug)]
+pub struct Fault {
+    /// A clause: `subscript 2 of 'a' is 0, outside the bounds 1:4`.
+    pub message: String,
+    /// The variable, component or procedure that the message names, if it names one.
+    pub subject: Option<String>,
+}
+
+impl Fault {
+    pub(crate) fn about(subject: &str, message: String) -> Self {
+        Fault { message, subject: Some(subject.to_owned()) }
+    }
+}
+
+impl<T: Into<String>> From<T> for Fault {
+    fn from(message: T) -> Self {
+        Fault { message: message.into(), subject: None }
+    }
 }
 
 /// The resources of which a run has a limited amount.
@@ -73,8 +95,8 @@ pub struct Budget {
 pub struct Violation {
     /// The statement that breaks the rule.
     pub site: Site,
-    /// The fault, as a clause: `subscript 2 of 'a' is 0, below its lower bound 1`.
-    pub message: String,
+    /// The rule that is broken.
+    pub fault: Fault,
     /// The values on which the fault depends.
     pub trace: Trace,
     /// Whether this is an element out of bounds that no sizes avoid. Its value is then undefined.
@@ -124,7 +146,7 @@ pub struct Element {
     /// The hash that identifies the element in both versions, even if the array's layout has changed.
     pub key: u64,
     /// The variable in lower case, with its components: `g%dx`.
-    pub variable: Rc<str>,
+    pub variable: Label,
     /// The hash that identifies the variable in both versions, without any subscripts.
     pub(crate) name_hash: u64,
     /// The kind of the variable.
@@ -143,8 +165,7 @@ pub struct Element {
 
 impl std::fmt::Display for Element {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let subscripts = Vec::from_iter(self.subscripts.iter().map(i64::to_string)).join(",");
-        if subscripts.is_empty() { f.write_str(&self.variable) } else { write!(f, "{}({subscripts})", self.variable) }
+        self.variable.with_subscripts(&self.subscripts).fmt(f)
     }
 }
 
@@ -190,7 +211,7 @@ pub enum CallKind {
 }
 
 /// Some variables by the hashes of their names, each with its name and a hash of its changed values.
-pub type Context = BTreeMap<u64, (Rc<str>, u64)>;
+pub type Context = BTreeMap<u64, (Label, u64)>;
 
 /// A call that is not inlined, or statements that are treated like one.
 #[derive(Clone, Debug)]
@@ -252,7 +273,7 @@ impl Decision {
 #[derive(Debug)]
 pub struct DummyShape {
     /// The name of the dummy argument.
-    pub name: Rc<str>,
+    pub name: Label,
     /// The lower bound of each dimension.
     pub lower_bounds: Vec<i64>,
     /// The number of elements in each dimension.
@@ -299,11 +320,11 @@ pub struct Execution {
     /// The origins of the outputs that the other version's arrays lack. They are not among the `outputs`.
     pub surplus: Vec<Trace>,
     /// An array of which the run used a [slice](Surplus::Slice) that the other version lacks.
-    pub sliced_array: Option<Rc<str>>,
+    pub sliced_array: Option<Label>,
     /// The kinds whose values are not known, as they are written.
     pub missing_kinds: BTreeSet<String>,
     /// The upper bounds of allocatable and pointer arrays that were guessed, each with the name of its array.
-    pub guessed_bounds: Vec<(Rc<str>, InputId)>,
+    pub guessed_bounds: Vec<(Label, InputId)>,
     /// The shapes of the tested procedure's dummy arrays, by their keys, unless they are allocatable or pointers.
     pub dummy_shapes: BTreeMap<u64, DummyShape>,
     /// The named constants that may have been made smaller.
@@ -313,7 +334,7 @@ pub struct Execution {
     /// The numbers of iterations that the counted loops which were stopped early would have had.
     pub full_lengths: Vec<i64>,
     /// The variables that skipped statements may have changed.
-    pub skipped_results: FxHashSet<Rc<str>>,
+    pub skipped_results: FxHashSet<Label>,
     /// The exact values of the arguments that were mirrored into the domains of their functions. A compiled program
     /// would compute NaN.
     pub mirrored: FxHashSet<u64>,

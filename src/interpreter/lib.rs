@@ -34,6 +34,7 @@ mod format;
 mod forms;
 pub mod hash;
 pub mod inputs;
+mod label;
 mod machine;
 pub mod probe;
 pub mod program;
@@ -42,6 +43,7 @@ mod trial;
 pub mod value;
 mod whole_program;
 
-pub use execution::{Execution, Halt, HaltKind};
+pub use execution::{Execution, Fault, Halt, HaltKind};
+pub use label::Label;
 pub use trial::{Axis, DummyRole, Environment, Excerpt, Extent, Layout, Margins, Move, Trial, run_procedure};
 pub use whole_program::{Holder, initial_values, run_program};

@@ -4,7 +4,6 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use camfort_diagnostics::{Finding, Rule, Severity};
-use camfort_guard::pairing::last_name;
 use camfort_interpreter::Execution;
 use camfort_interpreter::execution::{Agreement, Call, CallKind, Input, Output, OutputPair};
 use camfort_interpreter::program::{File, Site};
@@ -138,10 +137,10 @@ impl Witness<'_> {
                     format!("only the {} version sets {element}{value}", side.name()),
                 )
             }
-            Difference::Fault(site, message, _) => (
+            Difference::Fault(site, fault, _) => (
                 &rules::RESULTS_DIFFER,
                 "now fails on inputs for which it used to work",
-                format!("{} fails: {message}", self.line(New, site)),
+                format!("{} fails: {}", self.line(New, site), fault.message),
             ),
             Difference::Order(call) => (
                 effects,
@@ -297,7 +296,7 @@ impl Witness<'_> {
 
         let (mut listed, reals): (Vec<&Input>, Vec<&Input>) = inputs.into_iter().partition(|input| input.id.is_some());
         let is_edited =
-            |input: &Input| self.runner.environments[New].one_sided_words.contains(last_name(&input.element.variable));
+            |input: &Input| self.runner.environments[New].one_sided_words.contains(input.element.variable.last_name());
         let is_switch = |input: &Input| input.id.is_some_and(|id| self.runner.inputs.is_switch(id));
         listed.sort_by_key(|input| (!input.element.subscripts.is_empty(), !is_edited(input), !is_switch(input)));
         let is_forced = self.runs.iter().any(|run| run.is_forced);
@@ -337,7 +336,7 @@ impl Witness<'_> {
         // An edit from `x/dx` to `x*rdx` is right if the set-up has `rdx = 1/dx`, so an unused formula may matter.
         let obstacles = BTreeMap::from_iter(self.runs.iter().flat_map(|run| &run.obstacles));
         let is_read =
-            |side: Side, name: &str| reads[side].iter().any(|input| last_name(&input.element.variable) == name);
+            |side: Side, name: &str| reads[side].iter().any(|input| input.element.variable.last_name() == name);
         let may_matter =
             |name: &str| edited_words.contains(name) || values.is_some() && is_read(Old, name) != is_read(New, name);
         let unused = Vec::from_iter(obstacles.into_iter().filter(|(name, _)| may_matter(name)).take(2));

@@ -1,5 +1,6 @@
 //! Compares the two runs of one scenario.
 
+use camfort_interpreter::Fault;
 use camfort_interpreter::execution::{Agreement, Call, CallKind, Origin, Output, OutputPair, SideEffects};
 use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::Trace;
@@ -27,8 +28,8 @@ pub(crate) enum Difference<'e> {
     Call(Side, &'e Call, Option<&'e Call>),
     /// A statement of the new version prints or reads before one that it used to follow.
     Order(&'e Call),
-    /// Only the new version has a fault: its statement, a clause that describes it, and its origin.
-    Fault(Site, &'e str, Trace),
+    /// Only the new version has a fault: its statement, the fault, and its origin.
+    Fault(Site, &'e Fault, Trace),
 }
 
 impl Difference<'_> {
@@ -85,9 +86,9 @@ pub(crate) fn subject(call: &Call) -> String {
 /// Returns the first fault of a run.
 pub(crate) fn fault(run: &Execution) -> Option<Difference<'_>> {
     match (run.violations.first(), &run.halt) {
-        (Some(violation), _) => Some(Difference::Fault(violation.site, &violation.message, violation.trace)),
-        (None, Some(Halt { kind: HaltKind::Fault(message), site, trace, .. })) => {
-            Some(Difference::Fault(*site, message, *trace))
+        (Some(violation), _) => Some(Difference::Fault(violation.site, &violation.fault, violation.trace)),
+        (None, Some(Halt { kind: HaltKind::Fault(fault), site, trace, .. })) => {
+            Some(Difference::Fault(*site, fault, *trace))
         }
         _ => None,
     }
@@ -165,7 +166,7 @@ impl<'e> RunComparison<'e> {
                 _ if output.element.origin == Origin::Undeclared => {
                     let name = &output.element.variable;
                     let reason = format!("'{name}' ends with another value, and a missing module may declare it");
-                    self.doubt = Some(Obstacle::new(Cause::MissingSource, reason).about(name));
+                    self.doubt = Some(Obstacle::new(Cause::MissingSource, reason).about(name.last_name()));
                     continue;
                 }
                 (Agreement::Hidden, ..) => {
@@ -295,7 +296,7 @@ fn changed_context(old: &Call, new: &Call) -> Option<Obstacle> {
 
     let reason = format!("'{name}' has another value than before at {}, which may read it", subject(new));
     let help = format!("check that the callee does not read '{name}', and then accept this with --write-baseline");
-    Some(Obstacle::new(Cause::SideEffects, reason).with_help(help).about(name).at(New, new.site))
+    Some(Obstacle::new(Cause::SideEffects, reason).with_help(help).about(name.last_name()).at(New, new.site))
 }
 
 #[cfg(test)]

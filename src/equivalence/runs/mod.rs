@@ -223,7 +223,7 @@ impl<'p> Runner<'p> {
             self.inputs.scenario().reals,
             run.steps,
             run.halt.as_ref().map(|halt| (halt.kind.to_string(), self.line(side, halt.site))),
-            run.violations.first().map(|violation| (&violation.message, self.line(side, violation.site))),
+            run.violations.first().map(|violation| (&violation.fault.message, self.line(side, violation.site))),
         );
 
         self.cover_reached_callees(side);
@@ -343,7 +343,8 @@ impl<'p> Runner<'p> {
             let old = self.execute(Old, None);
             old.violations.iter().for_each(|violation| self.inputs.avoid(violation));
             if let Some(violation) = old.violations.first() {
-                self.rejection = Some(Obstacle::new(Cause::NoValidInputs, &violation.message).at(Old, violation.site));
+                self.rejection =
+                    Some(Obstacle::new(Cause::NoValidInputs, &violation.fault.message).at(Old, violation.site));
             }
             if let Some(Halt { kind: HaltKind::Excluded(index, trace), .. }) = old.halt {
                 self.failed_assumption = Some(index);

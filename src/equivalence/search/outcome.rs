@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 use std::rc::Rc;
 
-use camfort_guard::pairing::last_name;
+use camfort_interpreter::Label;
 use camfort_interpreter::execution::Hazard;
 use camfort_interpreter::inputs::{Reals, Scenario};
 use camfort_interpreter::program::Site;
@@ -72,7 +72,7 @@ impl Search<'_> {
         let guessed_array = self.guessed_array(&runs);
         // Weighing the reports may need further runs, and so the memory of these.
         drop(runs);
-        let objection = self.add_reports(reports, &pinned, guessed_array.as_deref());
+        let objection = self.add_reports(reports, &pinned, guessed_array.as_ref());
         if self.runner.obstacle.is_none() {
             self.runner.obstacle = hazard.or(objection).or(doubt);
         }
@@ -89,7 +89,7 @@ impl Search<'_> {
         &mut self,
         reports: Vec<Report>,
         pinned: &Scenario,
-        guessed_array: Option<&str>,
+        guessed_array: Option<&Label>,
     ) -> Option<Obstacle> {
         let mut first_objection = None;
         let mut size_objection = None;
@@ -137,17 +137,17 @@ impl Search<'_> {
     }
 
     /// Returns an array whose bounds some runs have guessed, preferring one that a changed statement names.
-    fn guessed_array(&self, runs: &[Execution; 2]) -> Option<String> {
+    fn guessed_array(&self, runs: &[Execution; 2]) -> Option<Label> {
         if self.differing_runs == 0 {
             return None;
         }
         let words = LazyCell::new(|| self.runner.variant.changed_words());
-        let names = runs.iter().flat_map(|run| &run.guessed_bounds).map(|(name, _)| &**name);
-        names.min_by_key(|name| !words.iter().any(|words| words.contains(last_name(name)))).map(str::to_owned)
+        let names = runs.iter().flat_map(|run| &run.guessed_bounds).map(|(name, _)| name);
+        names.min_by_key(|name| !words.iter().any(|words| words.contains(name.last_name()))).cloned()
     }
 
     /// Objects to the differences in a scenario if they vanish with other sizes that the program may have.
-    fn objection_to_sizes(&mut self, scenario: &Scenario, guessed_array: Option<&str>) -> Option<Obstacle> {
+    fn objection_to_sizes(&mut self, scenario: &Scenario, guessed_array: Option<&Label>) -> Option<Obstacle> {
         let true_sizes = self.with_true_sizes(scenario);
         let mut tight = Scenario { has_tight_bounds: true, ..scenario.clone() };
         // Tight bounds do not shrink an array to fit an empty loop.

@@ -117,7 +117,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             if !allocation.holds && (allocation.input.is_none() || self.option(options, "stat").is_some()) {
                 return self.report_status(options, Some(message));
             }
-            self.require_status(allocation, || message.to_owned())?;
+            self.require_status(allocation, || message.into())?;
             self.associate(id, None, Trace::NONE);
         }
         self.report_status(options, None)
@@ -192,6 +192,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let sequence = View::listed((0..length).map(|index| view.address(index)).collect(), view.type_, &[]);
         *view = View { list: sequence.list, substring: view.substring, ..View::contiguous(0, view.type_, &explicit) };
         let needed = self.size(view);
-        self.require_order(needed, size, || "a pointer has more elements than its target".to_owned()).map(drop)
+        self.require_order(needed, size, || "a pointer has more elements than its target").map(drop)
     }
 }

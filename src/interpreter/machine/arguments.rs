@@ -7,6 +7,7 @@ use camfort_syntax::{DimensionSpec, Intent};
 use super::memory::{Dimension, Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
 use super::references::Referent;
 use super::{Machine, Result, World};
+use crate::execution::Fault;
 use crate::program::{Declaration, Entity, TypeKey};
 use crate::trace::Trace;
 use crate::value::{Integer, Operand, Type};
@@ -136,7 +137,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         };
         if let DimensionSpec::Colon(_) = last {
             if declared.len() != actual.dimensions.len() {
-                return self.fault(format!("the argument for '{}' has another rank", dummy.name()));
+                return self.fault(Fault::about(
+                    dummy.name(),
+                    format!("the argument for '{}' has another rank", dummy.name()),
+                ));
             }
             // A pointer or an allocatable array keeps its bounds. An assumed shape, `a(0:)`, keeps only its extents.
             if slot.storage != Storage::Fixed {
@@ -200,7 +204,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             };
             for (required, given) in sizes {
                 self.require_order(required, given, || {
-                    format!("'{}' needs {} elements, but its argument has {}", dummy.name(), needed.value, size.value)
+                    let name = dummy.name();
+                    Fault::about(
+                        name,
+                        format!("'{name}' needs {} elements, but its argument has {}", needed.value, size.value),
+                    )
                 })?;
             }
         } else if let Some(dimension) = view.dimensions.last_mut() {

@@ -11,6 +11,7 @@ use rustc_hash::FxHashMap;
 use super::memory::{Slot, SlotId, Storage, UNKNOWN_LENGTH, View};
 use super::references::Referent;
 use super::{Arguments, Frame, Machine, Result, World};
+use crate::execution::Fault;
 use crate::program::{Entity, File, ProgramUnit};
 use crate::trace::Trace;
 use crate::value::{Operand, Type};
@@ -199,8 +200,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     pub(crate) fn target_procedure(&mut self, slot: SlotId) -> Result<Callee<'p>> {
         let Slot { presence, allocation, procedure, .. } = self.memory.slots[slot].clone();
-        self.require_status(presence, || "a procedure is called although it is not present".to_owned())?;
-        self.require_status(allocation, || "a procedure pointer is called although it is not associated".to_owned())?;
+        self.require_status(presence, || "a procedure is called although it is not present".into())?;
+        self.require_status(allocation, || "a procedure pointer is called although it is not associated".into())?;
         procedure.map_or_else(|| self.not_modelled("a call of something that is not a procedure"), |callee| Ok(*callee))
     }
 
@@ -385,7 +386,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let names = dummies.iter().map(|dummy| dummy.map_or("*", Entity::name));
             let dummy = dummy_index(actual.keyword, position, names).and_then(|index| *dummies.get(index)?);
             let Some(dummy) = dummy else {
-                return self.fault(format!("the arguments do not match those of '{}'", body.name()));
+                let message = format!("the arguments do not match those of '{}'", body.name());
+                return self.fault(Fault::about(body.name(), message));
             };
             // These dummy arguments get no association of their own that could hold a selector.
             let is_shared = dummy.symbol().is_allocatable

@@ -37,6 +37,7 @@ use self::memory::{Memory, SlotId};
 use self::records::RecordType;
 use self::references::Referent;
 pub(crate) use self::world::{Event, World};
+use crate::execution::Fault;
 use crate::execution::{Budget, Halt, HaltKind, Resource};
 use crate::forms::Forms;
 use crate::program::{EntityKey, File, FileId, Program, ProgramUnit, Site, TypeKey, UnitKey};
@@ -167,8 +168,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Err(self.halt(HaltKind::NotModelled(feature.into())))
     }
 
-    pub(crate) fn fault<T>(&self, message: impl Into<String>) -> Result<T> {
-        Err(self.halt(HaltKind::Fault(message.into())))
+    pub(crate) fn fault<T>(&self, fault: impl Into<Fault>) -> Result<T> {
+        Err(self.halt(HaltKind::Fault(fault.into())))
     }
 
     pub(crate) fn spend(&mut self, steps: usize) -> Result<()> {
@@ -280,26 +281,26 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     /// Reports a violation unless `slack` is at least 0, and returns whether it is.
-    pub(crate) fn require(&mut self, slack: Integer, message: impl FnOnce() -> String) -> Result<bool> {
+    pub(crate) fn require<F: Into<Fault>>(&mut self, slack: Integer, fault: impl FnOnce() -> F) -> Result<bool> {
         if slack.value >= 0 {
             return Ok(true);
         }
-        W::violation(self, slack, message())?;
+        W::violation(self, slack, fault().into())?;
         Ok(false)
     }
 
     /// Reports a violation unless `low <= high`, and returns whether that holds.
-    pub(crate) fn require_order(
+    pub(crate) fn require_order<F: Into<Fault>>(
         &mut self,
         low: Integer,
         high: Integer,
-        message: impl FnOnce() -> String,
+        fault: impl FnOnce() -> F,
     ) -> Result<bool> {
         if low.value <= high.value {
             return Ok(true);
         }
         let slack = self.forms.difference(high, low);
-        self.require(slack, message)
+        self.require(slack, fault)
     }
 
     /// Reports a violation unless two shapes are equal. A scalar conforms with any shape.

@@ -9,6 +9,7 @@ use super::calls::Callee;
 use super::memory::{Dimension, Slot, SlotId, Status, Storage, View, bounds_from_one};
 use super::world::Event;
 use super::{Machine, Result, World};
+use crate::execution::Fault;
 use crate::forms::Form;
 use crate::program::Entity;
 use crate::value::{Data, Integer, Operand, Type};
@@ -227,29 +228,29 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
         };
         let Slot { presence, allocation, storage, .. } = self.memory.slots[id];
-        let subject = || if name.is_empty() { "a variable".to_owned() } else { format!("'{name}'") };
-        self.require_status(presence, || format!("{} is used although it is not present", subject()))?;
-        let state = if storage == Storage::Pointer { "associated" } else { "allocated" };
-        self.require_status(allocation, || format!("{} is used although it is not {state}", subject()))?;
+        let misuse = |state: &str| match name {
+            "" => Fault::from(format!("a variable is used although it {state}")),
+            _ => Fault::about(name, format!("'{name}' is used although it {state}")),
+        };
+        self.require_status(presence, || misuse("is not present"))?;
+        let state = if storage == Storage::Pointer { "is not associated" } else { "is not allocated" };
+        self.require_status(allocation, || misuse(state))?;
         if allocation.input.is_none() {
             self.note_selector(allocation.trace);
         }
-        self.memory.slots[id]
-            .view
-            .clone()
-            .map_or_else(|| self.fault(format!("{} is used although it has no data", subject())), Ok)
+        self.memory.slots[id].view.clone().map_or_else(|| self.fault(misuse("has no data")), Ok)
     }
 
     /// Records a violation unless a status holds. Only an input can be changed so that it does.
-    pub(crate) fn require_status(&mut self, status: Status, message: impl FnOnce() -> String) -> Result<()> {
+    pub(crate) fn require_status(&mut self, status: Status, fault: impl FnOnce() -> Fault) -> Result<()> {
         match status.input {
             _ if status.holds => Ok(()),
-            None => self.fault(message()),
+            None => self.fault(fault()),
             Some(input) => {
                 self.note_selector(status.trace);
                 // Other scenarios may not reach this statement, and should still test the other status.
                 let form = self.forms.input(input).approximate();
-                self.require(Integer { value: -1, form }, message).map(drop)
+                self.require(Integer { value: -1, form }, fault).map(drop)
             }
         }
     }
@@ -293,13 +294,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     fn check_index(&mut self, view: &View, dimension: usize, index: Integer, name: &str) -> Result<bool> {
         let Dimension { lower, upper, .. } = view.dimensions[dimension];
         let message = || {
-            format!(
-                "subscript {} of '{name}' is {}, outside the bounds {}:{}",
-                dimension + 1,
-                index.value,
-                lower.value,
-                upper.value
-            )
+            let bounds = format!("{}:{}", lower.value, upper.value);
+            let subscript = format!("subscript {} of '{name}'", dimension + 1);
+            Fault::about(name, format!("{subscript} is {}, outside the bounds {bounds}", index.value))
         };
         if index.value < lower.value {
             // The bound should move in preference to the subscript, so its terms come first.
@@ -360,11 +357,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Returns the element or section of an array that a list of subscripts selects.
     fn subscript(&mut self, view: &Rc<View>, list: &'p ArgumentList, name: &str) -> Result<Rc<View>> {
         if list.items.len() != view.dimensions.len() {
-            return self.fault(format!(
-                "'{name}' has {} subscripts but rank {}",
-                list.items.len(),
-                view.dimensions.len()
-            ));
+            let message = format!("'{name}' has {} subscripts but rank {}", list.items.len(), view.dimensions.len());
+            return self.fault(Fault::about(name, message));
         }
 
         let mut offset = view.offset;
@@ -399,7 +393,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let needed =
                 Integer { value: reach.fold(offset - view.offset + 1, i64::saturating_add), form: Form::UNKNOWN };
             is_valid = self.require_order(needed, size, || {
-                format!("element {} of '{name}' is beyond its {} elements", needed.value, size.value)
+                Fault::about(
+                    name,
+                    format!("element {} of '{name}' is beyond its {} elements", needed.value, size.value),
+                )
             })?;
         }
         if !is_valid {

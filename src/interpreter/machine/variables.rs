@@ -153,7 +153,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let view = View::contiguous(storage.offset, storage.type_, &self.explicit_bounds(declaration)?);
         let needed = self.size(&view);
         let given = self.size(storage);
-        self.require_order(needed, given, || "a variable is larger than the storage that it shares".to_owned())?;
+        self.require_order(needed, given, || "a variable is larger than the storage that it shares")?;
         self.add_slot(Slot::fixed(Rc::new(view)))
     }
 

@@ -12,6 +12,7 @@ use super::control::Flow;
 use super::memory::{Dimension, Slot, SlotId, View};
 use super::references::Referent;
 use super::{Machine, Result};
+use crate::execution::Fault;
 use crate::execution::Halt;
 use crate::forms::InputId;
 use crate::probe::ExpressionId;
@@ -85,8 +86,8 @@ pub(crate) trait World<'p>: Sized {
 
     /// Reacts to a broken rule. The rule would hold if `slack` were not negative. A world that returns lets the run go
     /// on.
-    fn violation(machine: &mut Machine<'p, Self>, _slack: Integer, message: String) -> Result<()> {
-        machine.fault(message)
+    fn violation(machine: &mut Machine<'p, Self>, _slack: Integer, fault: Fault) -> Result<()> {
+        machine.fault(fault)
     }
 
     /// Reacts to a subscript outside its bounds, after the [violation](World::violation). `distance` leads from the

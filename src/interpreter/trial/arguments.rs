@@ -116,8 +116,7 @@ impl<'p> Machine<'p> {
             lower_bounds.push(dimension.lower.value + below);
             extents.push(dimension.length() - below - above);
         }
-        let shape =
-            DummyShape { name: Rc::clone(&source.name), lower_bounds, extents, is_assumed: !is_explicit(declared) };
+        let shape = DummyShape { name: source.name.clone(), lower_bounds, extents, is_assumed: !is_explicit(declared) };
         self.world.execution.dummy_shapes.insert(source.variable, shape);
     }
 

@@ -17,7 +17,7 @@ impl<'p> Machine<'p> {
     /// Gives a new input the value that an assumption such as `nzm == nz - 1` states for it, if there is one.
     pub(super) fn apply_assumed_definition(&mut self, view: &View, source: &Source) -> Result<()> {
         for assumption in self.world.assumptions {
-            let Some((statement, value)) = assumption.definition(&source.name) else { continue };
+            let Some((statement, value)) = assumption.definition(&source.name.to_string()) else { continue };
             let evaluate = |machine: &mut Self| {
                 machine.in_assumption(assumption, statement, value, |machine| machine.evaluate(value))
             };
@@ -116,7 +116,7 @@ impl<'p> Machine<'p> {
                 _ => Vec::new(),
             };
             for (low, high) in orders {
-                self.require_order(low, high, || "an assumption does not hold".to_owned())?;
+                self.require_order(low, high, || "an assumption does not hold")?;
             }
         }
         Ok(Some(failure.trace))

@@ -184,7 +184,11 @@ impl<'p> Machine<'p> {
     pub(super) fn invent_procedure(&mut self, source: &Source) -> Slot<'p> {
         self.world.execution.has_invented_target = true;
         let allocation = self.invent_status(&source.property("associated", None));
-        Slot { allocation, procedure: Some(Box::new(Callee::unknown(&source.name))), ..Slot::procedure_pointer() }
+        Slot {
+            allocation,
+            procedure: Some(Box::new(Callee::unknown(&source.name.to_string()))),
+            ..Slot::procedure_pointer()
+        }
     }
 
     /// Returns the name of a component of the object with the name `parent`.
@@ -315,7 +319,7 @@ impl<'p> Machine<'p> {
         if slot.storage != Storage::Fixed {
             let function = if slot.storage == Storage::Pointer { "associated" } else { "allocated" };
             // An invented linked list must end, or `do while (associated(p))` might not.
-            let ends_chain = matches!(type_, Type::Derived(_)) && source.name.matches('%').count() >= MAX_CHAIN;
+            let ends_chain = matches!(type_, Type::Derived(_)) && source.name.component_count() >= MAX_CHAIN;
             slot.allocation =
                 if ends_chain { Status::known(false) } else { self.invent_status(&source.property(function, None)) };
         }
@@ -343,7 +347,7 @@ impl<'p> Machine<'p> {
         let bound =
             self.invent_integer(&source.property(if is_extent { "size" } else { "ubound" }, Some(dimension)), kind);
         if storage != Storage::Fixed {
-            let guesses = self.forms.terms(bound.form).iter().map(|term| (Rc::clone(&source.name), term.0));
+            let guesses = self.forms.terms(bound.form).iter().map(|term| (source.name.clone(), term.0));
             self.world.execution.guessed_bounds.extend(guesses);
         }
         if is_extent { self.upper_bound(lower, bound) } else { bound }
@@ -371,7 +375,7 @@ impl<'p> Machine<'p> {
         let type_ = view.type_;
         let source = source.clone();
         if element.surplus == Some(Surplus::Slice) {
-            self.world.execution.sliced_array = Some(Rc::clone(&source.name));
+            self.world.execution.sliced_array = Some(source.name.clone());
         }
         // A new INTENT(OUT) argument has no value until a call sets it, and the caller has none for a new halo.
         let is_input =
@@ -469,7 +473,7 @@ impl<'p> Machine<'p> {
         source: &Source,
         evaluate: impl FnOnce(&mut Self) -> Result<T>,
     ) -> Option<T> {
-        self.world.defining.push(Rc::clone(&source.name));
+        self.world.defining.push(source.name.clone());
         let result = self.nested(evaluate);
         self.world.defining.pop();
         result.ok()

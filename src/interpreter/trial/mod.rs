@@ -47,6 +47,7 @@ use self::source::Source;
 use self::undeclared::Tokens;
 use crate::execution::{Budget, Call, Execution};
 use crate::inputs::{Assumption, InputId, Inputs};
+use crate::label::Label;
 use crate::machine::{Arguments, Frame, Result};
 use crate::probe::Probes;
 use crate::program::{Component, Entity, File, Program, ProgramUnit, Site, TypeKey};
@@ -193,7 +194,7 @@ struct Invention<'p> {
     /// The latest call that may have changed any module or COMMON variable, if the run assumes that it did.
     unknown_change: Option<(Fingerprint, Trace)>,
     /// The variables whose initial values are being computed from other inputs.
-    defining: Vec<Rc<str>>,
+    defining: Vec<Label>,
     /// The value of each assignment that defines a region, by the last call that may have changed that region.
     defined_arrays: FxHashMap<(usize, Site, Option<Trace>), Rc<Operand>>,
     calls: CallLog<'p>,

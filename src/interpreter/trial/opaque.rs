@@ -17,6 +17,7 @@ use super::{Layout, Machine, Result};
 use crate::execution::{Call, CallKind, Context, HaltKind, Origin, Output, SideEffects};
 use crate::hash::{hash_text, mix};
 use crate::inputs::Stress;
+use crate::label::{Label, LabelPart};
 use crate::machine::calls::{Actual, Callee, Dummy};
 use crate::machine::memory::{Slot, SlotId, Status, Storage, View};
 use crate::machine::references::{Referent, whole_parts};
@@ -476,13 +477,11 @@ pub(super) struct CallResults {
 impl CallResults {
     /// Names the value that the call leaves in an argument, or its result if the argument has no name.
     pub(super) fn result(&self, argument: &Source) -> Source {
-        let name = if argument.name.is_empty() {
-            format!("{}(…)", self.name)
-        } else {
-            format!("{} of {}", argument.name, self.name)
-        };
+        let result = LabelPart::Result(Rc::clone(&self.name));
+        let name =
+            if argument.name.as_name() == Some("") { Label::new(result) } else { argument.name.followed_by(result) };
         let variable = mix(hash_text(&*self.name), argument.key);
         let origin = if RANDOM_INTRINSICS.contains(&&*self.name) { Origin::Random } else { Origin::Result };
-        Source { variable, origin, salt: Some(self.salt), ..Source::new(&name, mix(variable, self.label)) }
+        Source { variable, origin, salt: Some(self.salt), ..Source::new(name, mix(variable, self.label)) }
     }
 }

@@ -16,6 +16,7 @@ use super::source::Source;
 use super::{Machine, Result};
 use crate::execution::{CallKind, Halt, HaltKind, SideEffects};
 use crate::hash::{hash_text, mix};
+use crate::label::{Label, LabelPart};
 use crate::machine::calls::Dummy;
 use crate::machine::control::{Flow, leaving_flow};
 use crate::machine::memory::{SlotId, Storage, View};
@@ -33,8 +34,7 @@ struct Mention<'p> {
     statement: StatementId,
     /// The parts of the designator up to its first subscripts.
     parts: &'p [Part],
-    name: String,
-
+    name: Label,
     is_assigned: bool,
     /// Whether the variable is an actual argument or a selector, and so may change.
     is_passed: bool,
@@ -150,7 +150,7 @@ impl<'p> Machine<'p> {
                 matches!(referent, Referent::Whole(slot) if self.memory.slots[slot].storage == Storage::Pointer);
             let is_changed = mention.is_assigned || mention.is_passed && (is_pointer || !mention.has_intent_in);
             // The other version has the same variables in the same order, but may name them differently.
-            let source = Source::new(&mention.name, mix(hash_text("mention"), number));
+            let source = Source::new(mention.name.clone(), mix(hash_text("mention"), number));
             if !is_changed && let Referent::Whole(slot) = referent {
                 let is_observed = self.observe_input_array(slot, &source, &mut observation)?;
                 if is_observed {
@@ -247,7 +247,8 @@ impl<'p> Machine<'p> {
             }
 
             let parts = whole_parts(&reference.parts);
-            let name = Vec::from_iter(parts.iter().map(|part| file.text(part.name.name))).join("%");
+            let components = parts[1..].iter().map(|part| LabelPart::Component(file.text(part.name.name).into()));
+            let name = components.fold(Label::from(file.text(parts[0].name.name)), |name, part| name.followed_by(part));
             // `write (line, *) x` assigns to its internal file.
             let is_assigned = access.requires_variable()
                 || access == Access::OutputUnit && symbol.type_.is_some_and(|type_| type_.is_character());

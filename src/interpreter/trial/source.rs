@@ -6,6 +6,7 @@ use super::counterparts::Trail;
 use super::{Axis, Environment, Layout, Margins};
 use crate::execution::{Element, Origin};
 use crate::hash::{hash_text, mix};
+use crate::label::{Label, LabelPart};
 use crate::machine::memory::View;
 use crate::trace::Trace;
 use crate::value::{Fingerprint, Type};
@@ -13,7 +14,7 @@ use crate::value::{Fingerprint, Type};
 /// The name of a variable or a component, with the hashes from which its values are invented.
 #[derive(Clone, Debug)]
 pub(super) struct Source {
-    pub(super) name: Rc<str>,
+    pub(super) name: Label,
     /// The hash of the name without any subscripts.
     pub(super) variable: u64,
     /// The hash of the name with the subscripts of the objects that contain it.
@@ -30,7 +31,7 @@ pub(super) struct Source {
 }
 
 impl Source {
-    pub(super) fn new(name: &str, key: u64) -> Source {
+    pub(super) fn new(name: impl Into<Label>, key: u64) -> Source {
         Source {
             name: name.into(),
             variable: key,
@@ -72,7 +73,7 @@ impl Source {
         let variable = mix(self.variable, hash);
         let unshared = if is_shared { self.unshared } else { Some(variable) };
         Source {
-            name: format!("{}%{name}", self.name).into(),
+            name: self.name.followed_by(LabelPart::Component(name.into())),
             variable,
             key: mix(self.key, hash),
             origin: if self.origin == Origin::Argument { Origin::Shared } else { self.origin },
@@ -84,11 +85,10 @@ impl Source {
     }
 
     /// Returns the name of a property of the variable, such as `size(a,1)`.
-    pub(super) fn property(&self, function: &str, dimension: Option<usize>) -> Source {
+    pub(super) fn property(&self, function: &'static str, dimension: Option<usize>) -> Source {
         let hash = mix(hash_text(function), dimension.map_or(0, |dimension| self.shared_position(dimension) as u64));
-        let dimension = dimension.map_or_else(String::new, |dimension| format!(",{}", dimension + 1));
         Source {
-            name: format!("{function}({}{dimension})", self.name).into(),
+            name: self.name.followed_by(LabelPart::Property(function, dimension)),
             variable: mix(self.variable, hash),
             key: mix(self.key, hash),
             is_property: true,
@@ -136,7 +136,7 @@ impl Source {
         }
         Element {
             key,
-            variable: Rc::clone(&self.name),
+            variable: self.name.clone(),
             name_hash: self.variable,
             origin: self.origin,
             position: sum as i32,
@@ -157,6 +157,12 @@ impl Source {
             Rc::new(Trail { subscripts: [&trail.subscripts[..], &element.subscripts].concat(), ..Trail::clone(trail) })
         };
         let trail = self.trail.as_ref().map(longer);
-        Source { name: element.to_string().into(), key: element.key, layout: None, trail, ..*self }
+        Source {
+            name: element.variable.with_subscripts(&element.subscripts),
+            key: element.key,
+            layout: None,
+            trail,
+            ..*self
+        }
     }
 }

@@ -233,7 +233,7 @@ fn one_repair_reverses_a_comparison() {
                 let value = &run
                     .outputs
                     .iter()
-                    .find(|output| &*output.element.variable == "is_met")
+                    .find(|output| output.element.variable.as_name() == Some("is_met"))
                     .expect("the run assigns is_met")
                     .value;
                 outcomes.push(matches!(value.data, Data::Logical(true)));

@@ -66,7 +66,7 @@ impl<'p> Machine<'p> {
             for index in 0..view.length() {
                 count += 1;
                 let element = view.element(index);
-                let source = Source::new(&format!("item {count}"), count);
+                let source = Source::new(&*format!("item {count}"), count);
                 if is_output {
                     machine.observe_view(&element, &source, &mut observation)?
                 } else {

@@ -8,6 +8,7 @@ use camfort_syntax::{BinaryOperator, Expression, InputOutput, UnitKind};
 
 use super::source::Source;
 use super::{Invention, Machine, Result};
+use crate::execution::Fault;
 use crate::execution::{Halt, Violation};
 use crate::hash::{hash_text, mix};
 use crate::inputs::{Comparisons, Reals};
@@ -41,15 +42,15 @@ impl<'p> World<'p> for Invention<'p> {
         machine.record_stop(code);
     }
 
-    fn violation(machine: &mut Machine<'p>, slack: Integer, message: String) -> Result<()> {
+    fn violation(machine: &mut Machine<'p>, slack: Integer, fault: Fault) -> Result<()> {
         if limits::exceeds!(machine.world.execution.violations.len(), MAX_VIOLATIONS) {
-            return machine.fault(message);
+            return machine.fault(fault);
         }
         let terms = machine.forms.terms(slack.form);
         let remedy = machine.world.inputs.increase(terms, slack.value.saturating_neg(), slack.form.is_exact);
         let site = machine.site();
         let trace = machine.context();
-        let violation = Violation { site, message, trace, is_tolerable: false, real_test: Trace::NONE, remedy };
+        let violation = Violation { site, fault, trace, is_tolerable: false, real_test: Trace::NONE, remedy };
         machine.world.execution.violations.push(violation);
         Ok(())
     }

@@ -1,6 +1,7 @@
 //! The objections to differences that may come from guessed bounds, shapes or layouts.
 
-use camfort_guard::pairing::{Lifetime, last_name};
+use camfort_guard::pairing::Lifetime;
+use camfort_interpreter::Label;
 use camfort_interpreter::execution::{Call, CallKind};
 use camfort_interpreter::program::ProgramUnit;
 use camfort_project::workspace::Side::{self, New, Old};
@@ -24,8 +25,8 @@ impl Critic<'_> {
                 .unwrap_or_default()
         });
         let guessed = |side: Side| {
-            let mut names = self.runs[side].guessed_bounds.iter().map(|(name, _)| &**name);
-            names.find(|name| words[side].contains(last_name(name)) && !words[side.other()].contains(last_name(name)))
+            let mut names = self.runs[side].guessed_bounds.iter().map(|(name, _)| name);
+            names.find(|name| words[side].contains(name.last_name()) && !words[side.other()].contains(name.last_name()))
         };
         // One name must have replaced another, as from `call halo(u)` to `call halo(state%u)`.
         let is_exchange = !words[Old].is_subset(&words[New]) && !words[New].is_subset(&words[Old]);
@@ -38,10 +39,11 @@ impl Critic<'_> {
     /// Objects if an array is local in one version, while the other has it in a module and its bounds were guessed.
     pub(super) fn guessed_work_array(&self) -> Option<Obstacle> {
         let pairs = self.runner.variant.pair.surroundings.correspondence.variables();
-        let is_local_in = |side: Side, name: &str| {
+        let is_local_in = |side: Side, name: &Label| {
             let mut moved = pairs.iter().filter(|pair| !pair.is_equivalent).map(|pair| &pair.places);
             moved.any(|places| {
-                places[side].lifetime == Some(Lifetime::Local) && places[side.other()].last().name() == name
+                places[side].lifetime == Some(Lifetime::Local)
+                    && name.as_name() == Some(places[side.other()].last().name())
             })
         };
         let guessed =
@@ -90,7 +92,7 @@ impl Critic<'_> {
         };
         let pair = changed_argument(old, call)?;
         let layouts = &self.runner.variant.pair.surroundings.layouts;
-        let array = &*pair.new.or(pair.old)?.element.variable;
+        let array = pair.new.or(pair.old)?.element.variable.as_name()?;
         if !layouts.arrays().any(|changed| changed.name() == array) || self.has_dummy_layout(call) {
             return None;
         }

@@ -1,9 +1,8 @@
 //! The objections to differences that may come from elements which the runs did not match.
 
-use camfort_guard::pairing::{Mapping, last_name};
+use camfort_guard::pairing::Mapping;
 use camfort_interpreter::execution::{Agreement, CallKind, Element, OutputPair};
 use camfort_project::workspace::Side::{New, Old};
-use camfort_source::is_name_byte;
 use camfort_syntax::StatementKind;
 use rustc_hash::FxHashSet;
 
@@ -15,16 +14,16 @@ use crate::runs::differences::Difference;
 impl<'c> Critic<'c> {
     /// Objects to a difference in an array whose layout was not mapped, or to one that depends on such an array.
     pub(super) fn unmapped_layout(&self, difference: Difference<'c>, sources: &[Sources<'c>; 2]) -> Option<Obstacle> {
-        let mut subjects = Vec::from_iter(differing_elements(difference).iter().map(|element| &*element.variable));
-        if let Difference::Fault(_, message, _) = difference {
-            // The message of a fault has the names of its variables in single quotes.
-            subjects.extend(message.split('\'').skip(1).step_by(2));
+        let elements = differing_elements(difference);
+        let mut subjects = Vec::from_iter(elements.iter().flat_map(|element| element.variable.names()));
+        if let Difference::Fault(_, fault, _) = difference {
+            subjects.extend(fault.subject.as_deref());
         }
         // With `a(1-h:n+h)`, an invented `h` of 0 gives an overrun, and a callee gets another number of elements.
         let depends_on_extents = matches!(difference, Difference::Fault(..) | Difference::Call(..));
-        let subjects = subjects.into_iter().flat_map(parts).map(|name| (name, depends_on_extents));
+        let subjects = subjects.into_iter().map(|name| (name, depends_on_extents));
         let inputs = sources.iter().flat_map(|sources| &sources.inputs);
-        let inputs = FxHashSet::from_iter(inputs.map(|input| &*input.element.variable)).into_iter().flat_map(parts);
+        let inputs = FxHashSet::from_iter(inputs.flat_map(|input| input.element.variable.names())).into_iter();
 
         let variant = &self.runner.variant;
         let (array, _) = subjects.chain(inputs.map(|name| (name, false))).find(|&(name, depends_on_extents)| {
@@ -40,7 +39,7 @@ impl<'c> Critic<'c> {
     }
 
     fn has_guessed_bounds(&self, array: &str) -> bool {
-        self.runs.iter().flat_map(|run| &run.guessed_bounds).any(|(name, _)| last_name(name) == array)
+        self.runs.iter().flat_map(|run| &run.guessed_bounds).any(|(name, _)| name.last_name() == array)
     }
 
     /// Objects if a loop was split or fused, and a value now comes from another iteration's call of a callee that was
@@ -87,9 +86,4 @@ fn differing_elements(difference: Difference<'_>) -> Vec<&Element> {
         }
         Difference::Call(..) | Difference::Rounding(..) | Difference::Order(_) | Difference::Fault(..) => Vec::new(),
     }
-}
-
-/// Returns the variables and components in a text such as `allocated(p(1)%x)`.
-fn parts(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|character| !u8::try_from(character).is_ok_and(is_name_byte))
 }

@@ -11,8 +11,8 @@ mod states;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use camfort_guard::pairing::last_name;
 use camfort_interpreter::Execution;
+use camfort_interpreter::Label;
 use camfort_interpreter::execution::{Call, CallKind, Input, Origin, SideEffects};
 use camfort_interpreter::inputs::Reals;
 use camfort_interpreter::program::Site;
@@ -60,7 +60,7 @@ fn is_other_real_scalar(difference: Difference<'_>) -> bool {
 }
 
 /// Returns the objection to a difference that depends on the bounds of an array.
-pub(crate) fn guessed_bounds(array: &str) -> Obstacle {
+pub(crate) fn guessed_bounds(array: &Label) -> Obstacle {
     Obstacle::new(Cause::GuessedBounds, format!("the runs had to guess the bounds of arrays such as '{array}', and the versions differ only for some guesses"))
         .with_help(format!("state the bounds under `[guard] assume` in camfort.toml, as in \"lbound({array}, 1) == 0\" and \"ubound({array}, 1) == nx\""))
 }
@@ -162,17 +162,17 @@ impl<'c> Critic<'c> {
     }
 
     /// Returns whether the changed statements of only one version name a variable.
-    fn is_one_sided(&self, variable: &str) -> bool {
-        self.runner.environments[New].one_sided_words.contains(last_name(variable))
+    fn is_one_sided(&self, variable: &Label) -> bool {
+        self.runner.environments[New].one_sided_words.contains(variable.last_name())
     }
 
     /// Returns a changed statement of `side` that names a variable.
-    fn mention(&self, side: Side, variable: &str) -> Option<Site> {
+    fn mention(&self, side: Side, variable: &Label) -> Option<Site> {
         let variant = &self.runner.variant;
         let file = self.runner.variant.units[side].file;
         variant
             .changed_ids(side)
-            .find(|&id| statement_words(file, [id]).contains(last_name(variable)))
+            .find(|&id| statement_words(file, [id]).contains(variable.last_name()))
             .map(|id| file.site(id))
     }
 
@@ -221,8 +221,8 @@ impl<'c> Critic<'c> {
         let other = &self.runs[side.other()];
         let version = side.name();
         let other_variables = OnceCell::new();
-        let is_read_only_here = |variable: &str| {
-            let variables = || FxHashSet::from_iter(other.inputs.iter().map(|input| &*input.element.variable));
+        let is_read_only_here = |variable: &Label| {
+            let variables = || FxHashSet::from_iter(other.inputs.iter().map(|input| &input.element.variable));
             self.is_one_sided(variable) && !other_variables.get_or_init(variables).contains(variable)
         };
         let is_size = |input: &Input| input.id.is_some_and(|id| self.runner.inputs.is_size(id));
@@ -231,7 +231,7 @@ impl<'c> Critic<'c> {
 
         inputs.iter().find_map(|input| {
             let element = &input.element;
-            let name = &*input.element.variable;
+            let name = &input.element.variable;
             let obstacle = match element.origin {
                 _ if element.unshared.is_some_and(|key| !other.unshared.contains(&key)) => Obstacle::new(
                     Cause::UnpairedVariable,
@@ -252,7 +252,7 @@ impl<'c> Critic<'c> {
                 Origin::Undeclared
                     if element.subscripts.is_empty()
                         && self.is_unlikely_constant(input, inputs)
-                        && self.words().in_changes[side].contains(last_name(name)) =>
+                        && self.words().in_changes[side].contains(name.last_name()) =>
                 {
                     Obstacle::new(
                         Cause::MissingSource,
@@ -261,7 +261,7 @@ impl<'c> Critic<'c> {
                 }
                 Origin::Result
                     if is_fault
-                        && let Some(name) = name.strip_suffix("(…)")
+                        && let Some(name) = name.as_result()
                         && is_size(input)
                         && is_missing(name) =>
                 {

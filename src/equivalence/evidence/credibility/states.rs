@@ -1,6 +1,5 @@
 //! Objections to runs that start from a state which the program may never have.
 
-use camfort_guard::pairing::variable_of;
 use camfort_interpreter::execution::{Element, Origin};
 use camfort_interpreter::program::{ProgramUnit, Site};
 use camfort_interpreter::value::Data;
@@ -25,7 +24,7 @@ fn is_temporary(unit: ProgramUnit<'_>, output: &Element) -> bool {
 }
 
 fn is_local(unit: ProgramUnit<'_>, element: &Element) -> bool {
-    unit.declared(variable_of(&element.variable))
+    unit.declared(element.variable.first_name())
         .is_some_and(|variable| !(variable.is_global() || variable.symbol().is_dummy || variable.symbol().is_result))
 }
 
@@ -58,7 +57,9 @@ impl Critic<'_> {
             return None;
         }
         sources.inputs.iter().filter(|input| input.element.origin == Origin::Argument).find_map(|input| {
-            let (Data::Integer(integer, _), name) = (&input.data, &input.element.variable) else { return None };
+            let (Data::Integer(integer, _), name) = (&input.data, input.element.variable.as_name()?) else {
+                return None;
+            };
             let is_switch = input.id.is_some_and(|id| self.runner.inputs.is_switch(id));
             if !is_switch || passed_constants(&self.runner.variant, name)?.contains(&integer.value) {
                 return None;
@@ -96,7 +97,7 @@ impl Critic<'_> {
                 output.value.data.type_().is_floating()
                     && !is_temporary(unit, &output.element)
                     && old == new
-                    && elements.all(|element| !constrained.contains(variable_of(&element.variable)))
+                    && elements.all(|element| !constrained.contains(element.variable.first_name()))
                     && self.is_general()
                     && self.runner.coverage[New].goals.values().all(|goal| !goal.has_condition)
             }
