@@ -5,6 +5,7 @@
 
 use camfort_diagnostics::Finding;
 use camfort_diagnostics::counts::counted;
+use camfort_semantics::identity::UnitPath;
 use camfort_syntax::ConstructId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -14,7 +15,7 @@ use super::merge::dummy_for;
 use super::model::Contrast;
 use super::reasons::AxisReason;
 use super::rules::WRONG_AXIS_ARGUMENT;
-use super::sites::{ArgumentSite, CallWithAxes, IndexOrigin, PassedValue, spelling};
+use super::sites::{ArgumentSite, CallWithAxes, IndexOrigin, PassedValue};
 use super::uses::IndexUse;
 
 /// If at least this many calls in a file pass a value of an unexpected axis to the same dummy argument, the deviation
@@ -58,13 +59,13 @@ struct BindingConflict<'b, 'c> {
 /// Returns the X003 findings of a file, one for each call.
 pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
-    let mut repeats: FxHashMap<(&str, usize), usize> = FxHashMap::default();
+    let mut repeats: FxHashMap<(&UnitPath, usize), usize> = FxHashMap::default();
     let mut consistent_keys = FxHashSet::default();
     for call in &file.sites.calls {
         let bindings = bindings(file, call);
         let conflicts = conflicts(file, &bindings);
         if let Some(first) = conflicts.iter().rev().max_by_key(|conflict| conflict.contrast) {
-            let key = (call.callee.as_str(), first.binding.argument.position);
+            let key = (&call.callee, first.binding.argument.position);
             *repeats.entry(key).or_default() += 1;
             findings.extend(finding(file, call, first, &conflicts).map(|finding| (key, call, finding)));
         } else if !bindings.is_empty() {
@@ -80,7 +81,7 @@ pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
 
 /// Returns a key that is equal for calls that are in branches of the same construct and pass the same arguments, in any
 /// order. Such calls choose the order of the axes at run time.
-fn alternatives_key(call: &CallWithAxes) -> Option<(ConstructId, &str, Vec<usize>)> {
+fn alternatives_key(call: &CallWithAxes) -> Option<(ConstructId, &UnitPath, Vec<usize>)> {
     let construct = call.branching_construct?;
     let identity = |argument: &ArgumentSite| match argument.value {
         PassedValue::Integer(index) => 2 * index.set,
@@ -216,7 +217,7 @@ fn finding(
         None => lone_conflict_doubt(first),
     };
     let text = |binding: &AxisBinding<'_>| file.text(call.statement, binding.argument.span);
-    let (actual, dummy, callee) = (text(binding), &binding.dummy.name, spelling(&call.callee));
+    let (actual, dummy, callee) = (text(binding), &binding.dummy.name, call.callee.name());
     let partner = mirror.map(|mirror| mirror.binding);
     let other_text =
         partner.filter(|other_binding| binding.dimension.is_none() && other_binding.dimension.is_none()).map(text);

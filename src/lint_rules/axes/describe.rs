@@ -9,7 +9,7 @@ use camfort_project::workspace::FileView;
 use rustc_hash::FxHashMap;
 
 use super::file::AxisFile;
-use super::model::{Contrast, ProgramAxes, display_name};
+use super::model::{Contrast, ProgramAxes};
 use super::sites::TupleRole;
 
 /// An array in a reference or a declaration, with the axes of its dimensions.
@@ -70,8 +70,7 @@ pub fn dump(view: &FileView<'_>, model: &ProgramAxes) -> String {
         let names: Vec<_> = (0..array.rank).map(|dimension| name(file.dimension(index, dimension)?.axis)).collect();
         if names.iter().any(Option::is_some) {
             let names: Vec<&str> = names.iter().map(|name| name.as_deref().unwrap_or("?")).collect();
-            let key = array.key.trim_start_matches("::").replace("%::", "%");
-            let _ = writeln!(text, "array {key}: {}", names.join(", "));
+            let _ = writeln!(text, "array {}: {}", array.id, names.join(", "));
         }
     }
     text
@@ -82,7 +81,7 @@ fn members_text(model: &ProgramAxes, axis: usize) -> String {
     let mut weights: FxHashMap<String, u32> = FxHashMap::default();
     for (variable, member) in model.variables.iter().zip(&model.members) {
         if let Some(member) = member.filter(|member| member.axis == axis) {
-            let weight = weights.entry(display_name(&variable.key)).or_default();
+            let weight = weights.entry(variable.key.to_string()).or_default();
             *weight = member.weight.max(*weight);
         }
     }

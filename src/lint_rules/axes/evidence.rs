@@ -1,6 +1,7 @@
 //! The evidence that one file contributes to the axes of the program.
 
 use camfort_project::workspace::FileView;
+use camfort_semantics::identity::{EntityId, Owner, UnitPath};
 use camfort_syntax::{Tree, UnitId};
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
@@ -145,7 +146,7 @@ pub(super) struct DummyEvidence {
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(super) struct UnitEvidence {
-    pub key: String,
+    pub path: UnitPath,
     pub dummies: Vec<DummyEvidence>,
 }
 
@@ -153,7 +154,7 @@ pub(super) struct UnitEvidence {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(super) struct CallEvidence {
     pub procedure: usize,
-    pub callee: String,
+    pub callee: UnitPath,
     /// The position, the keyword and the variables of each argument.
     pub arguments: Vec<(usize, Option<String>, Vec<usize>)>,
 }
@@ -167,8 +168,8 @@ pub struct FileAxes {
     pub(super) ties: Vec<(Tie, u32)>,
     /// The assigned variables. For an assignment `n = m + constant`, the second field is `m`.
     pub(super) definitions: Vec<(usize, Option<usize>)>,
-    /// The arrays that other files can refer to, each with its program-wide key and the evidence about its dimensions.
-    pub(super) arrays: Vec<(String, Vec<DimensionEvidence>)>,
+    /// The arrays that other files can refer to, each with the evidence about its dimensions.
+    pub(super) arrays: Vec<(EntityId, Vec<DimensionEvidence>)>,
     pub(super) calls: Vec<CallEvidence>,
     /// Each pair holds a procedure and a variable that the procedure uses as a bound or subscript in two dimensions of
     /// one array, as in `a(n,n)`.
@@ -188,12 +189,12 @@ pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
     for (array, dimensions) in sites.arrays.iter().zip(dimensions) {
         // An include file declares its arrays again in every file that can use them.
         let is_needed = |dimension: &DimensionEvidence| {
-            !dimension.subscripts.is_empty() || !dimension.bounds.is_empty() && !array.key.starts_with("::")
+            !dimension.subscripts.is_empty() || !dimension.bounds.is_empty() && *array.id.owner() != Owner::Unknown
         };
         if !array.is_shared {
             ties.link_dimensions(TieKind::Shared, &dimensions);
         } else if dimensions.iter().any(is_needed) {
-            arrays.push((array.key.clone(), dimensions));
+            arrays.push((array.id.clone(), dimensions));
         }
     }
     let copy_source = |value: &IndexSite| {
@@ -310,8 +311,11 @@ fn direct_ties(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]
 }
 
 fn unit_evidence(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]) -> Vec<UnitEvidence> {
-    let mut units: Vec<UnitEvidence> =
-        tree.units.indices().map(|unit| UnitEvidence { key: tree.unit_path(unit), dummies: Vec::new() }).collect();
+    let mut units: Vec<UnitEvidence> = tree
+        .units
+        .indices()
+        .map(|unit| UnitEvidence { path: UnitPath::new(tree, unit), dummies: Vec::new() })
+        .collect();
     let bounds = |dimension: &DimensionEvidence| match &dimension.bounds[..] {
         [declaration] => declaration.variables.clone(),
         _ => Vec::new(),

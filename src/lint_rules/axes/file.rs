@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 
 use super::dimension::{DimensionAxis, dimension_axes};
 use super::evidence::dimension_evidence;
-use super::model::{ProgramAxes, display_name};
+use super::model::ProgramAxes;
 use super::read::read_sites;
 use super::reasons::AxisReason;
 use super::sites::{FileSites, IndexSite, TupleRole, TupleSite};
@@ -42,7 +42,7 @@ impl<'a> AxisFile<'a> {
         };
         let mut dimensions = Vec::new();
         for (array, evidence) in sites.arrays.iter().zip(dimension_evidence(&sites)) {
-            let shared_axes = array.is_shared.then(|| model.shared_array(&array.key, array.rank)).flatten();
+            let shared_axes = array.is_shared.then(|| model.shared_array(&array.id, array.rank)).flatten();
             let local_axes = || {
                 let mut axes = dimension_axes(&evidence, &|variables| model.axis_of(&renumber(variables)));
                 axes.iter_mut().flatten().for_each(|dimension| dimension.witnesses = renumber(&dimension.witnesses));
@@ -102,14 +102,14 @@ impl<'a> AxisFile<'a> {
 
     /// Returns the name of the array in a reference or declaration.
     pub(super) fn array_name(&self, tuple: &TupleSite) -> String {
-        display_name(&self.sites.arrays[tuple.array].key)
+        self.sites.arrays[tuple.array].id.name().to_owned()
     }
 
     /// Returns a phrase such as `the axis of 'nx'`. The phrase names one of `variables`.
     pub(super) fn axis_phrase(&self, variables: &[usize]) -> String {
         let members = variables.iter().filter_map(|&variable| Some((variable, self.model.members[variable]?)));
         match members.max_by_key(|(_, member)| member.weight) {
-            Some((variable, _)) => format!("the axis of '{}'", display_name(&self.model.variables[variable].key)),
+            Some((variable, _)) => format!("the axis of '{}'", self.model.variables[variable].key),
             None => "an unknown axis".to_owned(),
         }
     }

@@ -1,6 +1,7 @@
-//! Keys for the variables, arrays and procedures of a file that are the same in every file of the project.
+//! Identities for the variables, arrays and procedures of a file that are the same in every file of the project.
 
 use camfort_semantics::flow::{canonical_symbol, selector_of};
+use camfort_semantics::identity::{DerivedTypeId, EntityId, UnitPath};
 use camfort_semantics::names::{Resolved, SymbolId, SymbolKind, SymbolType, TypeId};
 use camfort_syntax::{ExpressionKind, Name, Part, StatementId, Tree, UnitKind};
 use rustc_hash::FxHashMap;
@@ -8,11 +9,10 @@ use smallvec::SmallVec;
 
 /// A variable, a named constant or a component.
 #[derive(Debug)]
-pub(super) struct DataIdentity {
-    /// The procedure, module or type that owns the entity. The string is empty for a name that procedures share through
-    /// COMMON, an include file or a missing module.
-    pub owner: String,
-    pub name: String,
+pub(super) struct DataEntity {
+    /// The identity. It has no owner for a name that procedures share through COMMON, an include file or a missing
+    /// module. The types of one name count as one.
+    pub id: EntityId,
     /// The type, if the declaration was found.
     pub type_: Option<SymbolType>,
     pub constant: Option<i64>,
@@ -21,12 +21,7 @@ pub(super) struct DataIdentity {
     pub is_allocatable: bool,
 }
 
-impl DataIdentity {
-    /// Returns the string that identifies the entity in every file of the project.
-    pub(super) fn key(&self) -> String {
-        format!("{}::{}", self.owner, self.name)
-    }
-
+impl DataEntity {
     /// Tests whether the entity is an integer, or may be an integer because its declaration was not found.
     pub(super) fn may_be_integer(&self) -> bool {
         self.type_.is_none_or(|type_| type_.is_integer())
@@ -37,7 +32,7 @@ impl DataIdentity {
 pub(super) struct Identities<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
-    pub entities: Vec<DataIdentity>,
+    pub entities: Vec<DataEntity>,
     by_symbol: FxHashMap<SymbolId, usize>,
     by_component: FxHashMap<(Option<TypeId>, Name), usize>,
 }
@@ -92,9 +87,9 @@ impl<'t> Identities<'t> {
             let name = self.tree.names.text(name);
             let table = type_.and_then(|type_| self.resolved.derived_type(type_));
             let component = type_.and_then(|type_| self.resolved.component(type_, name));
-            self.entities.push(DataIdentity {
-                owner: format!("{}%", table.map_or("", |table| &table.name)),
-                name: name.to_owned(),
+            self.entities.push(DataEntity {
+                id: DerivedTypeId { name: table.map_or("", |table| &table.name).into(), ..Default::default() }
+                    .component(name),
                 type_: component.and_then(|component| component.type_),
                 constant: None,
                 is_local: false,
@@ -104,12 +99,11 @@ impl<'t> Identities<'t> {
         })
     }
 
-    fn identify(&self, id: SymbolId) -> DataIdentity {
+    fn identify(&self, id: SymbolId) -> DataEntity {
         let (tree, symbol) = (self.tree, self.resolved.symbol(id));
         let is_missing = symbol.may_be_undeclared();
-        let mut identity = DataIdentity {
-            owner: String::new(),
-            name: tree.names.text(symbol.name).to_owned(),
+        let mut identity = DataEntity {
+            id: EntityId::unresolved(tree.names.text(symbol.name), false),
             type_: if is_missing { None } else { symbol.type_ },
             constant: if let SymbolKind::Parameter(value) = symbol.kind { value } else { None },
             is_local: false,
@@ -117,22 +111,22 @@ impl<'t> Identities<'t> {
         };
         let is_imported = symbol.use_associated && symbol.declaration_span.is_none();
         if is_imported && let Some(origin) = self.resolved.origin(tree, id) {
-            (identity.owner, identity.name) = (origin.module.to_owned(), origin.name.to_owned());
+            identity.id = UnitPath::top_level(origin.module).entity(origin.name);
         } else if !is_missing && let Some(unit) = self.resolved.unit_of_scope(symbol.scope) {
             let texts = &tree.source.texts;
             let unit_text = texts.index_at(tree.statements[tree.units[unit].first].span.start);
             let is_included = symbol.declaration_span.is_some_and(|span| texts.index_at(span.start) != unit_text);
             let is_in_module = matches!(tree.units[unit].kind, UnitKind::Module | UnitKind::Submodule);
             if is_in_module || symbol.is_dummy || !(is_included || symbol.in_common) {
-                (identity.owner, identity.is_local) = (tree.unit_path(unit), !is_in_module);
+                identity.id = UnitPath::new(tree, unit).entity(identity.id.name());
+                identity.is_local = !is_in_module;
             }
         }
         identity
     }
 
-    /// Returns the key of the procedure that a symbol names. It equals [`Tree::unit_path`] of its definition.
-    /// Returns `None` if a missing module or include file may define the procedure.
-    pub(super) fn procedure_key(&self, id: SymbolId) -> Option<String> {
+    /// Returns the procedure that a symbol names, or `None` if a missing module or include file may define it.
+    pub(super) fn procedure_path(&self, id: SymbolId) -> Option<UnitPath> {
         use SymbolKind::{ExternalProcedure, Function, Subroutine};
         let symbol = self.resolved.symbol(id);
         let name = self.tree.names.text(symbol.name);
@@ -141,8 +135,9 @@ impl<'t> Identities<'t> {
             return None;
         }
         if symbol.kind.interface().is_none_or(|interface| interface.is_external) {
-            return Some(name.to_owned());
+            return Some(UnitPath::top_level(name));
         }
-        Some(self.resolved.identity(self.tree, id).to_string())
+        let procedure = self.resolved.identity(self.tree, id);
+        Some(procedure.unit().map_or_else(|| UnitPath::top_level(name), |host| host.child(procedure.name())))
     }
 }

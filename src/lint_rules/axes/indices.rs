@@ -3,6 +3,7 @@
 //! An expression counts if it is a sum, a minimum or a maximum of variables and literals. A product or a function
 //! reference makes the whole expression opaque, so flattened indices such as `i + (j-1)*nx` have no axis.
 
+use camfort_semantics::identity::Owner;
 use camfort_semantics::names::{PartClass, Resolved};
 use camfort_semantics::sums::{integer_literal, summands};
 use camfort_source::{Span, limits};
@@ -16,6 +17,7 @@ use super::sites::{
     ArraySite, AxisVariable, BoundTerm, FileSites, IndexOrigin, IndexSite, NO_VARIABLES, RangeSite, TupleRole,
     TupleSite,
 };
+use super::sites::{EntityPart, VariableKey};
 
 /// The largest constant offset of an index. A larger offset selects another part of a packed array, as in
 /// `record(9+k)`.
@@ -50,8 +52,8 @@ pub(super) struct IndexReader<'t> {
     pub loops: Vec<(usize, StatementId)>,
     /// The arrays that occur as a whole or as a section.
     pub operands: FxHashSet<usize>,
-    /// The index of each variable, keyed by its entity and a suffix such as `(1)`.
-    variables: FxHashMap<(usize, String), usize>,
+    /// The index of each variable, keyed by its entity and its part.
+    variables: FxHashMap<(usize, EntityPart), usize>,
     arrays: FxHashMap<usize, usize>,
     sets: FxHashMap<Vec<usize>, usize>,
 }
@@ -77,7 +79,7 @@ impl<'t> IndexReader<'t> {
     pub(super) fn intern_array(&mut self, entity: usize, rank: usize) -> usize {
         *self.arrays.entry(entity).or_insert_with(|| {
             let identity = &self.identities.entities[entity];
-            let array = ArraySite { key: identity.key(), rank, is_shared: !identity.is_local, is_storage: false };
+            let array = ArraySite { id: identity.id.clone(), rank, is_shared: !identity.is_local, is_storage: false };
             self.sites.arrays.push(array);
             self.sites.arrays.len() - 1
         })
@@ -91,17 +93,18 @@ impl<'t> IndexReader<'t> {
         Some(self.intern_array(entity, rank as usize)).filter(|&array| self.sites.arrays[array].rank == rank as usize)
     }
 
-    /// Returns the index of an integer entity in the file's table of variables, adding it if necessary. `suffix`
-    /// distinguishes an array's elements, such as `(1)`, and inquiries about the array.
-    pub(super) fn intern_variable(&mut self, entity: usize, suffix: String) -> usize {
-        *self.variables.entry((entity, suffix)).or_insert_with_key(|(_, suffix)| {
+    /// Returns the index of an integer entity in the file's table of variables, adding it if necessary.
+    pub(super) fn intern_variable(&mut self, entity: usize, part: EntityPart) -> usize {
+        *self.variables.entry((entity, part)).or_insert_with_key(|(_, part)| {
             let identity = &self.identities.entities[entity];
             self.sites.variables.push(AxisVariable {
-                key: identity.key() + suffix,
+                key: VariableKey { entity: identity.id.clone(), part: part.clone() },
                 constant: identity.constant,
                 is_local: identity.is_local,
                 is_undeclared: identity.type_.is_none(),
-                ..AxisVariable::default()
+                is_summand: false,
+                is_extent: false,
+                is_incremented: false,
             });
             self.sites.variables.len() - 1
         })
@@ -109,7 +112,7 @@ impl<'t> IndexReader<'t> {
 
     /// Returns the variable that stands for the size of an array in one dimension, counted from 0.
     pub(super) fn extent_variable(&mut self, entity: usize, dimension: usize) -> usize {
-        self.intern_variable(entity, format!("[{}]", dimension + 1))
+        self.intern_variable(entity, EntityPart::Extent(dimension))
     }
 
     /// Returns the tables, after adding the sizes of the arrays that may be operands.
@@ -118,7 +121,7 @@ impl<'t> IndexReader<'t> {
         let tuples = std::mem::take(&mut self.sites.tuples);
         for tuple in tuples.iter().filter(|tuple| tuple.role == TupleRole::Declaration) {
             let (entity, array) = (entities[&tuple.array], &self.sites.arrays[tuple.array]);
-            if !self.operands.contains(&tuple.array) && (!array.is_shared || array.key.starts_with("::")) {
+            if !self.operands.contains(&tuple.array) && (!array.is_shared || *array.id.owner() == Owner::Unknown) {
                 continue;
             }
             for (dimension, index) in tuple.indices.iter().enumerate() {
@@ -138,21 +141,19 @@ impl<'t> IndexReader<'t> {
             return None;
         }
         let class = *self.resolved.classify(self.tree, self.statement, reference).last()?;
-        let suffix = match (class, reference.parts.last()?.lists.first()) {
-            (PartClass::Scalar | PartClass::Constant | PartClass::Unknown, None) => String::new(),
-            (PartClass::Array { rank: 1 }, None) => "(*)".to_owned(),
+        let part = match (class, reference.parts.last()?.lists.first()) {
+            (PartClass::Scalar | PartClass::Constant | PartClass::Unknown, None) => EntityPart::Scalar,
+            (PartClass::Array { rank: 1 }, None) => EntityPart::Element(vec![None]),
             (PartClass::Array { .. }, Some(list)) => {
-                let text =
-                    |subscript: &Argument| self.constant(subscript).map_or("*".to_owned(), |value| value.to_string());
-                format!("({})", list.items.iter().map(text).collect::<Vec<_>>().join(","))
+                EntityPart::Element(list.items.iter().map(|subscript| self.constant(subscript)).collect())
             }
             // `n(1)` is one value, whether the missing declaration makes `n` an array or a function.
             (PartClass::Unknown, Some(list)) if list.items.len() == 1 => {
-                format!("({})", self.constant(&list.items[0])?)
+                EntityPart::Element(vec![Some(self.constant(&list.items[0])?)])
             }
             _ => return None,
         };
-        Some(self.intern_variable(entity, suffix))
+        Some(self.intern_variable(entity, part))
     }
 
     pub(super) fn constant(&self, argument: &Argument) -> Option<i64> {

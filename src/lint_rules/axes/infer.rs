@@ -9,7 +9,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::cluster::{BalancedEdge, EvidenceBalance, NodeGroups};
 use super::evidence::{Tie, TieKind};
 use super::merge::ProgramEvidence;
-use super::sites::spelling;
+use super::sites::EntityPart;
 
 /// Variables with the same name are assigned to axes separately if more than this percentage of their evidence
 /// contradicts a common axis.
@@ -34,9 +34,9 @@ pub(super) struct AxisPartition {
 /// Returns the partition of the variables, and the group of each variable that has an axis.
 pub(super) fn infer_axes(program: &ProgramEvidence) -> (AxisPartition, Vec<Option<usize>>) {
     // A single letter, or the extent of an array, denotes different things in different procedures.
-    let is_meaningless = |variable: usize| {
-        let name = spelling(&program.variables[variable].key);
-        name.len() == 1 || name.ends_with(']')
+    let is_meaningless = |variable: usize| match program.variables[variable].key.spelling() {
+        (name, EntityPart::Scalar) => name.len() == 1,
+        (_, part) => matches!(part, EntityPart::Extent(_)),
     };
     let first = AxisPartition::new(program, &is_meaningless, &FxHashSet::default());
     let is_split = |variable: usize| {
@@ -65,7 +65,7 @@ impl AxisPartition {
         let mut node_count = 0;
         let mut nodes = Vec::with_capacity(program.variables.len());
         for (index, variable) in program.variables.iter().enumerate() {
-            let name = spelling(&variable.key);
+            let name = variable.key.spelling();
             let node = if is_split(index) { node_count } else { *nodes_by_spelling.entry(name).or_insert(node_count) };
             if node == node_count {
                 node_count += 1;

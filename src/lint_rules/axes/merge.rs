@@ -3,12 +3,14 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use camfort_semantics::identity::{EntityId, Owner, UnitPath};
 use camfort_syntax::dummy_index;
 use rustc_hash::FxHashMap;
 
 use super::evidence::{DimensionEvidence, DimensionUse, DummyEvidence, FileAxes, Tie, TieKind, TieWeights};
 use super::lengths::sources::ProgramLengths;
 use super::sites::AxisVariable;
+use super::sites::VariableKey;
 
 /// The maximum length of a chain of definitions, such as `n2 = n1 + 1`, that is traced back to its first variable.
 const MAX_COPY_CHAIN: usize = 8;
@@ -18,12 +20,12 @@ const MAX_COPY_CHAIN: usize = 8;
 pub(super) struct ProgramEvidence {
     pub variables: Vec<AxisVariable>,
     /// The index of each variable by its key.
-    pub indices: FxHashMap<String, usize>,
+    pub indices: FxHashMap<VariableKey, usize>,
     pub ties: Vec<(Tie, u32)>,
     /// The arrays that several files can refer to.
-    pub arrays: Vec<(String, Vec<DimensionEvidence>)>,
-    /// The dummy arguments of each procedure; `None` if procedures with the same key have different dummy arguments.
-    pub signatures: FxHashMap<String, Option<Vec<DummyEvidence>>>,
+    pub arrays: Vec<(EntityId, Vec<DimensionEvidence>)>,
+    /// The dummy arguments of each procedure; `None` if procedures with the same path have different dummy arguments.
+    pub signatures: FxHashMap<UnitPath, Option<Vec<DummyEvidence>>>,
     /// For each variable `n`, the variable `m` if `n` is defined as `m + constant`, or else `n` itself.
     pub origins: Vec<usize>,
     /// Each pair holds a procedure and a variable that the procedure uses as a bound or subscript in two dimensions of
@@ -75,7 +77,7 @@ impl ProgramEvidence {
                 *procedures.entry((path, key)).or_insert(next)
             };
             let numbering = FileNumbering {
-                procedures: file.units.iter().map(|unit| unit.key.as_str()).map(number).collect(),
+                procedures: file.units.iter().map(|unit| &unit.path).map(number).collect(),
                 variables: file.variables.iter().map(|variable| program.add_variable(variable)).collect(),
             };
             for &(Tie { procedure, kind, left, right }, weight) in &file.ties {
@@ -124,7 +126,8 @@ impl ProgramEvidence {
             let sources = definitions.range((copy, None)..(copy + 1, None));
             let total: usize = sources.clone().map(|(_, count)| count).sum();
             let (&(_, source), &count) = sources.max_by_key(|&(_, count)| count)?;
-            let is_dominant = count == total || self.variables[copy].key.starts_with("::") && 4 * count > 3 * total;
+            let is_dominant =
+                count == total || *self.variables[copy].key.entity.owner() == Owner::Unknown && 4 * count > 3 * total;
             if is_dominant { source } else { None }
         };
         std::iter::successors(Some(variable), source).take(MAX_COPY_CHAIN).last().unwrap_or(variable)
@@ -167,9 +170,9 @@ impl ProgramEvidence {
                 ..dummy.clone()
             };
             let dummies: Vec<DummyEvidence> = unit.dummies.iter().map(renumber).collect();
-            match self.signatures.get_mut(&unit.key) {
+            match self.signatures.get_mut(&unit.path) {
                 Some(signature) => drop(signature.take_if(|earlier_dummies| *earlier_dummies != dummies)),
-                None => drop(self.signatures.insert(unit.key.clone(), Some(dummies))),
+                None => drop(self.signatures.insert(unit.path.clone(), Some(dummies))),
             }
         }
     }

@@ -1,5 +1,7 @@
 //! The axes of a program, and how certain it is that two of them differ.
 
+use camfort_semantics::identity::{EntityId, UnitPath};
+
 use std::path::Path;
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -10,7 +12,8 @@ use super::evidence::{DimensionEvidence, DummyEvidence, FileAxes, TieKind};
 use super::infer::{AxisPartition, infer_axes};
 use super::lengths::sources::ProgramLengths;
 use super::merge::ProgramEvidence;
-use super::sites::{AxisVariable, spelling};
+use super::sites::AxisVariable;
+use super::sites::{EntityPart, VariableKey};
 
 /// The minimum weight of opposing evidence for two axes to count as different.
 const MIN_OPPOSITION: u32 = 3;
@@ -91,7 +94,7 @@ pub struct ProgramAxes {
     pub(super) lengths: ProgramLengths,
     /// The number of ties that link two non-local variables, the smaller index first.
     pub(super) links: FxHashMap<(usize, usize), usize>,
-    indices: FxHashMap<String, usize>,
+    indices: FxHashMap<VariableKey, usize>,
     /// For each variable, the variable that it copies. A variable that is not a copy maps to itself.
     origins: Vec<usize>,
     /// For each variable and axis, the evidence for and against the variable being on that axis. Links from the
@@ -105,8 +108,8 @@ pub struct ProgramAxes {
     parts: FxHashSet<(usize, usize)>,
     /// For each node and axis, the evidence for and against the node being on that axis.
     balance_by_node: FxHashMap<(usize, usize), EvidenceBalance>,
-    arrays: FxHashMap<(String, usize), Vec<Option<DimensionAxis>>>,
-    signatures: FxHashMap<String, Option<Vec<DummyEvidence>>>,
+    arrays: FxHashMap<(EntityId, usize), Vec<Option<DimensionAxis>>>,
+    signatures: FxHashMap<UnitPath, Option<Vec<DummyEvidence>>>,
 }
 
 /// Infers the axes of a program from the evidence of its files. A file's path may occur once for each preprocessor
@@ -157,7 +160,7 @@ impl ProgramAxes {
             });
             let (inferred_axis, weight) = (&mut self.axes[axis], partition.weights[node]);
             if inferred_axis.name.is_empty() || weight > inferred_axis.top_weight {
-                inferred_axis.name = display_name(&variable.key);
+                inferred_axis.name = variable.key.to_string();
             }
             inferred_axis.has_extent |= variable.is_extent;
             inferred_axis.top_weight = weight.max(inferred_axis.top_weight);
@@ -218,7 +221,7 @@ impl ProgramAxes {
         }
     }
 
-    pub(super) fn variable(&self, key: &str) -> Option<usize> {
+    pub(super) fn variable(&self, key: &VariableKey) -> Option<usize> {
         self.indices.get(key).copied()
     }
 
@@ -248,12 +251,12 @@ impl ProgramAxes {
     }
 
     /// Returns the axes of the dimensions of an array that several files can refer to.
-    pub(super) fn shared_array(&self, key: &str, rank: usize) -> Option<&[Option<DimensionAxis>]> {
-        self.arrays.get(&(key.to_owned(), rank)).map(Vec::as_slice)
+    pub(super) fn shared_array(&self, array: &EntityId, rank: usize) -> Option<&[Option<DimensionAxis>]> {
+        self.arrays.get(&(array.clone(), rank)).map(Vec::as_slice)
     }
 
-    pub(super) fn signature(&self, key: &str) -> Option<&[DummyEvidence]> {
-        self.signatures.get(key)?.as_deref()
+    pub(super) fn signature(&self, procedure: &UnitPath) -> Option<&[DummyEvidence]> {
+        self.signatures.get(procedure)?.as_deref()
     }
 
     pub(super) fn pair(&self, left: usize, right: usize) -> AxisPair {
@@ -283,7 +286,10 @@ impl ProgramAxes {
         let (left_axis, right_axis) = (self.axis_of(left)?, self.axis_of(right)?);
         let axis_contrast = self.contrast_of_axes(left_axis, right_axis)?;
         // A missing module may define one size as another, but the elements of one vector of sizes are independent.
-        let vector = |variable: &usize| Some(self.variables[*variable].key.split_once('(')?.0);
+        let vector = |variable: &usize| match &self.variables[*variable].key {
+            VariableKey { entity, part: EntityPart::Element(_) } => Some(entity),
+            _ => None,
+        };
         let is_one_vector =
             left.iter().chain(right).all(|variable| vector(variable).is_some() && vector(variable) == vector(&left[0]));
         let best_contrast = |variables: &[usize], axis| {
@@ -326,13 +332,5 @@ impl ProgramAxes {
         } else {
             Some(Contrast::Clear)
         }
-    }
-}
-
-/// Returns the name that messages use for the variable with this key.
-pub(super) fn display_name(key: &str) -> String {
-    match spelling(key).strip_suffix(']').and_then(|name| name.split_once('[')) {
-        Some((array, dimension)) => format!("size({array},{dimension})"),
-        None => spelling(key).replace('*', ":"),
     }
 }

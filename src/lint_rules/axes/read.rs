@@ -17,6 +17,7 @@ use smallvec::{SmallVec, smallvec};
 
 use super::indices::{IndexReader, opaque_index};
 use super::lengths::operands::MaskShapes;
+use super::sites::EntityPart;
 use super::sites::{
     ArgumentSite, AssignmentSite, CallWithAxes, DummySite, FileSites, IndexOrigin, IndexSite, NO_VARIABLES,
     PassedValue, ProcedureSite, TupleRole,
@@ -127,7 +128,7 @@ impl<'t> SiteReader<'t> {
         if let Some(entity) =
             self.declared_entity(name).filter(|&entity| self.0.identities.entities[entity].may_be_integer())
         {
-            let variable = self.0.intern_variable(entity, String::new());
+            let variable = self.0.intern_variable(entity, EntityPart::Scalar);
             self.record_definition(variable, switched_size(value).unwrap_or(value));
         }
     }
@@ -278,7 +279,7 @@ impl<'t> SiteReader<'t> {
 
     fn read_call(&mut self, procedure: &Reference) -> Option<()> {
         let [part] = &procedure.parts[..] else { return None };
-        let callee = self.0.identities.procedure_key(self.0.resolved.symbol_at(self.0.statement, part.name.name)?)?;
+        let callee = self.0.identities.procedure_path(self.0.resolved.symbol_at(self.0.statement, part.name.name)?)?;
         let (tree, statement) = (self.0.tree, self.0.statement);
         let mut arguments = Vec::new();
         for (position, argument) in procedure.arguments().enumerate() {

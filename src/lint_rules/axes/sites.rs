@@ -3,6 +3,7 @@
 //! `read` builds these tables from the syntax tree. They are the input both of `collect` and of the rules. They
 //! are cached, because almost any edit changes the evidence, so that the rules must look at all files again.
 
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_source::Span;
 use camfort_syntax::{ConstructId, Name, StatementId, UnitId};
 use serde::{Deserialize, Serialize};
@@ -12,13 +13,11 @@ use super::lengths::operands::OperandLength;
 
 /// An integer variable, named constant or component that can be a size, a bound or an index.
 ///
-/// The elements of an array count as separate variables: `n(1)` and `n(2)` are distinct, and `owner(*)` is any element
+/// The elements of an array count as separate variables: `n(1)` and `n(2)` are distinct, and `owner(:)` is any element
 /// of `owner`.
-#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(super) struct AxisVariable {
-    /// The identifier `owner::spelling`, where the owner is a procedure, module or type. The key is the same in every
-    /// file.
-    pub key: String,
+    pub key: VariableKey,
     /// The value of a named constant.
     pub constant: Option<i64>,
     /// Whether a procedure owns the variable.
@@ -33,9 +32,41 @@ pub(super) struct AxisVariable {
     pub is_incremented: bool,
 }
 
-/// Returns the last name of a key: `isc` for the component `g%isc`.
-pub(super) fn spelling(key: &str) -> &str {
-    key.rsplit_once("::").map_or(key, |(_, name)| name)
+/// The identity of an [`AxisVariable`], which is the same in every file. It is printed as messages name the variable.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(super) struct VariableKey {
+    pub entity: EntityId,
+    pub part: EntityPart,
+}
+
+/// The integer that an [`AxisVariable`] takes from its entity.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(super) enum EntityPart {
+    Scalar,
+    /// An element, with the subscripts that are constant.
+    Element(Vec<Option<i64>>),
+    /// The size in one dimension, counted from 0.
+    Extent(usize),
+}
+
+impl VariableKey {
+    /// Returns the key without its owner, which is the same for `g%isc` and a local `isc`.
+    pub(super) fn spelling(&self) -> (&str, &EntityPart) {
+        (self.entity.name(), &self.part)
+    }
+}
+
+impl std::fmt::Display for VariableKey {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let text = |subscript: &Option<i64>| subscript.map_or(":".to_owned(), |value| value.to_string());
+        match self.spelling() {
+            (name, EntityPart::Scalar) => f.write_str(name),
+            (name, EntityPart::Element(list)) => {
+                write!(f, "{name}({})", Vec::from_iter(list.iter().map(text)).join(","))
+            }
+            (name, EntityPart::Extent(dimension)) => write!(f, "size({name},{})", dimension + 1),
+        }
+    }
 }
 
 /// The index of the empty set in [`FileSites::sets`].
@@ -70,8 +101,7 @@ pub(super) struct FileSites {
 /// An array variable or an array component of a type.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct ArraySite {
-    /// The program-wide identifier of the array, in the same form as the key of an [`AxisVariable`].
-    pub key: String,
+    pub id: EntityId,
     pub rank: usize,
     /// Whether other files can refer to the array.
     pub is_shared: bool,
@@ -179,8 +209,7 @@ pub(super) struct AssignmentSite {
 pub(super) struct CallWithAxes {
     pub statement: StatementId,
     pub unit: UnitId,
-    /// The program-wide key that identifies the called procedure.
-    pub callee: String,
+    pub callee: UnitPath,
     pub arguments: Vec<ArgumentSite>,
     /// The construct around the call, if it has several branches.
     pub branching_construct: Option<ConstructId>,

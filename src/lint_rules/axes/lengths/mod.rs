@@ -7,6 +7,7 @@ pub(super) mod operands;
 pub(super) mod sources;
 
 use camfort_diagnostics::Finding;
+use camfort_semantics::identity::Owner;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, Tree, UnitId};
@@ -14,7 +15,6 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::dimension::AxisBasis;
 use super::file::AxisFile;
-use super::model::display_name;
 use super::rules::MIXED_AXIS_RANGE;
 use operands::OperandLength;
 
@@ -38,7 +38,7 @@ pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
         if !has_foreign_size(file, suspect, sizes) {
             return None;
         }
-        let [actual, expected] = sizes.map(|size| display_name(&model.variables[size].key));
+        let [actual, expected] = sizes.map(|size| model.variables[size].key.to_string());
         let tests = tests.entry(unit).or_insert_with(|| fullness_tests(file.tree(), unit));
         if tests.iter().any(|&[count, capacity]| count == expected && (capacity == actual || capacity == "size")) {
             return None;
@@ -66,8 +66,8 @@ fn has_foreign_size(file: &AxisFile<'_>, section: &OperandLength, [actual, expec
     let model = file.model;
     let owner = |variable: usize| {
         let size = &model.variables[variable];
-        let (owner, _) = size.key.rsplit_once("::")?;
-        (size.is_extent && !size.is_local && !size.is_undeclared && !owner.is_empty()).then_some(owner)
+        let owner = size.key.entity.owner();
+        (size.is_extent && !size.is_local && !size.is_undeclared && *owner != Owner::Unknown).then_some(owner)
     };
     let dimension = file.dimension(section.array, section.dimension);
     dimension.is_some_and(|axis| axis.basis == AxisBasis::Bounds && axis.witnesses == [expected])

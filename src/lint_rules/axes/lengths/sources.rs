@@ -3,7 +3,8 @@
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::axes::sites::{AxisVariable, spelling};
+use crate::axes::sites::AxisVariable;
+use crate::axes::sites::EntityPart;
 
 /// The maximum number of variables through which a value is traced back.
 const MAX_ANCESTORS: usize = 128;
@@ -24,7 +25,7 @@ impl ProgramLengths {
     /// Finds the size of each array dimension, given the sources of each variable.
     pub(in crate::axes) fn new(variables: &[AxisVariable], sources: Vec<Vec<Option<usize>>>) -> Self {
         let mut first = FxHashMap::default();
-        let names = variables.iter().map(|variable| spelling(&variable.key));
+        let names = variables.iter().map(|variable| variable.key.spelling());
         let name_ids = names.enumerate().map(|(index, name)| *first.entry(name).or_insert(index)).collect();
         let mut lengths = ProgramLengths { sources, namesakes: name_ids, sizes: Vec::new() };
         lengths.sizes = (0..variables.len()).map(|variable| lengths.size(variables, variable)).collect();
@@ -48,7 +49,7 @@ impl ProgramLengths {
     }
 
     fn size(&self, variables: &[AxisVariable], variable: usize) -> Option<usize> {
-        let is_extent = |variable: usize| variables[variable].key.ends_with(']');
+        let is_extent = |variable: usize| matches!(variables[variable].key.part, EntityPart::Extent(_));
         let is_known =
             |candidate: usize| is_extent(candidate) && self.sources[candidate].first().is_some_and(Option::is_some);
         let mut sizes = self.ancestors(variable, &is_known)?.into_iter().filter(|&ancestor| !is_known(ancestor));
