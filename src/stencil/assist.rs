@@ -280,11 +280,11 @@ fn assisted_array(
         Ok(access) => access,
         Err(undescribed) => {
             let reason = Some(undescribed.reason.explanation());
-            return AssistedArray { name: undescribed.spelling.clone(), reason, ..AssistedArray::default() };
+            return AssistedArray { name: undescribed.spelling.to_string(), reason, ..AssistedArray::default() };
         }
     };
 
-    let name = &access.spelling;
+    let name = &access.spelling.to_string();
     let all_lines = inference.iter().flat_map(|inference| &inference.specifications);
     let lines = all_lines.filter(|line| line.variables.contains(name));
     let mut unspecified = inference.iter().flat_map(|inference| &inference.unspecified);

@@ -9,6 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::edit::{LineChange, LineInsertion, apply_changes, apply_insertions};
+use camfort_semantics::expression::NamePath;
 use camfort_source::c_comments;
 use camfort_source::{LineRole, SourceForm, SourceTexts, line_role};
 
@@ -77,7 +78,7 @@ pub enum ClaimChange {
 struct Claim {
     anchor: u32,
     line: u32,
-    array: String,
+    array: NamePath,
     text: String,
 }
 
@@ -221,12 +222,14 @@ impl CommentedText {
                 Some(new) if new.text == old.text => continue,
                 Some(new) => ClaimChange::Rewritten(new.text.clone()),
                 None => match take_successor(old, &old_claims, &mut new_claims) {
-                    Some(new) if new.text == old.text && is_gone(&old.array, &names) => ClaimChange::Renamed(new.array),
-                    Some(new) => ClaimChange::Replaced { array: new.array, specification: new.text },
+                    Some(new) if new.text == old.text && is_gone(&old.array, &names) => {
+                        ClaimChange::Renamed(new.array.to_string())
+                    }
+                    Some(new) => ClaimChange::Replaced { array: new.array.to_string(), specification: new.text },
                     None => ClaimChange::Deleted,
                 },
             };
-            changes.push(ChangedClaim { line: old.line, array: old.array.clone(), old: old.text.clone(), change });
+            changes.push(ChangedClaim { line: old.line, array: old.array.to_string(), old: old.text.clone(), change });
         }
         changes
     }
@@ -295,13 +298,13 @@ fn take_successor(old: &Claim, old_claims: &[Claim], new_claims: &mut Vec<Claim>
 }
 
 /// Returns whether some part of a designator such as `grid%h` is not among the lower-case `names`.
-fn is_gone(designator: &str, names: &BTreeSet<Vec<u8>>) -> bool {
-    designator.split('%').any(|part| !names.contains(part.to_ascii_lowercase().as_bytes()))
+fn is_gone(designator: &NamePath, names: &BTreeSet<Vec<u8>>) -> bool {
+    designator.names().any(|part| !names.contains(part.to_ascii_lowercase().as_bytes()))
 }
 
 /// Returns the text of a specification before `::` in its normal form, and its arrays. A malformed one is taken as it
 /// is written.
-fn head_and_arrays(text: &SpecificationText) -> Option<(String, Vec<String>)> {
+fn head_and_arrays(text: &SpecificationText) -> Option<(String, Vec<NamePath>)> {
     if parse(&text.text).is_ok() {
         let specification = parsed(text)?;
         return Some((specification.head(), specification.variables.into_iter().map(|name| name.text).collect()));
@@ -309,7 +312,7 @@ fn head_and_arrays(text: &SpecificationText) -> Option<(String, Vec<String>)> {
     let written = String::from_utf8_lossy(&text.text);
     let (head, names) = written.rsplit_once("::")?;
     let names = names.split([',', ' ']).filter(|name| !name.is_empty());
-    Some((head.trim().to_owned(), names.map(str::to_owned).collect()))
+    Some((head.trim().to_owned(), names.map(NamePath::parse).collect()))
 }
 
 /// Returns one claim for each array that the comments above one statement name.

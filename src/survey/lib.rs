@@ -132,7 +132,7 @@ fn assignment(
         let is_array = !matches!(array, Err(undescribed) if undescribed.reason == Reason::UndeclaredArray);
         let classes = classify::classify(surveyed.left.as_deref(), reads, is_array);
         ArrayRow {
-            array: spelling.to_owned(),
+            array: spelling.to_string(),
             category: classes.category,
             dimensionality: reads.iter().map(|read| read.indices.len()).max().unwrap_or(0) as u32,
             reference_count: classify::reference_count(reads) as u32,

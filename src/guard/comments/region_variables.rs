@@ -152,12 +152,12 @@ impl<'f> ReferenceGraph<'f> {
             let [region] = self.regions.get(id)?.as_slice() else { return None };
             let RegionDeclaration { name, region: old_region } = &region.declaration;
             match renumbering.renumber_region(old_region).ok()? {
-                None => update.vanishing_variables.push((region.location.clone(), name.text.clone())),
+                None => update.vanishing_variables.push((region.location.clone(), name.text.to_string())),
                 Some(new_region) if new_region.to_string() == old_region.to_string() => {}
                 Some(new_region) => update.comment_updates.push(CommentUpdate {
                     location: region.location.clone(),
                     text: RegionDeclaration { name: name.clone(), region: new_region }.to_string(),
-                    declared_variable: Some(name.text.clone()),
+                    declared_variable: Some(name.text.to_string()),
                 }),
             }
         }

@@ -7,6 +7,7 @@
 //!
 //! Entry point: [`ExpressionContext::resolve`](crate::names::ExpressionContext::resolve).
 
+mod name_path;
 mod print;
 mod resolve;
 
@@ -17,6 +18,7 @@ use std::sync::Arc;
 use camfort_syntax::BinaryOperator;
 use rustc_hash::FxBuildHasher;
 
+pub use self::name_path::NamePath;
 use crate::names::PartClass;
 use crate::sums::{Arithmetic, Operation};
 

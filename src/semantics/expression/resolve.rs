@@ -260,7 +260,7 @@ mod tests {
         assert_eq!(resolved("real a(9)", "size(dim=1, array=a)"), resolved("real b, a(n)", "SIZE(A, 1)"));
         assert_ne!(resolved("real a(9)", "size(a, kind=4)"), resolved("real a(9)", "size(a, 4)"));
 
-        let minus_i = ResolvedExpression::variable("g%i").after_operator(Operator::SUBTRACT);
+        let minus_i = ResolvedExpression::variable("g").with_component("i").after_operator(Operator::SUBTRACT);
         let built = minus_i.followed_by([(Operator::SUBTRACT, ResolvedExpression::natural(1))]);
         assert_eq!(built, resolved("integer n", "-g%i - 1"));
     }

@@ -31,7 +31,7 @@ pub(crate) fn stranded_message(
 
     // The statement of the comment then uses that scalar, or still reads a specified array.
     let arrays = specification.variables.iter();
-    names.extend(arrays.filter_map(|array| tree.names.get(array.key().rsplit('%').next()?)));
+    names.extend(arrays.filter_map(|array| tree.names.get(&array.text.last_name().to_ascii_lowercase())));
     let owner = (1..=MAX_DISTANCE).map(|distance| StatementId::from_raw(next.raw() + distance)).find(|&statement| {
         let assignment = tree.statements.get(statement).and_then(|statement| assignment_of(&statement.kind));
         assignment.is_some_and(|(_, value, _)| mentions(value, &names))

@@ -131,7 +131,7 @@ end module
 ";
     with_scopes("m.f90", text, |result, scopes| {
         let names: Vec<String> =
-            result.regions.all().iter().map(|(region, _)| region.declaration.name.text.clone()).collect();
+            result.regions.all().iter().map(|(region, _)| region.declaration.name.text.to_string()).collect();
         assert_eq!(names, ["outside", "r", "q"]);
         let [in_s, in_t] = result.attached.as_slice() else { panic!("there are two specifications") };
         let is_known = |name: &str, attached: &AttachedSpecification, order: usize| {
@@ -148,11 +148,8 @@ end module
         // It is unknown before its declaration.
         let (region_q, _) = &result.regions.all()[2];
         assert!(!is_known("q", in_s, region_q.order));
-        let unused_names: Vec<&str> = scopes
-            .unused_variables(&result.attached)
-            .iter()
-            .map(|region| region.declaration.name.text.as_str())
-            .collect();
+        let unused_names: Vec<&str> =
+            scopes.unused_variables(&result.attached).iter().map(|region| &*region.declaration.name.text).collect();
         assert_eq!(unused_names, ["outside"]);
     });
 }

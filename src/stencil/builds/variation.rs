@@ -166,7 +166,7 @@ impl<'v> Variations<'v> {
         // A macro whose body names the array may read other elements of it in another build.
         let in_macro = |access: &ArrayAccess| {
             let used_macros = &self.statements.get(&id)?.macros;
-            let name = access.spelling.rsplit('%').next()?.to_ascii_lowercase();
+            let name = access.spelling.last_name().to_ascii_lowercase();
             let mut macros = self.macros.values().enumerate().filter(|(position, _)| used_macros.contains(*position));
             macros
                 .any(|(_, used)| used.inner_names.contains(&name))
@@ -216,7 +216,7 @@ impl<'v> Variations<'v> {
         let holds_read = |conditional: &&Span| {
             !conditional.encloses(span) && access.reads.iter().any(|read| conditional.encloses(read.span))
         };
-        let name = access.spelling.rsplit('%').next()?.to_ascii_lowercase();
+        let name = access.spelling.last_name().to_ascii_lowercase();
         let may_add_read = |&&branch: &&Span| {
             // In fixed form, `c= stencil …` is not an assignment to `c`.
             let lines = lines_with_equals_sign(source.texts.bytes(branch));

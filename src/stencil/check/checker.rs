@@ -128,7 +128,7 @@ impl<'s, 'c> Checker<'s, 'c> {
     }
 
     fn report(&mut self, finding: Finding, claim: &Claim<'_>, edits: CommentEdits) {
-        let array = Some((claim.computation.statement, claim.array.name()));
+        let array = Some((claim.computation.statement, claim.array.name().to_string()));
         let finding = AttributedFinding::for_statement(finding, claim.attached.statement, &[]);
         self.findings.push(AttributedFinding { array, edits, ..finding });
     }

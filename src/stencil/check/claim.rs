@@ -2,6 +2,7 @@
 
 use camfort_diagnostics::Finding;
 use camfort_math::Budget;
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::values::ArrayKey;
 
 use super::input::CheckInput;
@@ -66,14 +67,14 @@ impl<'s> ComputationArray<'s> {
     }
 
     /// The array's name as spelt in the first read.
-    pub(super) fn spelling(&self) -> &'s str {
+    pub(super) fn spelling(&self) -> &'s NamePath {
         self.access.map_or_else(|undescribed| &undescribed.spelling, |access| &access.spelling)
     }
 
     /// Returns the array's name in lower case. Two arrays of a computation may have the same name, if one is declared
     /// in a BLOCK construct and the other outside it.
-    pub(super) fn name(&self) -> String {
-        self.spelling().to_ascii_lowercase()
+    pub(super) fn name(&self) -> NamePath {
+        self.spelling().in_lower_case()
     }
 }
 

@@ -72,11 +72,11 @@ pub(super) fn doubt_about_unread(
     let in_flow = unknown_arrays
         .find_map(|undescribed| doubt_about_undescribed(input, computation, undescribed.reason, undescribed.span));
 
-    let key = variable.key();
+    let key = variable.text.in_lower_case();
     let names = &input.scopes.tree.names;
     let is_named = |reference: &Reference| {
         let mut part_names = reference.parts.iter().map(|part| names.text(part.name.name));
-        key.split('%').all(|name| part_names.any(|part_name| part_name == name))
+        key.names().all(|name| part_names.any(|part_name| part_name == name))
     };
     // Without its declaration, the array in `b = a` looks like a scalar, and so has no reads.
     in_flow.or_else(|| {

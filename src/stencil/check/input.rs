@@ -5,6 +5,7 @@ use std::path::Path;
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_project::workspace::FileView;
+use camfort_semantics::expression::NamePath;
 use camfort_source::Span;
 use camfort_syntax::StatementId;
 
@@ -84,9 +85,9 @@ impl CheckInput<'_> {
     }
 
     /// Returns whether the variable of a designator such as `grid%dx` certainly does not exist at a statement.
-    pub(super) fn is_absent(&self, statement: StatementId, designator: &str) -> bool {
+    pub(super) fn is_absent(&self, statement: StatementId, designator: &NamePath) -> bool {
         let mut names = self.scopes.tree.names.clone();
-        let variable = names.intern(&designator.split('%').next().unwrap_or_default().to_ascii_lowercase());
+        let variable = names.intern(&designator.first_name().to_ascii_lowercase());
         self.scopes.resolved.is_absent(statement, variable, &names)
     }
 }

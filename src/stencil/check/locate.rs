@@ -1,6 +1,7 @@
 //! Resolves a name in a specification to an array of a computation.
 
 use camfort_diagnostics::Finding;
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::flow::{canonical_symbol, selector_of};
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
@@ -57,7 +58,8 @@ pub(crate) fn covered_arrays(input: CheckInput<'_>) -> CoveredArrays {
 pub(super) fn cover(arrays: &mut CoveredArrays, claim: &Claim<'_>) {
     let has_operator = claim.attached.specification.operator().is_some();
     let protection = if has_operator { Protection::Operator } else { Protection::Region };
-    let known = arrays.entry(claim.computation.id()).or_default().entry(claim.array.name()).or_insert(protection);
+    let known =
+        arrays.entry(claim.computation.id()).or_default().entry(claim.array.name().to_string()).or_insert(protection);
     *known = protection.max(*known);
 }
 
@@ -179,7 +181,7 @@ fn matching_arrays<'s>(
     statement: StatementId,
     variable: &SpelledName,
 ) -> Vec<ComputationArray<'s>> {
-    let name = variable.key();
+    let name = variable.text.in_lower_case();
     let exact_matches: Vec<ComputationArray<'s>> = arrays(computation).filter(|array| array.name() == name).collect();
     let is_in_scope = |array: &&ComputationArray<'s>| {
         let symbol = array.key().symbol;
@@ -196,7 +198,7 @@ fn matching_arrays<'s>(
             // If `t` is itself a variable here, the comment means that variable and not the component in `grid%t`.
             let declared_symbol = resolve_name(input, statement, &name);
             let is_partial_match = |array: &ComputationArray<'s>| {
-                array.name().split('%').any(|part| part == name)
+                array.name().names().any(|part| *part == *name)
                     && declared_symbol.is_none_or(|symbol| array.key().symbol == symbol)
             };
             arrays(computation).filter(is_partial_match).collect()
@@ -216,9 +218,9 @@ fn resolve_name(input: CheckInput<'_>, statement: StatementId, name: &str) -> Op
 }
 
 /// Returns the array that a designator such as `grid%t` denotes at a statement, through associate names.
-fn array_key(input: CheckInput<'_>, mut statement: StatementId, designator: &str) -> Option<ArrayKey> {
+fn array_key(input: CheckInput<'_>, mut statement: StatementId, designator: &NamePath) -> Option<ArrayKey> {
     let RegionScopes { tree, resolved, .. } = *input.scopes;
-    let mut names: Vec<Name> = designator.split('%').map(|name| tree.names.get(name)).collect::<Option<_>>()?;
+    let mut names: Vec<Name> = designator.names().map(|name| tree.names.get(name)).collect::<Option<_>>()?;
     loop {
         let symbol = canonical_symbol(resolved, resolved.symbol_at(statement, names[0])?);
         let selector = selector_of(tree, resolved, symbol).filter(|&(association, _)| association != statement);

@@ -7,6 +7,7 @@ use camfort_math::Budget;
 use camfort_math::operator::{
     CheckedArithmetic, MAX_POINTS, Mismatch, NamedFactors, Operator, OperatorSum, Rational, Term, WeightGroup, Weights,
 };
+use camfort_semantics::expression::NamePath;
 use camfort_source::join_with_and;
 
 use super::claim::Claim;
@@ -39,7 +40,7 @@ pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> 
     let used = BTreeSet::from_iter(claim.formula().ok()?.names().map(str::to_ascii_lowercase));
     let is_unknown = |name: &str| {
         let name = name.to_ascii_lowercase();
-        !used.contains(&name) && input.is_absent(claim.attached.statement, &name)
+        !used.contains(&name) && input.is_absent(claim.attached.statement, &NamePath::parse(&name))
     };
     let grids = sum.operators().filter_map(|operator| Some(&*operator.grid.as_ref()?.array));
     let name = sum.names().into_iter().chain(grids).map(base_name).find(|name| is_unknown(name))?;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
@@ -56,7 +57,7 @@ pub struct OpenSubscript {
 pub struct ArrayAccess {
     pub array: ArrayKey,
     /// The array's name as spelt in the first read.
-    pub spelling: String,
+    pub spelling: NamePath,
     /// Whether the array's specification is a `stencil` or an `access`.
     pub kind: ComputationKind,
     /// The reads of the array, relative to the assigned element.
@@ -151,7 +152,7 @@ impl ArrayAccess {
 pub struct UndescribedArray {
     pub array: ArrayKey,
     /// The array's name as spelt in the first read.
-    pub spelling: String,
+    pub spelling: NamePath,
     pub reason: Reason,
     /// The span of the subscript or reference that prevents a description.
     pub span: Span,
@@ -162,8 +163,8 @@ pub struct UndescribedArray {
 
 impl UndescribedArray {
     /// Creates the description of an array without its classified reads.
-    pub(crate) fn new(array: &ArrayKey, spelling: &str, (reason, span): (Reason, Span)) -> Self {
-        UndescribedArray { array: array.clone(), spelling: spelling.to_owned(), reason, span, classified: Vec::new() }
+    pub(crate) fn new(array: &ArrayKey, spelling: &NamePath, (reason, span): (Reason, Span)) -> Self {
+        UndescribedArray { array: array.clone(), spelling: spelling.clone(), reason, span, classified: Vec::new() }
     }
 }
 
@@ -171,7 +172,7 @@ impl UndescribedArray {
 pub type Description = Result<ArrayAccess, UndescribedArray>;
 
 /// Returns the key, the spelling and the classified reads of an array, whether or not it can be described.
-pub fn parts_of(description: &Description) -> (&ArrayKey, &str, &[ClassifiedRead]) {
+pub fn parts_of(description: &Description) -> (&ArrayKey, &NamePath, &[ClassifiedRead]) {
     let (Ok(ArrayAccess { array, spelling, classified, .. })
     | Err(UndescribedArray { array, spelling, classified, .. })) = description;
     (array, spelling, classified)

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::region::{ANY_FIXED, DecodedIndex, Direction};
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use rustc_hash::FxHashSet;
@@ -27,7 +28,7 @@ pub type StatementReads<'r> = (&'r LeftSide, &'r [ClassifiedRead]);
 /// The reason why the reads cannot be described.
 pub fn relate(
     array: &ArrayKey,
-    spelling: &str,
+    spelling: &NamePath,
     parts: &[StatementReads<'_>],
     interpretation: &Interpretation,
 ) -> Description {
@@ -74,7 +75,12 @@ fn needs_redundant_along(access: &ArrayAccess) -> bool {
 /// # Errors
 ///
 /// The reason why the reads cannot be described.
-pub fn relate_as_in_paper(array: &ArrayKey, spelling: &str, left: &LeftSide, reads: &[ClassifiedRead]) -> Description {
+pub fn relate_as_in_paper(
+    array: &ArrayKey,
+    spelling: &NamePath,
+    left: &LeftSide,
+    reads: &[ClassifiedRead],
+) -> Description {
     let mut access = new_access(array, spelling, &[(left, reads)], Interpretation::default());
     let first = &reads[0];
     let mut axes: Vec<Option<Axis>> = vec![None; first.coordinates.len()];
@@ -128,7 +134,7 @@ fn record_axes(axes: &mut [Option<Axis>], read: &ClassifiedRead) -> bool {
 
 fn new_access(
     array: &ArrayKey,
-    spelling: &str,
+    spelling: &NamePath,
     parts: &[StatementReads<'_>],
     interpretation: Interpretation,
 ) -> ArrayAccess {
@@ -136,7 +142,7 @@ fn new_access(
     let mut subscripts = reads().flat_map(|read| &read.subscripts);
     ArrayAccess {
         array: array.clone(),
-        spelling: spelling.to_owned(),
+        spelling: spelling.clone(),
         kind: parts[0].0.kind,
         reads: Vec::new(),
         read_once: !has_repeated_read(reads().map(|read| (&read.coordinates, read))),

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
@@ -99,7 +100,7 @@ pub struct ArrayReference {
     pub id: ReadId,
     pub array: ArrayKey,
     /// The array's name as spelt in this reference.
-    pub spelling: String,
+    pub spelling: NamePath,
     /// The span of the whole reference.
     pub span: Span,
     /// A number that distinguishes the reads made by one function reference, or 0 for a direct read.
@@ -121,17 +122,14 @@ pub struct ArrayReference {
 }
 
 /// Returns the names in a reference as the source spells them, such as `Grid%T`.
-pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String {
-    let mut designator = String::new();
+pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> NamePath {
+    let mut designator = NamePath::default();
     for part in parts {
-        if !designator.is_empty() {
-            designator.push('%');
-        }
         let mut text = context.tree.written_name(context.statement, part.name);
         if text.is_none() && designator.is_empty() {
             text = declared_spelling(context, part.name.name);
         }
-        designator.push_str(text.as_deref().unwrap_or(context.tree.names.text(part.name.name)));
+        designator.push(text.as_deref().unwrap_or(context.tree.names.text(part.name.name)));
     }
     designator
 }

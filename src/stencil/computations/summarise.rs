@@ -402,7 +402,7 @@ fn function_formula(
     for (id, ScalarUse { symbol, .. }) in scalars {
         let node = &mut formula.nodes[id];
         let Operation::Symbol(name) = &node.operation else { return None };
-        let components: Vec<String> = name.path().unwrap_or_default().split('%').skip(1).map(str::to_owned).collect();
+        let components: Vec<String> = name.part_names().into_iter().skip(1).map(str::to_owned).collect();
         node.identity = 0;
         match position_of(symbol) {
             Some(dummy) if components.is_empty() => drop(variables.insert(id, FreeVariable::Dummy(dummy))),

@@ -193,7 +193,7 @@ impl SplicedFormula {
                 None => (vec![unknown_subscript()], vec![unknown_subscript()]),
             };
             samples.push(Sample {
-                array: Some(spelling.as_str().into()),
+                array: Some(spelling.clone()),
                 field,
                 offsets,
                 origins,

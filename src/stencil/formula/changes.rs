@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use camfort_math::operator::{CheckedArithmetic, Rational, Weights, decimal_text};
+use camfort_semantics::expression::NamePath;
 use camfort_source::{Prescanned, Span, limits};
 use oxc_index::{IndexSlice, IndexVec};
 use smallvec::smallvec;
@@ -155,8 +156,7 @@ impl Formula {
             .iter()
             .find(|node| node.symbol().is_some_and(|symbol| symbol.to_string().eq_ignore_ascii_case(name)));
         let identity = symbol.map_or(0, |node| node.identity);
-        let symbol =
-            symbol.and_then(Node::symbol).cloned().unwrap_or_else(|| Symbol::variable(&name.to_ascii_lowercase()));
+        let symbol = symbol.and_then(Node::symbol).cloned().unwrap_or_else(|| Symbol::from(&NamePath::parse(name)));
         let symbol = Node { identity, ..Node::new(Operation::Symbol(symbol), Span::default(), false) };
 
         // An operand must come before its use, so the symbol becomes the first node.

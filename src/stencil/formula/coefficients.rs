@@ -66,7 +66,7 @@ impl ArrayDefinition {
     /// subscripts follow the left side. The result has no field yet.
     fn placed(&self, reference: &ResolvedExpression, element: &Sample) -> Option<Sample> {
         let mut sample = Sample {
-            array: Some(reference.path().into()),
+            array: Some(reference.part_names().into_iter().collect()),
             subscripts: vec![unknown_subscript()],
             written_subscripts: vec![unknown_subscript()],
             ..Sample::default()
@@ -129,11 +129,7 @@ impl ArrayWeights<'_> {
                 .entry((field, is_exact.then_some(offsets)))
                 .or_insert_with(|| self.add_definition(definition, sample, node.span, &mut nodes, &mut samples));
 
-            let named = Node::new(
-                Operation::Named(Symbol::variable(&sample.array.as_ref()?.to_ascii_lowercase()), value),
-                node.span,
-                false,
-            );
+            let named = Node::new(Operation::Named(sample.array.as_ref()?.into(), value), node.span, false);
             let mut factors = smallvec![(nodes.push(named), 1)];
             // A field without a name keeps `gain(i+1) - gain(i)` from cancelling.
             if !is_exact && self.samples.iter().any(|other| other.field == *field && other.offsets != *offsets) {
@@ -200,7 +196,7 @@ impl ArrayWeights<'_> {
                     copy.identity = 0;
                 } else if is_frozen && may_vary(reference) {
                     // `rho(i)` and `rho(i+1)` become the one symbol `rho`, but `dl(1)` keeps its subscript.
-                    copy.operation = Operation::Symbol(Symbol::variable(reference.path()));
+                    copy.operation = Operation::Symbol(Symbol::Written(reference.without_subscripts()));
                     copy.identity = 0;
                 }
             }

@@ -115,7 +115,7 @@ impl Sample {
 
     /// Returns the element with its subscripts by their values, and with them as they are written.
     pub(super) fn references(&self) -> Option<[ResolvedExpression; 2]> {
-        let array = ResolvedExpression::variable(&self.array.as_ref()?.to_ascii_lowercase());
+        let array = self.array.as_ref()?.to_expression();
         Some([&self.subscripts, &self.written_subscripts].map(|list| array.clone().with_subscripts(list.clone())))
     }
 }

@@ -205,8 +205,7 @@ impl Structure {
                         .filter(|&copied| roles[copied].is_copy || stated_powers(&formula.nodes[copied]) != [false; 2]);
                     // An associate name, or `dx` for `grid%dx`, is the factor itself.
                     let is_alias = |copied: &Symbol| {
-                        node.is_alias
-                            || copied.as_variable().and_then(|path| path.rsplit('%').next()) == name.as_variable()
+                        node.is_alias || copied.as_variable().and(copied.part_names().pop()) == name.as_variable()
                     };
                     role.is_copy = !role.is_stated
                         && original

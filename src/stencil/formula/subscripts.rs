@@ -42,5 +42,5 @@ pub(crate) fn unknown_subscript() -> ResolvedExpression {
 
 /// Returns an element of the same array as a reference, whose subscripts are not known.
 pub(crate) fn unknown_element(reference: &ResolvedExpression) -> ResolvedExpression {
-    ResolvedExpression::variable(reference.path()).with_subscripts([unknown_subscript()])
+    reference.without_subscripts().with_subscripts([unknown_subscript()])
 }

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::expression::{Form, Operator, ResolvedExpression};
 
 /// An unknown value.
@@ -20,9 +21,9 @@ pub enum Symbol {
 }
 
 impl Symbol {
-    /// Creates the symbol for a variable with a lower-case path such as `grid%dx`.
-    pub fn variable(path: &str) -> Self {
-        Symbol::Written(ResolvedExpression::variable(path))
+    /// Creates the symbol for a variable with a lower-case name.
+    pub fn variable(name: &str) -> Self {
+        Symbol::Written(ResolvedExpression::variable(name))
     }
 
     pub fn expression(&self) -> Option<&ResolvedExpression> {
@@ -34,6 +35,11 @@ impl Symbol {
         self.expression().map(ResolvedExpression::path).filter(|path| !path.is_empty())
     }
 
+    /// Returns the names of the [path](Self::path), from left to right.
+    pub fn part_names(&self) -> Vec<&str> {
+        self.expression().map(ResolvedExpression::part_names).unwrap_or_default()
+    }
+
     /// Returns the path of a designator that has no subscripts.
     pub fn as_variable(&self) -> Option<&str> {
         self.expression()?.as_variable()
@@ -42,6 +48,12 @@ impl Symbol {
     /// Returns whether the symbol ends with a list of subscripts.
     pub fn is_element(&self) -> bool {
         self.expression().is_some_and(|expression| *expression.form() == Form::Reference)
+    }
+}
+
+impl From<&NamePath> for Symbol {
+    fn from(designator: &NamePath) -> Self {
+        Symbol::Written(designator.to_expression())
     }
 }
 

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::Budget;
 use camfort_math::operator::{Monomial, NamedFactors, Point, Rational, Variable, WeightGroup, Weights};
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::expression::ResolvedExpression;
 use oxc_index::{IndexSlice, IndexVec, index_vec};
 use smallvec::SmallVec;
@@ -27,7 +28,7 @@ pub const MAX_SEARCH_STEPS: u64 = 100_000;
 pub struct Sample {
     /// The name of the array, as it is spelt in the first reference to the field. It is `None` for the variation of a
     /// coefficient array whose definition has replaced its name.
-    pub array: Option<Box<str>>,
+    pub array: Option<NamePath>,
     /// A number that identifies the field within one formula.
     pub field: usize,
     /// The offsets from any fixed origin of the field. The list is empty if they are unknown.

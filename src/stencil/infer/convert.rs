@@ -236,7 +236,7 @@ impl ArrayWriter<'_> {
     /// Returns the regions of some reads of the array: an exact one, one or two bounds, or nothing.
     fn regions(&self, pattern: ReadPattern) -> Vec<InferredSpecification> {
         let with_array = |draft: &InferredSpecification| InferredSpecification {
-            variables: vec![self.access.spelling.clone()],
+            variables: vec![self.access.spelling.to_string()],
             ..draft.clone()
         };
         self.cache.drafts(pattern).iter().flatten().map(with_array).collect()
@@ -373,7 +373,11 @@ fn infer_computation(
             Ok(access) => access,
             Err(undescribed) => {
                 let UndescribedArray { reason, span, .. } = *undescribed;
-                inferred.unspecified.push(UnspecifiedArray { variable: undescribed.spelling.clone(), reason, span });
+                inferred.unspecified.push(UnspecifiedArray {
+                    variable: undescribed.spelling.to_string(),
+                    reason,
+                    span,
+                });
                 continue;
             }
         };
@@ -395,7 +399,7 @@ fn infer_computation(
         let (specifications, alternatives) = writer.specifications();
         let obstacle = points.obstacle(computation, &access.spelling);
         let obstacle = obstacle.or(access.has_unlike_statements.then_some(Reason::SeveralStatementsOnLine));
-        let variable = || access.spelling.clone();
+        let variable = || access.spelling.to_string();
         if let Some(reason) = obstacle {
             inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason, span: inferred.span });
         } else if let Some(span) = access.other_length {
@@ -497,7 +501,7 @@ fn listed_reads(computation: &Computation) -> Vec<ListedRead> {
     for access in computation.arrays.iter().flatten() {
         for read in &access.reads {
             let indices = index_records(&read.offsets, &access.constant_names);
-            reads.push(ListedRead { variable: access.spelling.clone(), span: read.span, indices });
+            reads.push(ListedRead { variable: access.spelling.to_string(), span: read.span, indices });
         }
     }
     reads

@@ -36,7 +36,8 @@ impl InferenceFilter {
 
     fn accepts(&self, view: &FileView<'_>, computation: &InferredComputation) -> bool {
         let is_named = |name: &String| {
-            let unqualified_name = computation.unit.rsplit("::").next().unwrap_or_default();
+            let unqualified_name =
+                view.tree().unit_of[computation.statement].map_or("", |unit| view.tree().unit_label(unit));
             unqualified_name.eq_ignore_ascii_case(name) || computation.unit.eq_ignore_ascii_case(name)
         };
         let overlaps = |lines: &RangeInclusive<u32>| {

@@ -47,11 +47,11 @@ impl<'t> InsertionPoints<'t> {
         let mut readers: FxHashMap<String, Vec<StatementId>> = FxHashMap::default();
         for computation in computations.filter(|computation| computation.is_root) {
             for array in &computation.arrays {
-                let name = parts_of(array).1.to_ascii_lowercase();
-                for component in name.split('%').filter(|component| *component != name) {
+                let name = parts_of(array).1.in_lower_case();
+                for component in name.names().filter(|component| **component != *name) {
                     readers.entry(component.to_owned()).or_default().push(computation.statement);
                 }
-                readers.entry(name).or_default().push(computation.statement);
+                readers.entry(name.to_string()).or_default().push(computation.statement);
             }
         }
         let generated_starts = starts_in_macros(tree, tree.source.statements.iter());

@@ -291,7 +291,7 @@ fn denote_constant(
             let value = (environment.constants)(base).and_then(|value| value.checked_add(offset.parse().unwrap_or(0)));
             let fixed_index = value.map(DecodedIndex::Fixed).filter(|index| index.encode().is_some());
             let index = fixed_index.unwrap_or_else(|| DecodedIndex::named(&name.text));
-            names.extend(index.encode().map(|code| ((dimension, code), name.text.clone())));
+            names.extend(index.encode().map(|code| ((dimension, code), name.text.to_string())));
             Interval::from_index(index)
         }
         None => environment.without_redundant_along(&constant.interval(), dimension - 1),
@@ -478,7 +478,7 @@ mod tests {
             Err(DenoteError::InvalidDimension { dimension: 3, rank: 2, offset: 41 })
         );
         assert_eq!(meaning("cross", 1), Err(DenoteError::InvalidDimension { dimension: 2, rank: 1, offset: 14 }));
-        assert!(matches!(meaning("other", 1), Err(DenoteError::UnknownVariable(name)) if name.text == "other"));
+        assert!(matches!(meaning("other", 1), Err(DenoteError::UnknownVariable(name)) if &*name.text == "other"));
         let huge_dimension = format!("pointed(dim={})", u64::MAX / 2);
         assert!(matches!(meaning(&huge_dimension, MAX_RANK), Err(DenoteError::InvalidDimension { .. })));
     }

@@ -71,7 +71,7 @@ pub fn merged_specifications(originals: &[Specification]) -> Vec<String> {
     let mut names_by_head: BTreeMap<(String, bool), Vec<&str>> = BTreeMap::new();
     for original in originals {
         let names = names_by_head.entry((original.head(), original.region == Region::Pointed)).or_default();
-        names.extend(original.variables.iter().map(|name| name.text.as_str()));
+        names.extend(original.variables.iter().map(|name| &*name.text));
     }
 
     let mut specifications = Vec::new();
@@ -92,7 +92,7 @@ pub fn with_variables(text: &str, variables: &[&SpelledName]) -> Option<String> 
         return None;
     }
     let (head, _) = text.rsplit_once("::")?;
-    Some(format!("{head}:: {}", Vec::from_iter(variables.iter().map(|name| name.text.as_str())).join(", ")))
+    Some(format!("{head}:: {}", Vec::from_iter(variables.iter().map(|name| &*name.text)).join(", ")))
 }
 
 /// Breaks a comment into lines of at most `width` characters, where possible. `&` ends each continued line and starts

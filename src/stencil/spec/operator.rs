@@ -313,7 +313,7 @@ fn set_attribute<'a>(operator: &mut Operator, attribute: &str, input: Remaining<
         "grid=" | "widths=" => {
             let (after_name, array) = expect(designator, "the name of an array, without subscripts", input)?;
             let kind = if attribute == "grid=" { GridKind::Positions } else { GridKind::Widths };
-            (rest, operator.grid) = (after_name, Some(Grid { array: array.into(), kind }));
+            (rest, operator.grid) = (after_name, Some(Grid { array: (*array).into(), kind }));
         }
         "cells" => (rest, operator.has_cells) = (input, true),
         _ => (rest, operator.direction) = (input, Direction::Free),

@@ -6,6 +6,7 @@
 use std::cell::RefCell;
 
 use camfort_math::region::{DecodedIndex, Direction, MAX_ENCODED_MAGNITUDE, MAX_RANK};
+use camfort_semantics::expression::NamePath;
 use nom::branch::alt;
 use nom::bytes::complete::{tag, take_while, take_while1};
 use nom::combinator::{cut, opt, peek, recognize, verify};
@@ -145,12 +146,13 @@ pub(super) fn word(input: Remaining<'_>) -> Parse<'_, Remaining<'_>> {
 }
 
 /// variable = NAME { "%" NAME }
-pub(super) fn designator(input: Remaining<'_>) -> Parse<'_, String> {
+pub(super) fn designator(input: Remaining<'_>) -> Parse<'_, NamePath> {
     let (mut input, first) = word(input)?;
-    let mut name = String::from_utf8_lossy(first).into_owned();
+    let mut name = NamePath::from(&*String::from_utf8_lossy(first));
     while let (rest, Some(())) = opt(sign("%")).parse(input)? {
         let (rest, component) = expect(word, "the name of a component", rest)?;
-        (input, name) = (rest, format!("{name}%{}", String::from_utf8_lossy(component)));
+        name.push(&String::from_utf8_lossy(component));
+        input = rest;
     }
     Ok((input, name))
 }
@@ -244,7 +246,7 @@ impl SpecificationParser {
     }
 
     fn name(&self, input: Remaining<'_>, word: Remaining<'_>) -> SpelledName {
-        SpelledName { text: String::from_utf8_lossy(word).into_owned(), offset: self.offset(input) }
+        SpelledName { text: NamePath::from(&*String::from_utf8_lossy(word)), offset: self.offset(input) }
     }
 
     /// region = product { "+" product }
@@ -368,7 +370,8 @@ impl SpecificationParser {
                 if let (rest, Some(name)) = opt(word).parse(value_start)? {
                     let (rest, offset) = added_number(rest)?;
                     let name = self.name(value_start, name);
-                    attributes.index_name = Some(SpelledName { text: shifted_name(&name.text, offset), ..name });
+                    attributes.index_name =
+                        Some(SpelledName { text: shifted_name(&name.text, offset).as_str().into(), ..name });
                     return Ok((rest, ()));
                 }
                 let (rest, index) = integer(value_start, "an integer or a name")?;

@@ -6,6 +6,7 @@ use camfort_math::operator::OperatorSum;
 use camfort_math::region::{
     Component, DecodedIndex, Direction, Interval, IntervalKind, IntervalScheme, UnionNormalForm, split,
 };
+use camfort_semantics::expression::NamePath;
 use serde::{Deserialize, Serialize};
 
 /// Whether a specification describes a stencil or an access.
@@ -32,16 +33,16 @@ pub enum Approximation {
 /// offset.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SpelledName {
-    /// The name as spelt; parts of a data reference are separated by `%`, without blanks.
-    pub text: String,
+    /// The name as spelt, with its components.
+    pub text: NamePath,
     /// The offset of the name's first byte in the specification's text.
     pub offset: usize,
 }
 
 impl SpelledName {
     /// Creates a name that does not come from a comment, and so has no meaningful offset.
-    pub fn new(text: impl Into<String>) -> Self {
-        SpelledName { text: text.into(), offset: 0 }
+    pub fn new(name: &str) -> Self {
+        SpelledName { text: name.into(), offset: 0 }
     }
 
     /// Returns the key for comparisons, because Fortran names ignore letter case.
@@ -319,7 +320,7 @@ fn convert_factors(product: &IntervalScheme, names: IndexNames<'_>) -> Option<Ve
 
 fn convert_interval(interval: &Interval, dimension: usize, names: IndexNames<'_>) -> Option<RegionConstant> {
     match index_name(interval, dimension, names) {
-        Some(name) => RegionConstant::for_named_index(SpelledName::new(name), dimension, 0),
+        Some(name) => RegionConstant::for_named_index(SpelledName::new(&name), dimension, 0),
         None => RegionConstant::new(*interval, dimension, 0),
     }
 }

@@ -75,10 +75,10 @@ impl<'p> GapSearch<'p> {
         {
             return Some(gap);
         }
-        let array = variable.key();
+        let array = variable.text.in_lower_case();
         let mut slice = Slice {
             search: self,
-            array: array.rsplit('%').next().unwrap_or_default(),
+            array: array.last_name(),
             evidence: &entry.evidence,
             pending: Vec::new(),
             visited: FxHashSet::default(),

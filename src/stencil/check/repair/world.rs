@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::Budget;
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::Native;
@@ -42,7 +43,7 @@ pub(crate) struct CheckedGroup<'s> {
     /// The index of the array in the computation, or `None` if the array is not read.
     pub array: Option<usize>,
     /// The array's name as spelt in the specification.
-    pub name: &'s str,
+    pub name: &'s NamePath,
     /// The specifications that make the claims.
     pub claims: Vec<&'s AttachedSpecification>,
     /// The index of the finding for these claims, which a repair should remove, or `None` if the claims hold.
@@ -103,7 +104,7 @@ impl<'s> CheckedStatement<'s> {
     }
 
     /// Returns the name of an array as the source spells it.
-    pub(crate) fn spelling(&self, array: ArrayId) -> &str {
+    pub(crate) fn spelling(&self, array: ArrayId) -> &NamePath {
         match array {
             ArrayId::Missing(group) => self.groups[group].name,
             ArrayId::Read(index) => parts_of(&self.computation.arrays[index]).1,
@@ -229,9 +230,10 @@ fn relative_reads(
     let array = ArrayKey { symbol: SymbolId::new(0), components: Vec::new() };
     let rank = reads.first()?.coordinates.len();
     if input.paper {
-        return relate_as_in_paper(&array, "", left, reads).ok();
+        return relate_as_in_paper(&array, &NamePath::default(), left, reads).ok();
     }
-    let access = relate(&array, "", &[(left, reads)], &interpretation(input, claims, rank, budget)).ok()?;
+    let access =
+        relate(&array, &NamePath::default(), &[(left, reads)], &interpretation(input, claims, rank, budget)).ok()?;
     Some(ArrayAccess { classified: reads.to_vec(), ..access })
 }
 

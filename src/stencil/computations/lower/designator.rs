@@ -3,6 +3,7 @@
 //! After `associate (ahead => old(3:n))`, the reference `ahead(i)` denotes `old(i+2)`. Reads are attributed to the
 //! selector's array, so that they cannot escape its specification under another name.
 
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::flow::{canonical_symbol, selector_of};
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
 use camfort_semantics::values::ArrayKey;
@@ -23,7 +24,7 @@ pub(super) type Dimensions<'e> = SmallVec<[ReferenceDimension<'e>; 3]>;
 /// An array with the subscripts of one reference (R901).
 pub(super) struct Designator<'e> {
     pub key: ArrayKey,
-    pub spelling: String,
+    pub spelling: NamePath,
     pub dimensions: Dimensions<'e>,
     /// Whether some subscripts come from a selector. The spelling is then that of the selector.
     pub is_composed: bool,
@@ -96,7 +97,7 @@ impl<'t> Lowering<'_, 't> {
         if !is_composed {
             name.clone_from(&written.spelling);
         } else if reference.parts.len() > 1 {
-            name += &format!("%{}", spelling(self.context(), &reference.parts[1..]));
+            name = name.followed_by(spelling(self.context(), &reference.parts[1..]).names());
         }
         Some(Designator { key, spelling: name, dimensions, is_composed })
     }

@@ -5,6 +5,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::flow::{canonical_symbol, scalar_variable};
 use camfort_semantics::names::{
     ExpressionContext, PartClass, PassedObject, Symbol, SymbolId, SymbolKind, TypeCategory,
@@ -313,8 +314,8 @@ impl Lowering<'_, '_> {
                 (_, Some(&FreeVariable::Dummy(dummy))) => node.operation = Operation::Sum(smallvec![values[dummy]?]),
                 // A module variable such as `dx` is a scalar of the caller too, if it has the same name there.
                 (Operation::Symbol(variable), Some(FreeVariable::Nonlocal(path))) => {
-                    let mut names = variable.path().unwrap_or_default().split('%').map(|name| tree.names.get(name));
-                    let first_name = names.next()?;
+                    let mut names = variable.part_names().into_iter().map(|name| tree.names.get(name));
+                    let first_name = names.next().flatten();
                     let symbol = first_name.and_then(|first_name| resolved.symbol_at(statement, first_name));
                     let components: Option<Vec<_>> = names.collect();
                     let is_same = |&symbol: &SymbolId| variable_path(tree, resolved, symbol) == *path;
@@ -408,14 +409,13 @@ impl Lowering<'_, '_> {
             read.components.iter().map(|name| context.tree.names.get(name)).collect::<Option<_>>()?;
         let subscript_at = |dimension: usize| Subscript::new(values(&read.subscripts[dimension]), span);
         let array = |key, spelling, subscripts| self.new_read(key, spelling, span, subscripts);
-        let suffix: String = read.components.iter().map(|component| format!("%{component}")).collect();
         let dummy = match &read.base {
             FunctionArray::Dummy(dummy) => *dummy,
             FunctionArray::Variable(symbol) => {
                 let symbol = self.caller_symbol(*symbol)?;
-                let name = context.tree.names.text(context.resolved.symbol(symbol).name);
+                let name = NamePath::from(context.tree.names.text(context.resolved.symbol(symbol).name));
                 let subscripts = (0..read.subscripts.len()).map(subscript_at).collect();
-                return Some(array(ArrayKey { symbol, components }, format!("{name}{suffix}"), subscripts));
+                return Some(array(ArrayKey { symbol, components }, name.followed_by(&read.components), subscripts));
             }
         };
 
@@ -426,7 +426,7 @@ impl Lowering<'_, '_> {
         }
         let mut key = context.array_key(reference)?;
         key.components.extend(components);
-        let text = format!("{}{suffix}", spelling(context, &reference.parts));
+        let text = spelling(context, &reference.parts).followed_by(&read.components);
 
         let dummy = summary.dummies.get(dummy)?;
         let actual_subscripts = self.translate_subscripts(reference, dummy, &read.subscripts, span, values);

@@ -47,6 +47,7 @@ use std::collections::BTreeMap;
 use std::mem::take;
 use std::rc::Rc;
 
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::flow::{FlowPosition, VariableId};
 use camfort_semantics::names::{ExpressionContext, SymbolId, TypeCategory};
 use camfort_semantics::values::ArrayKey;
@@ -202,7 +203,7 @@ impl<'a, 't> Lowering<'a, 't> {
     }
 
     /// Creates a direct read of a known array.
-    fn new_read(&self, array: ArrayKey, spelling: String, span: Span, subscripts: Vec<Subscript>) -> ArrayReference {
+    fn new_read(&self, array: ArrayKey, spelling: NamePath, span: Span, subscripts: Vec<Subscript>) -> ArrayReference {
         ArrayReference {
             id: self.unit.next_read_id(),
             array,

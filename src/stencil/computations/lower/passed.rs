@@ -61,7 +61,7 @@ impl Lowering<'_, '_> {
         let arrays = self.unit.functions.procedures.nonlocal_arrays(context.statement, procedures);
         for ((symbol, components), ordinal) in arrays.into_iter().zip(1..) {
             let names = std::iter::once(context.resolved.symbol(symbol).name).chain(components.iter().copied());
-            let spelling = names.map(|name| context.tree.names.text(name)).collect::<Vec<_>>().join("%");
+            let spelling = names.map(|name| context.tree.names.text(name)).collect();
             let subscripts = vec![Subscript::new(SubscriptKind::Other(Reason::ProcedureInFlow), span)];
             let read = self.new_read(ArrayKey { symbol, components }, spelling, span, subscripts);
             self.reads.push(ArrayReference { ordinal, is_passed_to_unknown: true, ..read });

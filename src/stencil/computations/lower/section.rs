@@ -82,7 +82,7 @@ impl Lowering<'_, '_> {
             && reference.as_name().is_some()
             && context.classify(reference)[..] == [PartClass::Constant]
         {
-            constant_name = Some(spelling(context, &reference.parts).into());
+            constant_name = Some((*spelling(context, &reference.parts)).into());
         }
         Subscript {
             constant_name,

@@ -68,7 +68,7 @@ impl Splice<'_, '_> {
 
     /// Adds the definition of an array that another definition reads, times the unknown value `element`. The subscripts
     /// in it refer to a third statement, and so are dropped.
-    pub(super) fn nested_definition(&mut self, mut formula: Formula, element: Node, name: &str) -> Option<NodeId> {
+    pub(super) fn nested_definition(&mut self, mut formula: Formula, element: Node, name: Symbol) -> Option<NodeId> {
         for node in &mut formula.nodes {
             if let Operation::Symbol(Symbol::Written(reference)) = &mut node.operation
                 && *reference.form() == Form::Reference
@@ -78,7 +78,7 @@ impl Splice<'_, '_> {
         }
 
         let value = self.import(&formula, element.span)?;
-        let named = self.push(Node::new(Operation::Named(Symbol::variable(name), value), element.span, false))?;
+        let named = self.push(Node::new(Operation::Named(name, value), element.span, false))?;
         let variation = Node::new(Operation::Symbol(Symbol::Anonymous), element.span, false);
         let variation = self.push(Node { identity: element.identity, ..variation })?;
         self.push(Node { operation: Operation::Product([(named, 1), (variation, 1)].into()), identity: 0, ..element })

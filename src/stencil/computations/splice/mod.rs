@@ -340,7 +340,7 @@ impl<'a, 't> Splice<'a, 't> {
             && read.is_known_array
             && let Some(value) = self.stored_value(read.array.symbol, &indices, position, node.span)
         {
-            let table = ResolvedExpression::variable(&read.spelling.to_ascii_lowercase());
+            let table = read.spelling.to_expression();
             let entry = table.with_subscripts(indices.into_iter().map(ResolvedExpression::integer));
             let node = Node { constant: self.constant_kind(read.array.symbol, value), ..node };
             return self.named_value(node, &Symbol::Written(entry), value);
@@ -391,7 +391,7 @@ impl<'a, 't> Splice<'a, 't> {
         let indices = read.subscripts.iter().flat_map(Subscript::values).map(|index| &index.form);
         let identity = FxBuildHasher.hash_one((&read.array, version, read.ordinal, Vec::from_iter(indices)));
         let reference = self.values.expression_context(position).resolve_span(read.span);
-        let is_outdated = self.is_outdated(read.array.symbol, &read.spelling, position, distance);
+        let is_outdated = self.is_outdated(read.array.symbol, read.spelling.names().skip(1).last(), position, distance);
         // After `h = dz(k); k = k + 1`, `dz(k)` no longer denotes the element in `h`.
         let has_moved =
             !self.values.is_comparing && has_other_subscripts(self.values, read.span, [position, self.root], distance);
@@ -402,7 +402,7 @@ impl<'a, 't> Splice<'a, 't> {
             return self.push(node);
         }
         match self.array_definition(read, position).cloned() {
-            Some(definition) => self.nested_definition(definition.formula, node, &read.spelling.to_ascii_lowercase()),
+            Some(definition) => self.nested_definition(definition.formula, node, Symbol::from(&read.spelling)),
             None => self.push(node),
         }
     }

@@ -12,17 +12,17 @@ use crate::indices::{Distance, ValueContext};
 
 impl Splice<'_, '_> {
     /// Returns whether a variable that a statement reads at a position may change before the formula's value is used.
-    /// `symbol` is the first name in its `designator`, and `distance` is the age of the read.
+    /// `symbol` is its variable, `component` is its last component, and `distance` is the age of the read.
     pub(super) fn is_outdated(
         &self,
         symbol: SymbolId,
-        designator: &str,
+        component: Option<&str>,
         position: FlowPosition,
         distance: &Distance,
     ) -> bool {
         let values = self.values;
         let mut changes = changes_between(values, symbol, [position, self.reader], distance);
-        let Some((_, component)) = designator.rsplit_once('%') else { return changes.next().is_some() };
+        let Some(component) = component else { return changes.next().is_some() };
         // A structure is passed to many procedures that change only its other components.
         let is_assigned = |part: &Part| values.tree.names.text(part.name.name).eq_ignore_ascii_case(component);
         changes

@@ -53,7 +53,7 @@ impl Splice<'_, '_> {
         }
 
         // The symbol of `grid%dx` is `grid`, whose stored value would not be that of the component.
-        let is_whole = !name.path().is_some_and(|path| path.contains('%'))
+        let is_whole = name.part_names().len() <= 1
             && matches!(values.resolved.symbol(symbol).kind, SymbolKind::Variable | SymbolKind::Parameter(_));
         Some(if is_whole { self.stored_value(symbol, &[], position, node.span) } else { None })
     }
@@ -90,7 +90,7 @@ impl Splice<'_, '_> {
             return self.named_value(Node { is_alias: true, is_outdated, ..node }, name, value);
         }
 
-        let is_outdated = self.is_outdated(symbol, name.path().unwrap_or_default(), position, distance);
+        let is_outdated = self.is_outdated(symbol, name.part_names().into_iter().skip(1).last(), position, distance);
         let node = Node { is_outdated: node.is_outdated || is_outdated, ..node };
         if position == self.root && self.accumulator.is_some() && variable == self.accumulator {
             return self.push(Node { operation: Operation::Symbol(name.clone()), identity: identity(), ..node });

@@ -10,7 +10,7 @@ use crate::spec::{
 
 /// Returns a specification's syntax tree with the text offsets removed, so that trees can be compared.
 fn without_offsets(line: SpecificationLine) -> SpecificationLine {
-    let name = |name: SpelledName| SpelledName::new(name.text);
+    let name = |name: SpelledName| SpelledName { offset: 0, ..name };
     match line {
         SpecificationLine::Declaration(declaration) => SpecificationLine::Declaration(RegionDeclaration {
             name: name(declaration.name),
@@ -28,22 +28,20 @@ fn region_without_offsets(region: Region) -> Region {
     match region {
         Region::Constant(constant) => {
             let placeless_constant = match constant.index_name() {
-                Some(name) => {
-                    RegionConstant::for_named_index(SpelledName::new(name.text.clone()), constant.dimension(), 0)
-                }
+                Some(name) => RegionConstant::for_named_index(SpelledName::new(&name.text), constant.dimension(), 0),
                 None => RegionConstant::new(constant.interval(), constant.dimension(), 0),
             };
             Region::Constant(placeless_constant.expect("it was one before"))
         }
         Region::Pointed | Region::Operator { .. } => region,
-        Region::Variable(name) => Region::Variable(SpelledName::new(name.text)),
+        Region::Variable(name) => Region::Variable(SpelledName::new(&name.text)),
         Region::Sum(operands) => Region::Sum(operands.into_iter().map(region_without_offsets).collect()),
         Region::Product(operands) => Region::Product(operands.into_iter().map(region_without_offsets).collect()),
     }
 }
 
 fn name() -> impl Strategy<Value = SpelledName> {
-    "[A-Za-z_][A-Za-z0-9_]{0,5}".prop_map(SpelledName::new).prop_filter("keywords", |name| {
+    "[A-Za-z_][A-Za-z0-9_]{0,5}".prop_map(|name| SpelledName::new(&name)).prop_filter("keywords", |name| {
         !matches!(
             name.key().as_str(),
             "readonce"
@@ -84,7 +82,7 @@ fn constant(is_directed: bool) -> impl Strategy<Value = Region> {
     prop_oneof![
         5 => (interval, 1usize..=15).prop_map(|(interval, dimension)| RegionConstant::new(interval, dimension, 0)),
         1 => ("[A-Za-z][A-Za-z0-9_]{0,5}", 1usize..=15)
-            .prop_map(|(name, dimension)| RegionConstant::for_named_index(SpelledName::new(name), dimension, 0)),
+            .prop_map(|(name, dimension)| RegionConstant::for_named_index(SpelledName::new(&name), dimension, 0)),
     ]
     .prop_map(|constant| Region::Constant(constant.expect("printable")))
 }
@@ -108,7 +106,7 @@ fn line() -> impl Strategy<Value = SpecificationLine> {
     let approximation =
         prop_oneof![Just(Approximation::Exact), Just(Approximation::AtLeast), Just(Approximation::AtMost)];
     let variable = prop::collection::vec(name(), 1..3)
-        .prop_map(|parts| SpelledName::new(parts.into_iter().map(|part| part.text).collect::<Vec<_>>().join("%")));
+        .prop_map(|parts| SpelledName { text: parts.iter().map(|part| &*part.text).collect(), offset: 0 });
     let specification = (kind_and_region, any::<bool>(), approximation, prop::collection::vec(variable, 1..4))
         .prop_map(|((kind, region), read_once, approximation, variables)| {
             SpecificationLine::Specification(Specification { kind, read_once, approximation, region, variables })
@@ -177,5 +175,5 @@ fn names_know_their_place() {
     let text = "stencil along :: a, sea % temp";
     let SpecificationLine::Specification(specification) = parse(text.as_bytes()).expect("valid").line else { panic!() };
     assert_eq!(specification.region, Region::Variable(SpelledName { text: "along".into(), offset: 8 }));
-    assert_eq!(specification.variables[1], SpelledName { text: "sea%temp".into(), offset: 20 });
+    assert_eq!(specification.variables[1], SpelledName { text: ["sea", "temp"].iter().collect(), offset: 20 });
 }

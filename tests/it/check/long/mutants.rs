@@ -94,7 +94,7 @@ impl Subject<'_> {
                     && other_access.default_dimensions.len() == access.default_dimensions.len()
                     && !other_access.spelling.contains('%')
             });
-            let names: Vec<&str> = names.map(|other_access| other_access.spelling.as_str()).collect();
+            let names: Vec<&str> = names.map(|other_access| &*other_access.spelling).collect();
             for read in access.classified.iter().filter(|read| read.ordinal == 0 && self.is_plain(read.span)) {
                 mutants.extend(self.of_read(read, &axes));
                 let name = Span::new(read.span.start, read.span.start + access.spelling.len() as u32);
