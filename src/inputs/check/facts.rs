@@ -144,17 +144,15 @@ impl DataFaultKind {
         group: &str,
         variables: &[NamelistVariable],
     ) -> Option<(DataPosition, String, DataFaultKind)> {
-        let name = |index: usize| variables[index].name.clone();
+        let name = |index: usize| variables[index].name.to_string();
         let (position, text, kind) = match event {
             NamelistEvent::Value(element, Scanned::Invalid(fault)) => {
                 let NamelistVariable { name, data_type, .. } = &variables[element.variable];
-                (&fault.position, &fault.text, DataFaultKind::from_value_fault(fault, name.clone(), *data_type))
+                (&fault.position, &fault.text, DataFaultKind::from_value_fault(fault, name.to_string(), *data_type))
             }
             NamelistEvent::Value(..) | NamelistEvent::Ignored(..) => return None,
             NamelistEvent::UnknownName(position, text) => {
-                let mut names = variables
-                    .iter()
-                    .flat_map(|variable| [variable.name.as_str(), variable.name.split('%').next().unwrap_or_default()]);
+                let mut names = variables.iter().flat_map(|variable| [&*variable.name, variable.name.first_name()]);
                 let suggestion = nearest_name(text, &mut names).map(str::to_owned);
                 (position, text, DataFaultKind::UnknownName(group.to_owned(), suggestion))
             }

@@ -12,6 +12,7 @@ use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
+use super::VariablePath;
 use crate::expression::{DataExpression, DataVariable, DataVariableId, LetterCase};
 use crate::plan::{PlanGroupVariable, PlanItem};
 
@@ -61,8 +62,8 @@ pub struct CodeVariable {
     pub variable: DataVariable,
     pub owner: Owner,
     /// The variable's name within its module, unit or COMMON block. For a dummy argument, the path holds only the
-    /// component names.
-    pub path: String,
+    /// components.
+    pub path: VariablePath,
     /// Whether the variable is non-local, so that an unknown procedure may change it.
     pub is_shared: bool,
     /// The value that the variable has when the program begins, if that is known.
@@ -80,7 +81,7 @@ impl Borrow<DataVariable> for CodeVariable {
 impl CodeVariable {
     /// Returns whether this is the dummy argument at `position`, and not one of its components.
     pub(crate) fn is_whole_dummy(&self, position: usize) -> bool {
-        self.owner == Owner::Dummy(position) && self.path.is_empty()
+        self.owner == Owner::Dummy(position) && self.path.selections.is_empty()
     }
 }
 
@@ -122,7 +123,7 @@ impl FileCode {
 #[derive(Clone, Debug, Default)]
 pub struct Module {
     /// The values that the module's variables have when the program begins, by name.
-    pub initial_values: FxHashMap<String, DataExpression>,
+    pub initial_values: FxHashMap<VariablePath, DataExpression>,
     /// The module's namelist groups by name, if all their variables are known.
     pub groups: FxHashMap<String, Vec<PlanGroupVariable>>,
     /// The variables of the module's namelist groups.
@@ -192,8 +193,8 @@ impl ProcedureCode {
     }
 
     /// Returns the variable that has this owner and this path.
-    pub(crate) fn find_variable(&self, owner: &Owner, path: &str) -> Option<DataVariableId> {
-        let index = self.variables.iter().position(|variable| variable.owner == *owner && variable.path == path)?;
+    pub(crate) fn find_variable(&self, owner: &Owner, path: &VariablePath) -> Option<DataVariableId> {
+        let index = self.variables.iter().position(|variable| variable.owner == *owner && variable.path == *path)?;
         Some(DataVariableId(u32::try_from(index).ok()?))
     }
 
@@ -460,7 +461,7 @@ impl Presence {
 #[derive(Clone, PartialEq, Debug)]
 pub enum ActualArgument {
     /// A whole variable, including its components. Holds the variable's owner and its name within that owner.
-    Variable(Owner, String),
+    Variable(Owner, VariablePath),
     /// An expression, or an array element that the callee may change.
     Value(DataExpression),
     /// An omitted argument, or an argument that cannot be represented.

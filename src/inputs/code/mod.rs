@@ -3,6 +3,7 @@
 mod definitions;
 mod graph;
 mod renaming;
+mod variable_path;
 
 pub(super) use definitions::{changed_variables, defined_variables};
 pub use graph::FileCode;
@@ -13,3 +14,4 @@ pub(super) use graph::{
     topological_order, transitive_closure,
 };
 pub(super) use renaming::{has_same_layout, renamed, renamed_by, renamed_item};
+pub(super) use variable_path::{Selection, VariablePath};

@@ -252,9 +252,8 @@ impl GroupReader<'_, '_> {
     fn report_invalid_name(&mut self, fault: NameFault, position: DataPosition, word: String) {
         self.emit(match fault {
             NameFault::Unknown(path) => {
-                let root = path.split('%').next().unwrap_or_default();
-                let is_known = is_known_name(self.variables, root);
-                NamelistEvent::UnknownName(position, if is_known { path } else { word.clone() })
+                let is_known = is_known_name(self.variables, path.first_name());
+                NamelistEvent::UnknownName(position, if is_known { path.to_string() } else { word.clone() })
             }
             NameFault::Subscript(variable, position, text) => NamelistEvent::Subscript(variable, position, text),
             NameFault::Malformed(position) => NamelistEvent::Malformed(position, "(".to_owned()),
@@ -584,7 +583,7 @@ impl GroupReader<'_, '_> {
 
 /// Returns whether a variable or structure of the group has this name.
 fn is_known_name(variables: &[NamelistVariable], name: &str) -> bool {
-    variables.iter().any(|variable| variable.name.split('%').next() == Some(name))
+    variables.iter().any(|variable| variable.name.first_name() == name)
 }
 
 fn is_name_start(byte: u8) -> bool {

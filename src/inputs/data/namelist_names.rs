@@ -1,6 +1,8 @@
 //! Resolves a name in a namelist file, such as `s(2)%v`, to the elements that it denotes. The elements are in the order
 //! in which gfortran's runtime assigns them.
 
+use camfort_semantics::expression::NamePath;
+
 use super::cursor::{Cursor, DataPosition};
 use super::list::is_separator;
 use crate::expression::DataType;
@@ -16,7 +18,7 @@ const MAX_DIGITS: usize = 18;
 #[derive(Clone, PartialEq, Debug)]
 pub struct NamelistVariable {
     /// The variable's name, with components: `grid%spacing`.
-    pub name: String,
+    pub name: NamePath,
     pub data_type: DataType,
     /// The lower and upper bound of each dimension, or `None` for a dimension whose bounds are unknown.
     pub bounds: Vec<Option<(i64, i64)>>,
@@ -69,7 +71,7 @@ pub(super) struct NameTargets {
 #[derive(Clone, PartialEq, Debug)]
 pub(super) enum NameFault {
     /// The name is not in the group.
-    Unknown(String),
+    Unknown(NamePath),
     /// An invalid subscript of a variable.
     Subscript(usize, DataPosition, String),
     /// The text is not a valid name.
@@ -114,15 +116,15 @@ pub(super) fn peek_name(cursor: &mut Cursor<'_>, start: usize) -> Option<PeekedN
 ///
 /// When the name is faulty. The cursor is then at the fault.
 pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable]) -> Result<NameTargets, NameFault> {
-    let mut path = String::new();
+    let mut path = NamePath::default();
     let mut ranges: Vec<Option<Vec<Triplet>>> = Vec::new();
     let mut targets = NameTargets::default();
     let mut is_array = false;
     loop {
         let next_name = peek_name(cursor, 0).ok_or(NameFault::EndOfFile)?;
-        let full_name = format!("{path}{}", next_name.text);
-        let Some(node) = NamelistNode::from_variables(variables, &full_name, ranges.len()) else {
-            return Err(NameFault::Unknown(full_name));
+        path.push(&next_name.text);
+        let Some(node) = NamelistNode::from_variables(variables, &path, ranges.len()) else {
+            return Err(NameFault::Unknown(path));
         };
         cursor.skip(next_name.end);
         let mut subscripts = None;
@@ -137,24 +139,23 @@ pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable])
             }),
         };
         if has_several && std::mem::replace(&mut is_array, true) {
-            return Err(NameFault::Subscript(node.variable, cursor.position(), full_name));
+            return Err(NameFault::Subscript(node.variable, cursor.position(), path.to_string()));
         }
         ranges.push(subscripts);
         if cursor.peek() == Some(b'%') && !node.is_leaf {
             cursor.advance();
-            path = format!("{full_name}%");
             continue;
         }
         let position = cursor.position();
         match cursor.peek() {
-            Some(b'%') => return Err(NameFault::Unknown(full_name)),
+            Some(b'%') => return Err(NameFault::Unknown(path)),
             Some(b'(') => match node.character_length(variables) {
                 Some(length) => targets.substring = Some(read_substring_range(cursor, node.variable, length)?),
                 None => return Err(NameFault::Subscript(node.variable, position, "(".to_owned())),
             },
             _ => {}
         }
-        expand_name(variables, &full_name, &ranges, &mut targets);
+        expand_name(variables, &path, &ranges, &mut targets);
         return Ok(targets);
     }
 }
@@ -170,12 +171,12 @@ struct NamelistNode {
 }
 
 impl NamelistNode {
-    fn from_variables(variables: &[NamelistVariable], path: &str, depth: usize) -> Option<NamelistNode> {
-        let variable = variables.iter().position(|candidate| is_within_path(&candidate.name, path))?;
+    fn from_variables(variables: &[NamelistVariable], path: &NamePath, depth: usize) -> Option<NamelistNode> {
+        let variable = variables.iter().position(|candidate| candidate.name.is_within(path))?;
         let declaration = &variables[variable];
         let first_dimension = declaration.dimensions.iter().take(depth).sum();
         let rank = declaration.dimensions.get(depth).copied().unwrap_or(0);
-        Some(NamelistNode { variable, is_leaf: declaration.name == path, rank, first_dimension })
+        Some(NamelistNode { variable, is_leaf: declaration.name == *path, rank, first_dimension })
     }
 
     /// Returns the bounds of the node's dimensions.
@@ -212,11 +213,6 @@ impl NamelistNode {
         skip_blanks(cursor);
         Ok(triplets)
     }
-}
-
-/// Returns whether `path` is the variable `name` or a structure that contains it, as `grid` contains `grid%nx`.
-fn is_within_path(name: &str, path: &str) -> bool {
-    name.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('%'))
 }
 
 fn skip_blanks(cursor: &mut Cursor<'_>) {
@@ -335,18 +331,17 @@ fn read_substring_range(cursor: &mut Cursor<'_>, variable: usize, length: u32) -
 /// listed one after the other, each with its components in order. The first subscript varies fastest.
 fn expand_name(
     variables: &[NamelistVariable],
-    path: &str,
+    path: &NamePath,
     subscripts: &[Option<Vec<Triplet>>],
     targets: &mut NameTargets,
 ) {
     let mut expansion = NameExpansion { variables, path, subscripts, targets, remaining_elements: MAX_ELEMENTS };
-    let root = path.split('%').next().unwrap_or(path);
-    expansion.add_elements(root, 0, &mut Vec::new());
+    expansion.add_elements(&path.first_name().into(), 0, &mut Vec::new());
 }
 
 struct NameExpansion<'e> {
     variables: &'e [NamelistVariable],
-    path: &'e str,
+    path: &'e NamePath,
     subscripts: &'e [Option<Vec<Triplet>>],
     targets: &'e mut NameTargets,
     remaining_elements: usize,
@@ -354,7 +349,7 @@ struct NameExpansion<'e> {
 
 impl NameExpansion<'_> {
     /// Adds the elements of one variable or structure. `indices` are the subscripts of the enclosing structures.
-    fn add_elements(&mut self, name: &str, depth: usize, indices: &mut Vec<i64>) {
+    fn add_elements(&mut self, name: &NamePath, depth: usize, indices: &mut Vec<i64>) {
         let Some(node) = NamelistNode::from_variables(self.variables, name, depth) else { return };
         let variable = &self.variables[node.variable];
         let bounds = node.bounds(variable);
@@ -381,7 +376,7 @@ impl NameExpansion<'_> {
             self.targets.runs.push(ElementRun { variable: node.variable, elements });
             return;
         }
-        let components = self.components(name);
+        let components = self.components(name, depth);
         for tuple in tuples {
             let outer_count = indices.len();
             indices.extend(tuple);
@@ -393,12 +388,12 @@ impl NameExpansion<'_> {
     }
 
     /// Returns the paths of a structure's components: only the component that the input names, or else all of them.
-    fn components(&self, name: &str) -> Vec<String> {
-        let mut component_paths: Vec<String> = Vec::new();
-        for variable in self.variables {
-            let Some(rest) = variable.name.strip_prefix(name).and_then(|rest| rest.strip_prefix('%')) else { continue };
-            let component = format!("{name}%{}", rest.split('%').next().unwrap_or(rest));
-            let is_selected = is_within_path(self.path, &component) || is_within_path(&component, self.path);
+    fn components(&self, name: &NamePath, depth: usize) -> Vec<NamePath> {
+        let mut component_paths = Vec::new();
+        for variable in self.variables.iter().filter(|variable| variable.name.is_within(name)) {
+            let Some(last) = variable.name.names().nth(depth + 1) else { continue };
+            let component = name.clone().followed_by([last]);
+            let is_selected = self.path.is_within(&component) || component.is_within(self.path);
             if is_selected && component_paths.last() != Some(&component) {
                 component_paths.push(component);
             }

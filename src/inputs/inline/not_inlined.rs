@@ -9,6 +9,7 @@ use rustc_hash::FxHashSet;
 
 use super::program::{Inliner, NonInlinedCall};
 use super::targets::{CallTarget, SideEffects, is_non_local, reachable_nodes, targets_in};
+use crate::code::VariablePath;
 use crate::code::{
     CallKind, Callee, CodeNodeId, FileCode, NodeKind, Owner, Positioning, ReadForm, changed_variables, successors,
 };
@@ -231,16 +232,13 @@ impl Inliner<'_> {
     /// Extends each `NodeKind::Forget` that lists a structure with the components of that structure, and sorts the
     /// lists.
     pub(super) fn forget_components(&mut self) {
-        let by_key: BTreeMap<&String, DataVariableId> =
+        let by_key: BTreeMap<&VariablePath, DataVariableId> =
             self.variables_by_key.iter().map(|(key, &id)| (key, id)).collect();
         let is_structure = |id: &DataVariableId| self.program.variables[id.index()].data_type.is_none();
         let mut components: BTreeMap<DataVariableId, Vec<DataVariableId>> = BTreeMap::new();
         for (&key, id) in by_key.iter().filter(|(_, id)| is_structure(id)) {
-            let later_keys =
-                by_key.range::<String, _>(key..).skip(1).take_while(|(other_key, _)| other_key.starts_with(key));
-            let is_part = |other_key: &str| other_key[key.len()..].starts_with(['%', '(']);
-            let component_ids = later_keys.filter(|(other_key, _)| is_part(other_key)).map(|(_, &id)| id);
-            components.insert(*id, component_ids.collect());
+            let parts = by_key.range::<VariablePath, _>(key..).skip(1).take_while(|(other, _)| key.contains(other));
+            components.insert(*id, parts.map(|(_, &id)| id).collect());
         }
         for node in &mut self.program.nodes {
             let NodeKind::Forget(variables, _) = &mut node.kind else { continue };

@@ -12,6 +12,7 @@ use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::targets::{CallTarget, SideEffects, TargetKey, converted_argument};
+use crate::code::VariablePath;
 use crate::code::{
     ActualArgument, BlockLayout, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, Invocation,
     NodeKind, Owner, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables, has_same_layout, renamed,
@@ -86,7 +87,7 @@ pub(crate) fn inline_program(main: &ProcedureCode, sources: &dyn Sources) -> Inl
 #[derive(Clone, Debug)]
 pub(super) enum DummyBinding {
     /// The dummy argument is an alias of a variable of the caller. Holds the prefix of that variable's key.
-    Alias(String),
+    Alias(VariablePath),
     /// The dummy argument is a separate variable, not an alias.
     Separate,
 }
@@ -147,7 +148,7 @@ pub(super) struct Inliner<'f> {
     /// The size of the graph, in nodes, when the last READ was inlined.
     size_at_last_read: usize,
     pub(super) program: InlinedProgram,
-    pub(super) variables_by_key: FxHashMap<String, DataVariableId>,
+    pub(super) variables_by_key: FxHashMap<VariablePath, DataVariableId>,
     shared_variables: Vec<DataVariableId>,
     in_progress: Vec<TargetKey>,
     /// The side effects of procedures, including those of their callees.
@@ -217,17 +218,17 @@ impl Inliner<'_> {
     }
 
     /// Returns the prefix of the key that identifies a variable throughout the inlined program.
-    fn key_prefix(procedure: &ProcedureCode, owner: &Owner, bindings: &[DummyBinding]) -> String {
+    fn key_prefix(procedure: &ProcedureCode, owner: &Owner, bindings: &[DummyBinding]) -> VariablePath {
         let path = &procedure.path;
-        match owner {
+        VariablePath::from(match owner {
             Owner::Unit(scope) => format!("{path}#{}#", scope.raw()),
             Owner::Module(module) => format!("{module}::"),
             Owner::Common(block) => format!("/{block}/"),
             Owner::Dummy(position) => match bindings.get(*position) {
-                Some(DummyBinding::Alias(key)) => key.clone(),
+                Some(DummyBinding::Alias(key)) => return key.clone(),
                 Some(DummyBinding::Separate) | None => format!("{path}#{}#{position}", procedure.scope.raw()),
             },
-        }
+        })
     }
 
     /// Maps a variable of a procedure to the corresponding variable of the inlined program.
@@ -237,7 +238,7 @@ impl Inliner<'_> {
         variable: &CodeVariable,
         bindings: &[DummyBinding],
     ) -> DataVariableId {
-        let key = format!("{}{}", Self::key_prefix(procedure, &variable.owner, bindings), variable.path);
+        let key = variable.path.after(Self::key_prefix(procedure, &variable.owner, bindings));
         if let Some(&existing_id) = self.variables_by_key.get(&key) {
             if let Some(value) = &variable.initial_value {
                 self.initial_values.entry(existing_id).or_insert_with(|| value.clone());
@@ -530,7 +531,7 @@ impl Inliner<'_> {
         for position in 0..callee.dummy_count {
             callee_bindings.push(match call.arguments.get(position) {
                 Some(ActualArgument::Variable(owner, path)) => {
-                    DummyBinding::Alias(format!("{}{path}", Self::key_prefix(caller, owner, bindings)))
+                    DummyBinding::Alias(path.after(Self::key_prefix(caller, owner, bindings)))
                 }
                 _ => DummyBinding::Separate,
             });

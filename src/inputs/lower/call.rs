@@ -16,6 +16,7 @@ use camfort_syntax::{
 use super::expression::data_type;
 use super::references::ProcedureUse;
 use super::unit::UnitLowerer;
+use crate::code::VariablePath;
 use crate::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence};
 use crate::expression::{DataExpression, DataOperator, DataType, DataVariableId, Value, base_variable};
 
@@ -337,14 +338,14 @@ impl<'t> UnitLowerer<'t> {
     fn argument(&mut self, id: StatementId, value: Option<&Expression>) -> ActualArgument {
         let Some(value) = value else { return ActualArgument::None };
         if let ExpressionKind::Reference(reference) = &value.kind
-            && let Some(path) = self.expressions.component_path(reference)
+            && let Some(selections) = self.expressions.component_path(reference)
             && let Some(symbol) = self.resolved().symbol_at(id, reference.parts[0].name.name)
             && matches!(self.resolved().symbol(symbol).kind, SymbolKind::Variable)
         {
             // Lowering the reference creates its variable, if it has one.
             self.expressions.reference(id, reference);
-            let (owner, base_name) = self.expressions.owner(symbol);
-            return ActualArgument::Variable(owner, format!("{base_name}{path}"));
+            let (owner, name) = self.expressions.owner(symbol);
+            return ActualArgument::Variable(owner, VariablePath { name, selections });
         }
         match self.expressions.expression(id, value) {
             DataExpression::Unknown => ActualArgument::None,

@@ -13,6 +13,7 @@ use camfort_syntax::{
 use rustc_hash::FxHashMap;
 
 use crate::code::{BlockLayout, CodeVariable, MemberLayout, Owner};
+use crate::code::{Selection, VariablePath};
 use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted};
 
 /// The maximum number of expression nodes in a value from a declaration. The limit is needed because a chain of named
@@ -30,7 +31,7 @@ pub(super) struct ExpressionLowerer<'t> {
     /// The initial values of variables and the values of named constants of this file.
     pub initial_values: &'t InitialValues<'t>,
     pub variables: Vec<CodeVariable>,
-    by_name: FxHashMap<(SymbolId, String), DataVariableId>,
+    by_name: FxHashMap<(SymbolId, Vec<Selection>), DataVariableId>,
     /// The symbol to which each variable belongs, such as `grid` for `grid%nx`.
     pub root_symbols: Vec<SymbolId>,
     /// The variables that hold the results of tested functions, by the address of the function reference. Two
@@ -154,7 +155,7 @@ impl<'t> ExpressionLowerer<'t> {
     pub(super) fn variable(
         &mut self,
         symbol: SymbolId,
-        path: &str,
+        path: &[Selection],
         type_: Option<SymbolType>,
         bounds: &[Bounds],
     ) -> DataVariableId {
@@ -180,14 +181,14 @@ impl<'t> ExpressionLowerer<'t> {
         let limits =
             |bounds: &Bounds| if declaration.is_allocatable { [None, None] } else { [bounds.lower, bounds.upper] };
         let bounds = bounds.iter().map(limits).collect();
-        let name = format!("{}{path}", self.text(declaration.name));
+        let name = path.iter().fold(self.text(declaration.name).to_owned(), |name, step| format!("{name}{step}"));
         let is_constant = matches!(declaration.kind, SymbolKind::Parameter(_));
         let is_shared = !is_constant
             && (!matches!(owner, Owner::Unit(_)) || declaration.is_saved || declaration.scope != self.scope);
         let variable = DataVariable { name, data_type, bounds, is_opaque };
         let origin = declaration.use_associated.then(|| self.resolved.origin(self.tree, symbol)).flatten();
         let module_file = origin.map(|origin| origin.file.to_string_lossy().into());
-        let full_path = format!("{base_name}{path}");
+        let full_path = VariablePath { name: base_name, selections: path.to_vec() };
         let code = CodeVariable { variable, owner, module_file, path: full_path, is_shared, initial_value: None };
         self.variables.push(code);
         self.root_symbols.push(symbol);
@@ -206,7 +207,7 @@ impl<'t> ExpressionLowerer<'t> {
             variable: DataVariable { name, data_type: Some(type_), bounds: Vec::new(), is_opaque: false },
             owner: Owner::Unit(self.scope),
             module_file: None,
-            path: format!("result {}", self.variables.len()),
+            path: format!("result {}", self.variables.len()).into(),
             is_shared: false,
             initial_value: None,
         });
@@ -255,7 +256,7 @@ impl<'t> ExpressionLowerer<'t> {
             return;
         }
         if declaration.type_.is_some_and(|type_| type_.derived().is_some()) {
-            self.variable(symbol, "", declaration.type_, &[]);
+            self.variable(symbol, &[], declaration.type_, &[]);
         } else if declaration.is_dummy
             || declaration.in_common
             || declaration.use_associated
@@ -371,12 +372,12 @@ impl<'t> ExpressionLowerer<'t> {
         let classes = resolved.classify(tree, statement, reference);
         let shapes = resolved.part_shapes(tree, statement, reference);
         let type_ = resolved.type_of(tree, statement, reference);
-        let (mut path, mut bounds, mut subscripts, mut substring) = (String::new(), Vec::new(), Vec::new(), None);
+        let (mut path, mut bounds, mut subscripts, mut substring) = (Vec::new(), Vec::new(), Vec::new(), None);
         let mut has_subscripts = false;
         for (index, part) in reference.parts.iter().enumerate() {
             if index > 0 {
-                path.push('%');
-                path.push_str(self.text(part.name.name));
+                let is_from_array = matches!(shapes.get(index - 1), Some(Some(_)));
+                path.push(Selection { is_from_array, component: self.text(part.name.name).to_owned() });
             }
             let mut lists = part.lists.iter();
             match classes.get(index) {
@@ -388,9 +389,6 @@ impl<'t> ExpressionLowerer<'t> {
             }
             if let Some(shape) = shapes.get(index).copied().flatten() {
                 bounds.extend(shape_bounds(shape));
-                if index + 1 < reference.parts.len() {
-                    path.push_str("()");
-                }
                 match lists.next() {
                     Some(list) => {
                         has_subscripts = true;

@@ -5,6 +5,7 @@ use camfort_source::limits;
 use camfort_syntax::{Reference, StatementId};
 
 use super::expression::{ExpressionLowerer, data_type, shape_bounds};
+use crate::code::Selection;
 use crate::expression::DataExpression;
 
 /// The maximum depth to which structures are split into components.
@@ -17,8 +18,8 @@ const MAX_COPIED: usize = 500;
 /// A scalar or array of an intrinsic type that is part of a variable.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Leaf {
-    /// The component names that follow the variable's name.
-    pub path: String,
+    /// The components that follow the variable's name.
+    pub path: Vec<Selection>,
     pub type_: Option<SymbolType>,
     /// The bounds of all dimensions, including those of the enclosing arrays of structures.
     pub bounds: Vec<Bounds>,
@@ -65,10 +66,11 @@ impl ExpressionLowerer<'_> {
         Some(variables.map(DataExpression::Variable).collect())
     }
 
-    /// Returns `%grid%nx` for `model%grid%nx`, or `None` if the reference has subscripts.
-    pub(super) fn component_path(&self, reference: &Reference) -> Option<String> {
-        let names = reference.parts[1..].iter().flat_map(|part| ["%", self.tree.names.text(part.name.name)]);
-        reference.parts.iter().all(|part| part.lists.is_empty() && part.image.is_none()).then(|| names.collect())
+    /// Returns the steps `%grid` and `%nx` for `model%grid%nx`, or `None` if the reference has subscripts.
+    pub(super) fn component_path(&self, reference: &Reference) -> Option<Vec<Selection>> {
+        let names = reference.parts[1..].iter().map(|part| self.tree.names.text(part.name.name).to_owned());
+        let path = names.map(|component| Selection { is_from_array: false, component });
+        reference.parts.iter().all(|part| part.lists.is_empty() && part.image.is_none()).then(|| path.collect())
     }
 
     fn add_leaves(&self, parent: Leaf, leaves: &mut Vec<Leaf>, depth: usize) -> Option<()> {
@@ -90,9 +92,9 @@ impl ExpressionLowerer<'_> {
             }
             let component_bounds: Vec<Bounds> =
                 component.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
-            let parentheses = if parent.dimensions.last().is_some_and(|&count| count > 0) { "()" } else { "" };
+            let is_from_array = parent.dimensions.last().is_some_and(|&count| count > 0);
             let leaf = Leaf {
-                path: format!("{}{parentheses}%{}", parent.path, component.name),
+                path: [&parent.path[..], &[Selection { is_from_array, component: component.name.clone() }]].concat(),
                 type_: component.type_,
                 dimensions: [&parent.dimensions[..], &[component_bounds.len()]].concat(),
                 has_bindings: parent.has_bindings || !table.bindings.is_empty(),

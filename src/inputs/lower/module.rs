@@ -1,5 +1,6 @@
 //! Lowers namelist groups, and collects the groups and initial values that a module exports to other files.
 
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::procedures::namelist_symbols;
 use camfort_syntax::{Name, StatementId, StatementKind};
 
@@ -25,7 +26,7 @@ impl UnitLowerer<'_> {
                     for name in declaration.entities.iter().map(|entity| entity.name.name) {
                         let symbol = self.resolved().symbol_at(id, name);
                         let value = symbol.and_then(|symbol| self.expressions.initial_value(symbol));
-                        module.initial_values.extend(value.map(|value| (self.text(name).to_owned(), value)));
+                        module.initial_values.extend(value.map(|value| (self.text(name).to_owned().into(), value)));
                     }
                 }
                 _ => {}
@@ -56,7 +57,7 @@ impl UnitLowerer<'_> {
                 // In the data, a variable that USE renames has its original name, as gfortran reads it.
                 let origin = self.resolved().origin(self.tree(), symbol);
                 let name = origin.map_or(self.text(self.resolved().symbol(symbol).name), |origin| origin.name);
-                let name = format!("{name}{}", path.replace("()", ""));
+                let name = NamePath::from(name).followed_by(path.iter().map(|step| &step.component));
                 variables.push(PlanGroupVariable { name, variable, dimensions });
             }
         }

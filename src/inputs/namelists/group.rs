@@ -3,6 +3,7 @@
 use std::fmt;
 
 use camfort_diagnostics::Location;
+use camfort_semantics::expression::NamePath;
 use camfort_source::{SourceTexts, Span};
 use serde::{Deserialize, Serialize};
 
@@ -49,7 +50,7 @@ impl NamelistGroup {
     /// Flattens the group into scalars and arrays of intrinsic type, as the namelist reader needs them.
     pub(super) fn variables(&self) -> Vec<NamelistVariable> {
         let mut variables = Vec::new();
-        self.members.iter().for_each(|member| member.add_variables("", &[], &[], &mut variables));
+        self.members.iter().for_each(|member| member.add_variables(&NamePath::default(), &[], &[], &mut variables));
         variables
     }
 }
@@ -114,16 +115,16 @@ impl GroupMember {
 
     fn add_variables(
         &self,
-        prefix: &str,
+        parent: &NamePath,
         outer_bounds: &[Option<(i64, i64)>],
         outer_ranks: &[usize],
         variables: &mut Vec<NamelistVariable>,
     ) {
-        let name = format!("{prefix}{}", self.name);
+        let name = parent.clone().followed_by([&self.name]);
         let bounds = [outer_bounds, &self.bounds].concat();
         let dimensions = [outer_ranks, &[self.bounds.len()]].concat();
         for component in &self.components {
-            component.add_variables(&format!("{name}%"), &bounds, &dimensions, variables);
+            component.add_variables(&name, &bounds, &dimensions, variables);
         }
         variables.extend(self.data_type.map(|data_type| NamelistVariable { name, data_type, bounds, dimensions }));
     }

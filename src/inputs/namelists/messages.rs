@@ -52,7 +52,8 @@ impl FileMessages<'_> {
         if let DataFaultKind::InvalidValue(name, _)
         | DataFaultKind::Subscript(name, _)
         | DataFaultKind::Overflows(name, ..) = kind
-            && let Some(member) = group.member(&name.split('%').collect::<Vec<_>>())
+            && let Some(variable) = group.variables().into_iter().find(|variable| *variable.name == **name)
+            && let Some(member) = group.member(&Vec::from_iter(variable.name.names()))
         {
             let location = member.declaration.as_ref().map_or(String::new(), |range| format!(" ({range})"));
             finding.add_remark(format!("'{name}' is {}{location}", member.full_type()));
@@ -72,7 +73,7 @@ impl FileMessages<'_> {
         variable: &NamelistVariable,
         range: &Range<usize>,
     ) -> Finding {
-        let kind = DataFaultKind::InvalidValue(variable.name.clone(), Some(variable.data_type));
+        let kind = DataFaultKind::InvalidValue(variable.name.to_string(), Some(variable.data_type));
         let mut finding = self.fault(group, &kind, range, None);
         finding.lower_severity(InputReason::SkippedValue);
         finding

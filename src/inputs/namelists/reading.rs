@@ -159,11 +159,11 @@ impl GroupMatch<'_> {
             let position = self.messages.position(range.start);
             if field.loss.is_some() && interpretation.values.last().is_none_or(|previous| previous.position != position)
             {
-                let kind = DataFaultKind::Overflows(variable.name.clone(), Some(variable.data_type), false);
+                let kind = DataFaultKind::Overflows(variable.name.to_string(), Some(variable.data_type), false);
                 interpretation.faults.push((index, self.messages.fault(self.declaration, &kind, &range, None)));
             }
             interpretation.values.push(SuppliedValue {
-                name: variable.name.clone(),
+                name: variable.name.to_string(),
                 element_index: element.element_index,
                 substring: element.substring,
                 value: field.value.clone(),

@@ -44,8 +44,8 @@ pub fn procedure_schemas(catalogue: &Catalogue, file: &Path, qualified_name: &st
     // that is off.
     let mut properties = group_properties(&Vec::from_iter(groups), group_schema);
     // An editor or a form looks for the conditions on a variable beside its type.
-    for ([group, variable], condition) in catalogue.conditions.variable_schemas(&reads) {
-        let pointer = String::from_iter(variable.split('%').map(|name| format!("/properties/{name}")));
+    for (group, variable, condition) in catalogue.conditions.variable_schemas(&reads) {
+        let pointer = String::from_iter(variable.names().map(|name| format!("/properties/{name}")));
         if let Some(Value::Object(schema)) = properties.get_mut(group).and_then(|group| group.pointer_mut(&pointer))
             && let Value::Array(conditions) = schema.entry("allOf").or_insert(json!([]))
         {

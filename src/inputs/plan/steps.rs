@@ -1,6 +1,8 @@
 //! A reading plan: the values that a program reads, in order, with their conditions. It is plain data, and is the JSON
 //! format of `camfort-rs inputs --format json`.
 
+use camfort_semantics::expression::NamePath;
+
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -311,7 +313,8 @@ pub enum PlannedForm {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PlanGroupVariable {
     /// The variable's name and components.
-    pub name: String,
+    #[cfg_attr(feature = "schema", schemars(with = "String"))]
+    pub name: NamePath,
     /// The variable.
     pub variable: DataVariableId,
     /// How many of its dimensions belong to each part of the name.

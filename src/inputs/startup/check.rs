@@ -181,7 +181,7 @@ impl<'a> FileEvaluation<'a> {
     ) -> Option<(&'a SuppliedGroup, impl DoubleEndedIterator<Item = &'a SuppliedValue> + use<'a>)> {
         let input = &self.program.inputs[input as usize];
         let GroupSource::Supplied(group) = self.sources[input.read as usize] else { return None };
-        Some((group, group.values.iter().filter(|value| value.name == input.name)))
+        Some((group, group.values.iter().filter(|value| value.name == *input.name)))
     }
 
     /// Returns the value of a namelist variable after the READ of its group. `previous` is the value before the READ.

@@ -1,5 +1,7 @@
 //! The conditions on namelist variables, as plain data.
 
+use camfort_semantics::expression::NamePath;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -32,7 +34,7 @@ impl StartupConditions {
         for program in self.programs.iter().filter(|program| program.reads.iter().any(|read| read.group == group)) {
             let is_match = |&input: &u32| {
                 let input = &program.inputs[input as usize];
-                input.name == variable && program.reads[input.read as usize].group == group
+                &*input.name == variable && program.reads[input.read as usize].group == group
             };
             let conditions = program.conditions.iter().filter(|condition| condition.is_listed());
             for condition in conditions.filter(|condition| condition.inputs.iter().any(is_match)) {
@@ -83,7 +85,7 @@ pub(super) struct InputVariable {
     /// The index in `ProgramConditions::reads` of the READ that may define the variable.
     pub read: u32,
     /// The variable's name, including components, such as `grid%nx`.
-    pub name: String,
+    pub name: NamePath,
     pub is_array: bool,
     pub data_type: Option<DataType>,
     /// The bounds with which an allocatable array is allocated at the READ, if they can be known.

@@ -134,13 +134,14 @@ fn fill_text_and_inputs(trace: &ExecutionTrace<'_>, condition: &mut StartupCondi
     let outermost_first: Vec<SymbolicValue> = condition.stated_tests().iter().rev().copied().collect();
     let (text, names) = violated_condition(trace, &outermost_first);
     let mut inputs = trace.builder.graph.inputs(&outermost_first);
-    let is_named = |input: &u32| names.contains(&trace.inputs[*input as usize].name);
+    let is_named = |input: &u32| names.contains(&trace.inputs[*input as usize].name.to_string());
     if inputs.iter().any(is_named) {
         inputs.retain(is_named);
     }
     // A text whose innermost test names no namelist variable does not tell the user what to change.
     let (_, innermost_names) = violated_condition(trace, &condition.tests[..1]);
-    let is_helpful = inputs.iter().any(|&input| innermost_names.contains(&trace.inputs[input as usize].name));
+    let is_helpful =
+        inputs.iter().any(|&input| innermost_names.contains(&trace.inputs[input as usize].name.to_string()));
     condition.text = if is_helpful { text } else { None };
     condition.inputs = inputs;
 }

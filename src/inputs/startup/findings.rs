@@ -138,7 +138,7 @@ fn culprit<'a>(violation: &ViolatedCondition<'a>) -> (DataPosition, &'a str) {
 /// and the conditions on its variable from other paths to the same statement.
 fn strongest_condition<'a>(violation: &ViolatedCondition<'a>, verdict: &ProgramVerdict<'a>) -> &'a StartupCondition {
     let ProgramVerdict { program, violations, .. } = verdict;
-    let is_culprit = |&input: &u32| program.inputs[input as usize].name == violation.variable;
+    let is_culprit = |&input: &u32| &*program.inputs[input as usize].name == violation.variable;
     let colocated = program.conditions.iter().filter(|condition| condition.location == violation.condition.location);
     let colocated = colocated.filter(|condition| condition.inputs.iter().any(is_culprit));
     let similar_violations =

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::input_schema::{fits_single_precision, prefix_items, string_schema};
+use camfort_semantics::expression::NamePath;
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 use serde_json::{Value as Schema, json};
@@ -42,7 +43,7 @@ impl StartupConditions {
 
     /// Returns the conditions that a variable must meet whatever else the document holds, each with the group and the
     /// name of the variable. There are none if several programs execute the READs.
-    pub(crate) fn variable_schemas(&self, reads: &BTreeSet<String>) -> Vec<([&str; 2], Schema)> {
+    pub(crate) fn variable_schemas(&self, reads: &BTreeSet<String>) -> Vec<(&str, &NamePath, Schema)> {
         let [program] = self.readers(reads)[..] else { return Vec::new() };
         let (mut writer, mut schemas) = (SchemaWriter::new(program), Vec::new());
         for condition in program.conditions.iter().filter(|condition| condition.is_listed()) {
@@ -52,7 +53,7 @@ impl StartupConditions {
                 if reads.contains(&read.location) {
                     writer.subject = Some((input, &read.group));
                     schemas.extend(
-                        writer.condition_schema(condition).map(|schema| ([&*read.group, &*variable.name], schema)),
+                        writer.condition_schema(condition).map(|schema| (&*read.group, &variable.name, schema)),
                     );
                 }
             }
@@ -413,7 +414,7 @@ impl<'p> SchemaWriter<'p> {
         if let Some((subject, _)) = self.subject {
             return if subject == input && !needs_start { values } else { NO_DOCUMENT };
         }
-        let path = [read.group.as_str()].into_iter().chain(variable.name.split('%')).rev();
+        let path = [read.group.as_str()].into_iter().chain(variable.name.names()).rev();
         path.fold(values, |inner, name| {
             let mut properties = json!({ name: inner });
             if needs_start {

@@ -36,7 +36,7 @@ impl ConditionWriter<'_> {
     /// Returns the Fortran variable by whose name a symbolic value is printed, or `None` if the value has no name.
     fn variable(&mut self, value: SymbolicValue) -> Option<DataVariableId> {
         let name = match self.trace.builder.graph.parts(value)? {
-            (ValueOperation::Input(input), _) => self.trace.inputs[input as usize].name.as_str(),
+            (ValueOperation::Input(input), _) => &*self.trace.inputs[input as usize].name,
             _ => self.trace.names.get(&value)?,
         };
         let index = self.variables.iter().position(|variable| variable.name == name).unwrap_or_else(|| {

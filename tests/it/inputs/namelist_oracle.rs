@@ -10,6 +10,7 @@ use camfort_inputs::data::{
     Cursor, GroupEnd, GroupRead, IoCondition, NamelistEvent, NamelistVariable, Scanned, read_group,
 };
 use camfort_inputs::{DataType, Value};
+use camfort_semantics::expression::NamePath;
 
 use super::data_random::Random;
 use super::records::{Reading, print_value, value};
@@ -313,7 +314,7 @@ fn own(number: usize, case: &Case, output: &mut String) {
         let namelist_variables: Vec<NamelistVariable> = variables
             .iter()
             .map(|&(name, data_type, bounds, dimensions)| NamelistVariable {
-                name: name.to_owned(),
+                name: NamePath::parse(name),
                 data_type,
                 bounds: bounds.iter().map(|&range| Some(range)).collect(),
                 dimensions: dimensions.to_vec(),

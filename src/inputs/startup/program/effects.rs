@@ -87,8 +87,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
             };
             let is_part = |variable: &&DataVariableId| {
                 let declaration = &code.variables[variable.index()];
-                let rest = declaration.path.strip_prefix(path);
-                declaration.owner == *owner && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['%', '(']))
+                declaration.owner == *owner && path.contains(&declaration.path)
             };
             variables.extend(call.changed_variables.iter().filter(is_part));
         }

@@ -3,6 +3,7 @@
 use camfort_project::program::FailureOptions;
 use camfort_project::program::calls::ProgramCalls;
 use camfort_project::workspace::FileView;
+use camfort_semantics::expression::NamePath;
 use rustc_hash::FxHashMap;
 
 use super::branches::{BuildBranch, undecided_branches};
@@ -162,9 +163,9 @@ impl<'f> LinkedProgram<'f> {
         &self,
         procedure: ProcedureNumber,
         form: &'f ReadForm,
-    ) -> Option<(&'f str, Vec<(&'f str, &'f CodeVariable)>)> {
+    ) -> Option<(&'f str, Vec<(&'f NamePath, &'f CodeVariable)>)> {
         let resolved = |members: &'f [PlanGroupVariable], variables: &'f [CodeVariable]| {
-            members.iter().map(|member| (member.name.as_str(), &variables[member.variable.index()])).collect()
+            members.iter().map(|member| (&member.name, &variables[member.variable.index()])).collect()
         };
         match form {
             ReadForm::Namelist(name, members) => Some((name, resolved(members, &self.code(procedure).variables))),

@@ -3,6 +3,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::linked::{LinkedProgram, ProcedureNumber};
+use crate::code::VariablePath;
 use crate::code::{CodeVariable, Owner};
 
 /// The index of a storage slot, which holds one variable or component. For an allocatable array, the next slot holds
@@ -12,7 +13,7 @@ pub(crate) type SlotNumber = usize;
 /// The storage of one variable or component during symbolic execution.
 #[derive(Debug)]
 pub(crate) struct StorageSlot<'f> {
-    key: String,
+    key: VariablePath,
     /// The first declaration of the variable that was encountered. For a variable that is passed as an argument, this
     /// is the caller's declaration, which has the true bounds.
     pub declaration: &'f CodeVariable,
@@ -24,8 +25,8 @@ pub(crate) struct StorageSlot<'f> {
 #[derive(Debug, Default)]
 pub(crate) struct SlotTable<'f> {
     slots: Vec<StorageSlot<'f>>,
-    by_key: FxHashMap<String, SlotNumber>,
-    /// The storage slots of the components of each variable, by the variable's key.
+    by_key: FxHashMap<VariablePath, SlotNumber>,
+    /// The storage slots of the components of each variable, by the name in the variable's key.
     components: FxHashMap<String, Vec<SlotNumber>>,
     /// The COMMON blocks that different procedures declare with different layouts.
     irregular_blocks: FxHashSet<&'f str>,
@@ -45,17 +46,22 @@ impl<'f> SlotTable<'f> {
 
     /// Returns the program-wide key of a procedure's variable. Do not call this function for a dummy argument that is
     /// an alias of another variable.
-    pub(crate) fn key(program: &LinkedProgram<'_>, procedure: ProcedureNumber, owner: &Owner, path: &str) -> String {
-        match owner {
-            Owner::Unit(scope) => format!("{}#{}#{path}", program.file(procedure), scope.raw()),
-            Owner::Module(module) => format!("{module}::{path}"),
-            Owner::Common(block) => format!("/{block}/{path}"),
-            Owner::Dummy(position) => format!("{procedure}@{position}{path}"),
-        }
+    pub(crate) fn key(
+        program: &LinkedProgram<'_>,
+        procedure: ProcedureNumber,
+        owner: &Owner,
+        path: &VariablePath,
+    ) -> VariablePath {
+        path.after(match owner {
+            Owner::Unit(scope) => format!("{}#{}#", program.file(procedure), scope.raw()),
+            Owner::Module(module) => format!("{module}::"),
+            Owner::Common(block) => format!("/{block}/"),
+            Owner::Dummy(position) => format!("{procedure}@{position}"),
+        })
     }
 
     /// Returns the storage slot for a variable's key. If the key has no slot yet, a slot is created from `declaration`.
-    pub(crate) fn slot(&mut self, key: String, declaration: &'f CodeVariable) -> SlotNumber {
+    pub(crate) fn slot(&mut self, key: VariablePath, declaration: &'f CodeVariable) -> SlotNumber {
         let is_irregular =
             matches!(&declaration.owner, Owner::Common(block) if self.irregular_blocks.contains(block.as_str()));
         let is_opaque = is_irregular || declaration.variable.is_opaque;
@@ -71,8 +77,8 @@ impl<'f> SlotTable<'f> {
             return slot;
         }
         let slot = 2 * self.slots.len();
-        if let Some(end) = key.find(['%', '(']) {
-            self.components.entry(key[..end].to_owned()).or_default().push(slot);
+        if !key.selections.is_empty() {
+            self.components.entry(key.name.clone()).or_default().push(slot);
         }
         self.by_key.insert(key.clone(), slot);
         self.slots.push(StorageSlot { key, declaration, is_opaque });
@@ -87,11 +93,8 @@ impl<'f> SlotTable<'f> {
     /// Returns a storage slot, followed by the slots of the components if the slot holds a structure.
     pub(crate) fn with_components(&self, slot: SlotNumber) -> impl Iterator<Item = SlotNumber> {
         let StorageSlot { key, declaration, .. } = self.get(slot);
-        let root = if declaration.variable.data_type.is_none() { key.split(['%', '(']).next() } else { None };
-        let is_part = move |candidate: &SlotNumber| {
-            self.get(*candidate).key.strip_prefix(key).is_some_and(|rest| rest.starts_with(['%', '(']))
-        };
-        let components = root.and_then(|root| self.components.get(root)).into_iter().flatten();
-        std::iter::once(slot).chain(components.copied().filter(is_part))
+        let is_part = move |&candidate: &SlotNumber| candidate != slot && key.contains(&self.get(candidate).key);
+        let components = if declaration.variable.data_type.is_none() { self.components.get(&key.name) } else { None };
+        std::iter::once(slot).chain(components.into_iter().flatten().copied().filter(is_part))
     }
 }

@@ -6,6 +6,7 @@ use camfort_source::limits;
 
 use super::machine::{CallFrame, ExecutionTrace, SymbolicExecutor};
 use super::paths::{MergeContext, PathState};
+use crate::code::VariablePath;
 use crate::code::{ActualArgument, CallKind, CodeLine, CodeNode, CodeNodeId, Invocation, NodeKind, Owner, Presence};
 use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId, base_variable};
 use crate::startup::conditions::Consequence;
@@ -40,7 +41,7 @@ impl<'f> SymbolicExecutor<'_, 'f> {
     fn enter(
         &mut self,
         procedure: ProcedureNumber,
-        aliases: Vec<Option<String>>,
+        aliases: Vec<Option<VariablePath>>,
         presence: Vec<Option<bool>>,
         call: (CodeLine, &'f str),
     ) {
@@ -153,7 +154,7 @@ impl<'f> SymbolicExecutor<'_, 'f> {
     }
 
     /// Returns the program-wide key of the variable that is passed, if an actual argument is a whole variable.
-    fn alias(&mut self, argument: &ActualArgument) -> Option<String> {
+    fn alias(&mut self, argument: &ActualArgument) -> Option<VariablePath> {
         let ActualArgument::Variable(owner, path) = argument else { return None };
         // The slot must be created from the caller's declaration, which has the initial value and the true bounds.
         if let Some(variable) = self.frame().code.find_variable(owner, path) {

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::paths::{LiteralRole, PathLiteral, PathState};
+use crate::code::VariablePath;
 use crate::code::{CodeLine, CodeVariable, Owner, ProcedureCode};
 use crate::expression::DataVariableId;
 use crate::startup::conditions::{Consequence, ExecutedRead, InputVariable};
@@ -65,7 +66,7 @@ pub(super) struct CallFrame<'f> {
     pub flow: Rc<ProcedureFlow>,
     /// For each dummy argument, the key of the variable for which it is an alias, or `None` if the argument has its own
     /// storage slot.
-    pub aliases: Vec<Option<String>>,
+    pub aliases: Vec<Option<VariablePath>>,
     /// Whether each dummy argument is present, where that is known.
     pub presence: Vec<Option<bool>>,
     /// The storage slot of each variable of the procedure, or `None` if the variable has not been used yet.
@@ -154,11 +155,11 @@ impl<'p, 'f> SymbolicExecutor<'p, 'f> {
     }
 
     /// Returns the program-wide key of a variable of the current procedure.
-    pub(super) fn key(&self, owner: &Owner, path: &str) -> String {
+    pub(super) fn key(&self, owner: &Owner, path: &VariablePath) -> VariablePath {
         let frame = self.frame();
         let alias = if let Owner::Dummy(position) = owner { frame.aliases.get(*position) } else { None };
         match alias {
-            Some(Some(alias)) => format!("{alias}{path}"),
+            Some(Some(alias)) => path.after(alias.clone()),
             _ => SlotTable::key(self.program, frame.procedure, owner, path),
         }
     }

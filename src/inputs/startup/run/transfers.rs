@@ -1,5 +1,7 @@
 //! Executes READ and OPEN statements.
 
+use camfort_semantics::expression::NamePath;
+
 use super::machine::SymbolicExecutor;
 use super::paths::{LiteralRole, MergeContext, PathState};
 use crate::code::{
@@ -86,7 +88,7 @@ impl<'f> SymbolicExecutor<'_, 'f> {
         state: &mut PathState,
         node: CodeNodeId,
         read: &ReadStatement,
-        (group, members): (&str, Vec<(&str, &'f CodeVariable)>),
+        (group, members): (&str, Vec<(&NamePath, &'f CodeVariable)>),
     ) -> SymbolicValue {
         let (procedure, index) = (self.frame().procedure, self.trace.reads.len() as u32);
         if self.trace.reading_procedures.insert(procedure) {
@@ -113,7 +115,7 @@ impl<'f> SymbolicExecutor<'_, 'f> {
             let allocation = (is_array && self.loop_entry.is_none()).then(|| self.load(state, slot + 1));
             self.trace.inputs.push(InputVariable {
                 read: index,
-                name: name.to_owned(),
+                name: name.clone(),
                 is_array,
                 data_type: member.variable.data_type,
                 allocation,
