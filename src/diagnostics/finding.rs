@@ -158,6 +158,11 @@ impl Finding {
         self.subjects.extend(name.filter(|name| name.starts_with(char::is_alphabetic)).map(str::to_ascii_lowercase));
     }
 
+    /// Returns whether the last name of a [subject](Self::add_subject) is this lower-case one.
+    pub fn has_subject_named(&self, name: &str) -> bool {
+        self.subjects.iter().any(|subject| subject.rsplit('%').find(|part| !part.is_empty()) == Some(name))
+    }
+
     /// Records that the finding also stands for the [change](Finding::change) with some hash. The order does not
     /// matter.
     pub fn add_change(&mut self, hash: u128) {

@@ -126,7 +126,7 @@ impl Analysis for Requires {
             findings.extend(findings::unit_findings(view.tree(), unit, &outcome, &self.options.failures));
             let path = view.tree().unit_path(unit);
             let program_unit = &view.tree().units[unit];
-            let name = path.rsplit("::").next().unwrap_or_default().to_ascii_lowercase();
+            let name = view.tree().unit_label(unit).to_owned();
             let needs_types = self.options.schema_entry.as_ref() == Some(&name);
             procedures.push(ProcedureRequirements {
                 name,

@@ -10,7 +10,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Location, Severity, sort_findings};
-use camfort_guard::pairing::last_name;
 use camfort_guard::{GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope, add_places};
 use camfort_lint_rules::Family;
 use camfort_lint_rules::undefined::{ELEMENTS_NOT_DEFINED, NOT_ALLOCATED, Undefined};
@@ -252,7 +251,7 @@ fn has_layout_error(PlacedFinding { finding, unit, statement }: &PlacedFinding, 
         // `module::procedure::name` has namesakes in other procedures.
         let procedure = group.array.unit().filter(|owner| owner.host().is_some());
         let is_visible = procedure.is_none_or(|owner| unit.as_deref() == Some(owner.name()));
-        let is_named = finding.subjects.iter().any(|subject| last_name(subject) == name) || mentions(name);
+        let is_named = finding.has_subject_named(name) || mentions(name);
         // Wrong bounds of a local array contradict the other statements of its procedure, and the calls of that.
         // A name does not tell which of several namesakes it means.
         let owner = procedure.or(group.array.unit().filter(|owner| owner.file().is_none())).map(UnitPath::name);

@@ -268,7 +268,8 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
     ) -> AdvisedFinding {
         let file = self.nest.file;
         let name = file.variable_name(read);
-        let name = name.split('%').next().unwrap_or_default();
+        // A clause lists whole variables, so the components are omitted.
+        let name = &name[..file.tree.names.text(file.resolved.symbol(read.variable.symbol).name).len()];
         let message = match write {
             Some(_) => format!("'{name}' is private, so it does not keep its value from before the region"),
             None => format!("'{name}' is private, and is read before the region sets it"),
