@@ -17,13 +17,10 @@ pub(super) fn size(context: ExpressionContext<'_>, item: &Expression) -> Option<
             elemental_size(context, operations.operands())
         }
         ExpressionKind::Reference(reference) => match context.intrinsic(reference) {
-            Some((function, list)) => match (function.shape, list.items.len()) {
-                (ResultShape::Scalar, _) | (ResultShape::Reduction, 1) => Some(1),
-                (ResultShape::Elemental, _) => {
-                    elemental_size(context, list.items.iter().filter_map(|argument| argument.expression()))
-                }
-                _ => None,
-            },
+            Some((function, list)) if function.shape == ResultShape::Elemental => {
+                elemental_size(context, list.items.iter().filter_map(|argument| argument.expression()))
+            }
+            Some(_) => context.is_scalar(item).then_some(1),
             None => designator_size(context, reference),
         },
         _ => None,

@@ -5,11 +5,10 @@
 
 use camfort_diagnostics::Finding;
 use camfort_semantics::flow::FlowPosition;
-use camfort_semantics::names::{PartClass, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, PartClass, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::{Span, limits};
 use camfort_syntax::forms::{ShiftedExpression, as_name, last_subscripts};
-use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use camfort_syntax::visit::Access;
 use camfort_syntax::{Argument, ArgumentValue, ConstructKind, Expression, Reference, StatementId, StatementKind};
 
@@ -170,35 +169,12 @@ impl<'u, 't> LoopStore<'u, 't> {
         !self.value_mentions().all(|mention| self.is_invariant(mention, do_loop))
     }
 
-    /// Tests whether the right side of the assignment is known to be a scalar.
+    /// Tests whether the right side of the assignment is known to be a scalar. A name from a missing module may be an
+    /// array, although it has no subscripts.
     fn has_scalar_value(&self) -> bool {
-        let file = self.unit.file;
-        let may_be_array = |mention: &Mention<'_>| {
-            let classes = file.resolved.classify(file.tree, self.id, mention.reference);
-            mention.reference.parts.iter().zip(classes).any(|(part, class)| match class {
-                PartClass::Array { .. } => part
-                    .lists
-                    .first()
-                    .is_none_or(|list| list.items.iter().any(|subscript| subscript.expression().is_none())),
-                PartClass::Intrinsic => intrinsics::function(file.tree.names.text(part.name.name))
-                    .is_none_or(|function| function.class == IntrinsicClass::Transformational),
-                PartClass::Function | PartClass::Unknown => true,
-                PartClass::Scalar
-                | PartClass::Substring
-                | PartClass::StatementFunction
-                | PartClass::StructureConstructor
-                | PartClass::Constant => false,
-            })
-        };
-        let unknown_reason =
-            |mention: &Mention<'_>| file.resolved.unknown_reason(file.tree, self.id, mention.reference);
-        if self.value_mentions().any(|mention| unknown_reason(mention).is_some()) {
-            return false;
-        }
-        match file.resolved.rank(file.tree, self.id, self.value) {
-            Some(rank) => rank == 0,
-            None => !self.value_mentions().any(may_be_array),
-        }
+        let (tree, resolved) = (self.unit.file.tree, self.unit.file.resolved);
+        ExpressionContext { tree, resolved, statement: self.id }.is_scalar(self.value)
+            && self.value_mentions().all(|mention| resolved.unknown_reason(tree, self.id, mention.reference).is_none())
     }
 
     /// Returns `None` if assigning the whole array in each iteration may be intended. Otherwise returns the reasons

@@ -308,7 +308,7 @@ impl ExpressionContext<'_> {
     }
 
     /// Returns whether an expression is known to be a scalar. Unlike [`rank`](Self::rank), this also considers
-    /// intrinsic functions.
+    /// intrinsic functions and statement functions.
     #[expect(clippy::wildcard_enum_match_arm, reason = "the rank of any other expression needs no intrinsic function")]
     pub fn is_scalar(&self, expression: &Expression) -> bool {
         match &expression.kind {
@@ -326,6 +326,7 @@ impl ExpressionContext<'_> {
                     shape => matches!(shape, ResultShape::Scalar | ResultShape::VectorProduct),
                 }
             }
+            ExpressionKind::Reference(call) if self.classify(call)[..] == [PartClass::StatementFunction] => true,
             _ => self.resolved.rank(self.tree, self.statement, expression) == Some(0),
         }
     }
