@@ -99,8 +99,8 @@ pub(super) struct SourceArguments {
     /// Analyse only the preprocessor branches that the defined macros select
     #[arg(long)]
     pub primary_only: bool,
-    /// Turn off this tool's extensions to stencil inference, so that results can be compared with the original CamFort
-    /// tool and its paper; for example, the subscript `:` then counts as offset 0, and `mod(e, n)` as `e`
+    /// Restrict stencil specifications to the language of the original CamFort tool and its paper, so that results can
+    /// be compared; for example, a fixed index is then unconstrained, and there are no operators
     #[arg(long)]
     pub paper: bool,
     /// Choose the solver that compares code with specifications; with `both`, a disagreement is an error [default: z3]

@@ -82,8 +82,7 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
             text.collect::<Vec<_>>().join("\n")
         }
         Phase::Computations => {
-            let request = Request { paper_mode: settings.stencils.paper, ..Request::ALL };
-            computations::dump(tree, &computations::computations(tree, resolved, &BTreeSet::new(), request))
+            computations::dump(tree, &computations::computations(tree, resolved, &BTreeSet::new(), Request::ALL))
         }
         Phase::Obligations => {
             let session = Session::<Shapes>::new(project, settings.shape_options());

@@ -23,6 +23,7 @@ use super::formula::StatedNames;
 use super::infer::{CommentStyle, Coverage, CoveredArrays, InferredComputation};
 use super::spec::{Region, SpecificationText};
 use super::{AnalysisDepth, StencilOptions, Stencils, attach};
+use crate::builds::summarise_for_any_build;
 
 /// The results for one file that an editor shows.
 #[derive(Clone, Debug, Default)]
@@ -170,7 +171,7 @@ impl Analysis for Assist {
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
-        self.stencils.summarise(view, summaries)
+        summarise_for_any_build(view, summaries)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> AssistOutcome {

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use camfort_diagnostics::{Levels, Registry};
+use camfort_math::region::RegionLanguage;
 use camfort_project::analysis::Context;
 use camfort_project::program::definitions::{Definitions, ExpressionClass};
 use camfort_project::workspace::{FileView, PerFile, Project, SummaryLookup};
@@ -28,8 +29,8 @@ use super::spec::CommentLayout;
 /// The options that all stencil analyses share.
 #[derive(Clone, Hash, Debug)]
 pub struct StencilOptions {
-    /// Whether to reproduce the behaviour of the paper and of CamFort, without the extensions in section 6 of
-    /// docs/reference/semantics.md.
+    /// Whether the computations and the specifications are restricted to the model and the language of the paper
+    /// (docs/reference/semantics.md, section 6).
     pub paper: bool,
     /// Whether `infer` also annotates the statements that show no neighbour. This is the default, but not that of the
     /// command.
@@ -69,6 +70,11 @@ impl Default for StencilOptions {
 }
 
 impl StencilOptions {
+    /// Returns the language in which regions are written and understood.
+    fn region_language(&self) -> RegionLanguage {
+        if self.paper { RegionLanguage::Paper } else { RegionLanguage::Extended }
+    }
+
     /// Returns the way in which specifications are arranged in the comment lines of a file.
     pub fn layout(&self, text: &SourceText) -> CommentLayout {
         if self.paper { CommentLayout::SEPARATE_LINES } else { CommentLayout::new(text) }
@@ -127,15 +133,6 @@ impl Stencils {
         Stencils { options, solver_cache, drafts, regions, definitions, foreign_values, compiled_comments }
     }
 
-    /// Returns the read summaries of a file's procedures that a specification in another file can rely on.
-    pub(crate) fn summarise(
-        &self,
-        view: &FileView<'_>,
-        summaries: &SummaryLookup<'_, FileReadSummaries>,
-    ) -> FileReadSummaries {
-        if self.options.paper { summarise(view, summaries) } else { builds::summarise_for_any_build(view, summaries) }
-    }
-
     /// Returns a solver that uses the run's cache.
     pub fn solver(&self) -> impl Solver + '_ {
         self.solver_cache.wrap(self.options.solver.solver())
@@ -159,10 +156,9 @@ impl Stencils {
         depth: AnalysisDepth,
         is_wanted: &dyn Fn(StatementId) -> bool,
     ) -> StencilFile<'v> {
-        let paper_mode = self.options.paper;
         let needs_all_units = !matches!(depth, AnalysisDepth::Lines | AnalysisDepth::Specified);
         let is_analysed = needs_all_units || !attach::specified_spans(view.tree()).is_empty();
-        let analysed_view = if is_analysed && !paper_mode { view.in_any_build() } else { view.clone() };
+        let analysed_view = if is_analysed { view.in_any_build() } else { view.clone() };
         let modules = self.module_regions(context.project);
         let mut file = StencilFile {
             configured_view: view,
@@ -172,7 +168,7 @@ impl Stencils {
             computations: Vec::new(),
             detail: DetailedClaims::default(),
             inference: Inference::default(),
-            paper: paper_mode,
+            language: self.options.region_language(),
             depth,
         };
         if is_analysed {
@@ -189,7 +185,6 @@ impl Stencils {
         is_wanted: &dyn Fn(StatementId) -> bool,
     ) {
         let view = file.view.clone();
-        let paper_mode = self.options.paper;
         let comments = file.specifications.attached.iter();
         let specified_statements = BTreeSet::from_iter(comments.clone().map(|comment| comment.statement));
         let operators = comments.filter(|comment| comment.specification.operator().is_some());
@@ -197,26 +192,39 @@ impl Stencils {
         let has_element_factor = sums.flat_map(|sum| sum.names()).any(is_element_factor);
         let operator_statements = BTreeSet::from_iter(operators.map(|comment| comment.statement));
         let has_operator = &|statement| operator_statements.contains(&statement);
-        let any_build = context.summaries.in_any_build();
         let library = &ProgramLibrary {
-            summaries: if paper_mode { &context.summaries } else { &any_build },
+            summaries: &context.summaries.in_any_build(),
             project: context.project,
             file: view.path(),
             definitions: &self.definitions,
             values: &self.foreign_values,
             obstacles: RefCell::default(),
         };
-        let request =
-            Request { paper_mode, selection: file.selection(), is_wanted, has_operator, has_element_factor, library };
+        let keeps_details = self.options.paper;
+        let request = Request {
+            selection: file.selection(),
+            keeps_details,
+            is_wanted,
+            has_operator,
+            has_element_factor,
+            library,
+        };
         file.computations = computations::computations(view.tree(), view.names(), &specified_statements, request);
 
         // A comment must hold in every build, so it cannot describe `a(i+HALO)` if the build chooses the macro.
-        let builds = (!paper_mode && !file.computations.is_empty()).then(|| Builds {
+        let builds = (!file.computations.is_empty()).then(|| Builds {
             variations: Variations::new(&view),
             openmp: OpenMpBuild::new(file.configured_view, &file.computations, &specified_statements, request),
         });
         let withdraw = |computation: &mut Computation| builds.iter().for_each(|builds| builds.withdraw(computation));
         file.computations.iter_mut().for_each(withdraw);
+        if self.options.paper {
+            // The paper describes each array in one way and has no operators, so the later steps do not apply.
+            computations::restrict_to_paper(view.tree(), view.names(), &mut file.computations);
+            file.inference = file.demand().map(|demand| self.checked_inference(file, &demand)).unwrap_or_default();
+            return;
+        }
+
         for index in specified_totals(file.check_input(&file.scopes()), &mut self.solver()) {
             if let Some(total) = file.computations[index].total.take() {
                 file.computations[index] = *total;
@@ -380,7 +388,7 @@ pub struct StencilFile<'v> {
     detail: DetailedClaims,
     /// The inferred specifications, if they were requested.
     pub inference: Inference,
-    paper: bool,
+    language: RegionLanguage,
     depth: AnalysisDepth,
 }
 
@@ -439,7 +447,7 @@ impl StencilFile<'_> {
     }
 
     pub fn check_input<'s>(&'s self, scopes: &'s RegionScopes<'s>) -> CheckInput<'s> {
-        let StencilFile { specifications, computations, detail, inference, paper, .. } = self;
-        CheckInput { scopes, specifications, computations, detail, inference, paper: *paper }
+        let StencilFile { specifications, computations, detail, inference, language, .. } = self;
+        CheckInput { scopes, specifications, computations, detail, inference, language: *language }
     }
 }

@@ -3,6 +3,7 @@
 use camfort_diagnostics::Rule;
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, SummaryLookup};
+use camfort_stencil::infer::Language;
 use rustc_hash::FxHashSet;
 
 use super::{Assignment, FileSurvey, survey};
@@ -12,7 +13,7 @@ use camfort_stencil::summarise;
 /// The options of `survey`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SurveyOptions {
-    /// Whether to find computations as the paper and CamFort do.
+    /// Whether to restrict the computations to the paper's model.
     pub paper: bool,
 }
 
@@ -39,8 +40,11 @@ impl Analysis for Survey {
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> FileSurvey {
         let (tree, names) = (view.tree(), view.names());
-        let computations = computations::survey_computations(tree, names, self.options.paper, &context.summaries);
-        survey(tree, view.bytes(), &computations, self.options.paper)
+        let mut computations = computations::survey_computations(tree, names, &context.summaries);
+        if self.options.paper {
+            computations::restrict_survey_to_paper(tree, &mut computations);
+        }
+        survey(tree, view.bytes(), &computations, Language { paper: self.options.paper, ..Language::default() })
     }
 
     /// Merges the results of all preprocessor configurations. Each assignment is counted once, in the first

@@ -108,7 +108,7 @@ impl PresentForms {
                 IndexForm::Neighbour(..) => forms.neighbour = true,
                 IndexForm::Affine(..) => forms.affine = true,
                 IndexForm::Absolute(_) => forms.absolute = true,
-                IndexForm::Other(_) => forms.other = true,
+                IndexForm::Other(..) => forms.other = true,
             }
         }
         forms
@@ -121,7 +121,7 @@ fn split_index(index: &IndexForm) -> Option<(ScaledAxis, i64)> {
     match index {
         IndexForm::Neighbour(axis, offset) => Some(((*axis, 1), *offset)),
         IndexForm::Affine(axis, factor, offset) => Some(((*axis, *factor), *offset)),
-        IndexForm::Absolute(_) | IndexForm::Other(_) => None,
+        IndexForm::Absolute(_) | IndexForm::Other(..) => None,
     }
 }
 

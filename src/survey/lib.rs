@@ -89,19 +89,14 @@ pub struct ArrayRow {
     pub specifications: Vec<SpecificationClass>,
 }
 
-/// Classifies the computations of one file. `paper_mode` is whether the computations were found as in the paper and
-/// CamFort.
-pub fn survey(tree: &Tree, bytes: &[u8], computations: &[SurveyComputation], paper_mode: bool) -> FileSurvey {
-    let insertion_points = if paper_mode {
-        InsertionPoints::as_in_paper(tree, computations.iter().map(|surveyed| &surveyed.computation))
-    } else {
-        InsertionPoints::new(tree)
-    };
+/// Classifies the computations of one file, with the specifications that they have in a language.
+pub fn survey(tree: &Tree, bytes: &[u8], computations: &[SurveyComputation], language: Language) -> FileSurvey {
+    let insertion_points = InsertionPoints::new(tree);
     FileSurvey {
         sizes: Sizes::from_file(bytes, tree),
         assignments: computations
             .iter()
-            .map(|surveyed| assignment(tree, surveyed, &insertion_points, paper_mode))
+            .map(|surveyed| assignment(tree, surveyed, &insertion_points, language))
             .collect(),
     }
 }
@@ -110,7 +105,7 @@ fn assignment(
     tree: &Tree,
     surveyed: &SurveyComputation,
     insertion_points: &InsertionPoints<'_>,
-    paper_mode: bool,
+    language: Language,
 ) -> Assignment {
     let computation = &surveyed.computation;
     let (_, start, _) = tree.source.texts.locate(tree.statements[computation.statement].span);
@@ -119,9 +114,7 @@ fn assignment(
         let other_length = array.as_ref().ok().and_then(|access| access.other_length).map(|_| Reason::SectionLength);
         let obstacle = insertion_points.obstacle(computation, spelling).or(other_length);
         let specifications = match (array, obstacle) {
-            (Ok(access), None) => {
-                outcome::specifications(access, Language { paper: paper_mode, ..Language::default() })
-            }
+            (Ok(access), None) => outcome::specifications(access, language),
             _ => Vec::new(),
         };
         let outcome = match (array, obstacle) {
@@ -131,18 +124,14 @@ fn assignment(
         };
         let is_array = !matches!(array, Err(undescribed) if undescribed.reason == Reason::UndeclaredArray);
         let classes = classify::classify(surveyed.left.as_deref(), reads, is_array);
+        let operator = array.as_ref().ok().and_then(|access| operator_of(computation, index, access));
         ArrayRow {
             array: spelling.to_string(),
             category: classes.category,
             dimensionality: reads.iter().map(|read| read.indices.len()).max().unwrap_or(0) as u32,
             reference_count: classify::reference_count(reads) as u32,
             shape: classes.shape,
-            operator: match array.as_ref() {
-                Ok(access) if !paper_mode => {
-                    operator_of(computation, index, access).and_then(|operator| operator_class(&operator.sum))
-                }
-                _ => None,
-            },
+            operator: operator.and_then(|operator| operator_class(&operator.sum)),
             outcome,
             specifications,
         }

@@ -14,6 +14,7 @@ use super::input::{CheckInput, CheckedFile, ClaimFilter};
 use super::missing::MissingSpecifications;
 use super::verdict::{SpecificationVerdicts, StaleClaim, Verdict};
 use crate::attach::specified_spans;
+use crate::builds::summarise_for_any_build;
 use crate::builds::{Combinations, has_conditional_code, is_auxiliary};
 use crate::computations::FileReadSummaries;
 use crate::infer::without_covered;
@@ -118,7 +119,7 @@ impl Analysis for Check {
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
-        self.stencils.summarise(view, summaries)
+        summarise_for_any_build(view, summaries)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> CheckOutcome {
@@ -129,8 +130,7 @@ impl Analysis for Check {
         // `infer` writes no comment on which the builds, or the users of an included file, disagree.
         let writable = LazyCell::new(|| self.statements_to_comment(view, context));
         let has_builds = LazyCell::new(|| has_conditional_code(view));
-        let StencilOptions { paper, annotates_all, .. } = self.stencils.options;
-        if self.require && !(paper || annotates_all) {
+        if self.require && !self.stencils.options.annotates_all {
             // Most files lack nothing, and a quick search shows that. The others are analysed again for the findings.
             let missing = RefCell::default();
             let outcome = self.merge_branches(view, &|view| {
@@ -167,9 +167,7 @@ impl Check {
     fn merge_branches(&self, view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) -> CheckOutcome {
         let (mut merged, others) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
         others.into_iter().for_each(|outcome| merged.verdicts.add_configuration(view, outcome.verdicts));
-        if !self.stencils.options.paper {
-            merged.add_combinations(view, analyse);
-        }
+        merged.add_combinations(view, analyse);
         // A comment that one configuration skips is stale only if all do, which the merged findings show.
         for finding in merged.findings.iter().filter(|finding| finding.rule == &rules::INACTIVE_SPECIFICATION) {
             let comment = StaleClaim { line: finding.location.start.line, array: None };

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::{Finding, Note};
 use camfort_math::Budget;
+use camfort_math::region::RegionLanguage;
 use camfort_math::region::{Component, Interval, UnionNormalForm};
 use camfort_solve::{Answer, Solver};
 
@@ -374,7 +375,10 @@ impl<'s, 'c> Checker<'s, 'c> {
         };
         // An inconsistent group already has an error, which must be corrected first. With `#if` branches, a bound may
         // be tight in another build.
-        if !group.is_consistent || self.input.paper || !self.input.scopes.tree.source.conditionals.is_empty() {
+        if !group.is_consistent
+            || self.input.language == RegionLanguage::Paper
+            || !self.input.scopes.tree.source.conditionals.is_empty()
+        {
             return;
         }
         let Some(first) = group.consistent.iter().find(is_bound) else { return };

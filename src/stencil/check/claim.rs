@@ -3,6 +3,7 @@
 use camfort_diagnostics::Finding;
 use camfort_math::Budget;
 use camfort_semantics::expression::NamePath;
+use camfort_math::region::RegionLanguage;
 use camfort_semantics::values::ArrayKey;
 
 use super::input::CheckInput;
@@ -114,7 +115,7 @@ pub(super) fn evaluate_region(
 ) -> Result<Denotation, DenoteError> {
     let AttachedSpecification { specification, unit, order, .. } = attachment;
     let mut denotation = input.scopes.denote(&specification.region, rank, access, *unit, *order, budget)?;
-    if input.paper {
+    if input.language == RegionLanguage::Paper {
         denotation.union = to_paper_model(&denotation.union);
     }
     Ok(denotation)

@@ -1,6 +1,7 @@
 //! Finds duplicate and contradictory claims on one array among the specifications above one statement.
 
 use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_math::region::RegionLanguage;
 use camfort_solve::{Answer, Comparison, Solver, compare};
 use camfort_source::limits;
 
@@ -59,7 +60,7 @@ fn clash_between(
     if earlier.operator().or(later.operator()).is_some() {
         return (earlier.operator() == later.operator()).then_some(repetition);
     }
-    if input.paper && earlier.read_once != later.read_once {
+    if input.language == RegionLanguage::Paper && earlier.read_once != later.read_once {
         return Some(contradiction("is specified with and without 'readOnce'"));
     }
     let (left, right) = (first.denotation.union.to_index(), second.denotation.union.to_index());

@@ -2,6 +2,7 @@
 
 use camfort_math::Budget;
 use camfort_math::operator::OperatorSum;
+use camfort_math::region::RegionLanguage;
 use camfort_math::region::{Interval, UnionNormalForm};
 use camfort_solve::{Answer, Solver};
 use camfort_source::Span;
@@ -111,8 +112,10 @@ pub(super) fn region_violation(
     let open = access.open_subscripts.iter().find(|open| is_affected && is_constrained(open.dimension));
     let other_length = access.other_length.map(|span| Violation::Undescribed(Reason::SectionLength, span));
     // In the paper, a region without `readOnce` claims that some element is read twice.
-    let lacks_read_once =
-        input.paper && access.read_once && !specification.read_once && specification.operator().is_none();
+    let lacks_read_once = input.language == RegionLanguage::Paper
+        && access.read_once
+        && !specification.read_once
+        && specification.operator().is_none();
     let missing_read_once = lacks_read_once.then_some(Violation::MissingReadOnce);
     open.map(|open| Violation::Undescribed(open.reason, open.span)).or(violation).or(missing_read_once).or(other_length)
 }

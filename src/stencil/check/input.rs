@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_math::region::RegionLanguage;
 use camfort_project::workspace::FileView;
 use camfort_semantics::expression::NamePath;
 use camfort_source::Span;
@@ -70,9 +71,8 @@ pub struct CheckInput<'s> {
     /// The computations that replace these for the operators that do not hold without unrolling or stored values.
     pub detail: &'s DetailedClaims,
     pub inference: &'s Inference,
-    /// Whether to reproduce the behaviour of the paper and of CamFort, without the extensions in section 6 of
-    /// docs/reference/semantics.md.
-    pub paper: bool,
+    /// The language of the specifications. That of the paper has no directions, and an absent `readOnce` is a claim.
+    pub language: RegionLanguage,
 }
 
 impl CheckInput<'_> {

@@ -27,10 +27,6 @@ pub(crate) type Descriptions = BTreeMap<(ComputationId, usize), Description>;
 /// Describes each specified array that has several interpretations by the one that its specifications use.
 /// `is_detailed` selects the kind of computations.
 pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) -> Descriptions {
-    if input.paper {
-        return Descriptions::new();
-    }
-
     let mut groups: BTreeMap<(ComputationId, usize), Vec<Claim<'_>>> = BTreeMap::new();
     for claim @ Claim { computation, array, .. } in located_claims(input) {
         if computation.is_detailed == is_detailed && computation.has_interpretations(array.index) {

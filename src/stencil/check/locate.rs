@@ -36,7 +36,7 @@ pub(super) fn locate_claim<'s>(
         (None, Some(last)) => locate_in_construct(input, attachment, last, variable)?,
         (None, None) => {
             let Some(computation) = described_computation(input, attachment) else {
-                let has_operands = !input.paper && !computations_on_line(input, attachment.statement).is_empty();
+                let has_operands = !computations_on_line(input, attachment.statement).is_empty();
                 let message =
                     if has_operands { "A condition or a CALL is specified as an 'access'" } else { NO_COMPUTATION };
                 return Err(unattached_finding(input, attachment, variable, message.to_owned()));
@@ -73,7 +73,7 @@ pub(super) fn located_claims(input: CheckInput<'_>) -> impl Iterator<Item = Clai
 
 /// Returns the computations that a comment directly above a statement covers.
 fn computations_on_line(input: CheckInput<'_>, statement: StatementId) -> &[Computation] {
-    let end = if input.paper { statement + 1 } else { statements_on_line(input.scopes.tree, statement).end };
+    let end = statements_on_line(input.scopes.tree, statement).end;
     let index_of = |statement| input.computations.partition_point(|computation| computation.statement < statement);
     &input.computations[index_of(statement)..index_of(end)]
 }
@@ -191,7 +191,7 @@ fn matching_arrays<'s>(
     match exact_matches.as_slice() {
         [] => {
             // The reads may use an associate name where the specification does not, or the reverse.
-            let key = if input.paper { None } else { array_key(input, statement, &name) };
+            let key = array_key(input, statement, &name);
             if let Some(array) = arrays(computation).find(|array| Some(array.key()) == key.as_ref()) {
                 return vec![array];
             }

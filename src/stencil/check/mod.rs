@@ -125,7 +125,7 @@ pub fn check(
 fn explain_stranded(input: CheckInput<'_>, entry: &mut AttributedFinding) {
     let rules = [&rules::UNATTACHED_SPECIFICATION, &rules::KIND_DIFFERS, &rules::ARRAY_NOT_READ];
     // If a change of the statement would satisfy the specification, that is the likelier explanation.
-    if input.paper || !rules.contains(&entry.finding.rule) || entry.has_hint() {
+    if !rules.contains(&entry.finding.rule) || entry.has_hint() {
         return;
     }
     let Some(&number) = entry.edits.keys().next() else { return };

@@ -164,7 +164,7 @@ pub(super) fn reference_text_at(
     let has_section = |read: &ClassifiedRead| {
         read.coordinates.iter().any(|coordinate| matches!(coordinate, Coordinate::Relative(Axis::Section(_), _)))
     };
-    let is_pattern = |read: &&ClassifiedRead| read.ordinal == 0 && (input.paper || !has_section(read));
+    let is_pattern = |read: &&ClassifiedRead| read.ordinal == 0 && !has_section(read);
     let pattern = reads.iter().find(|read| read.is_direct).or_else(|| reads.iter().find(is_pattern))?;
     let axes_in = |dimension: usize| {
         reads.iter().filter_map(move |read| match read.coordinates.get(dimension)? {

@@ -1,6 +1,7 @@
 //! Checks specifications that are not in the file yet. Comments do not change the code, so its analysis is reused.
 
 use camfort_math::Budget;
+use camfort_math::region::RegionLanguage;
 use camfort_solve::Native;
 use camfort_syntax::StatementId;
 
@@ -43,7 +44,7 @@ fn hold_together(input: CheckInput<'_>, claims: &[Claim<'_>]) -> bool {
     let Claim { computation, array: ComputationArray { index, .. }, .. } = claims[0];
     let budget = &mut Budget::new(MAX_EXPANSION_STEPS);
     let solver = &mut Native::default();
-    let is_ambiguous = !input.paper && computation.has_interpretations(index);
+    let is_ambiguous = input.language == RegionLanguage::Extended && computation.has_interpretations(index);
     let as_specified = is_ambiguous.then(|| fitting_description(input, claims, budget));
     let Ok(access) = as_specified.as_ref().unwrap_or(&computation.arrays[index]) else { return false };
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use camfort_math::region::RegionLanguage;
 use camfort_math::region::{IntegerSet, UnionNormalForm};
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_solve::Answer;
@@ -48,7 +49,7 @@ fn with_loop<R>(comments: &str, action: impl FnOnce(CheckInput<'_>, CheckRequest
         specifications: &specifications,
         computations: &computations,
         inference: &inference,
-        paper: false,
+        language: RegionLanguage::Extended,
     };
     let request = CheckRequest {
         view: &view,

@@ -320,19 +320,8 @@ impl Classifier<'_, '_> {
     /// Returns the reason why an index without an induction variable is not absolute, as `k` is not if the loop has
     /// `k = 2*k`.
     fn variation(&self, index: &Index) -> Option<Reason> {
-        let values = &self.unit.values;
-        let changes = |version| self.outermost_loop().is_some_and(|id| values.begins_in(id, version));
-        let mut varies = changes(index.inside.version);
-        if index.inside.calls && (values.paper_mode || varies) {
-            return Some(Reason::IndirectIndex);
-        }
-
-        // In the paper's model, scalars are not replaced, and only those of an indirect index may not change.
-        if values.paper_mode {
-            let is_changing = |symbol| changes(values.version(self.position, symbol, None));
-            varies = index.inside.indirect && (varies || index.variables().any(is_changing));
-        }
-        varies.then_some(Reason::LoopVaryingIndex)
+        let varies = self.outermost_loop().is_some_and(|id| self.unit.values.begins_in(id, index.inside.version));
+        varies.then_some(if index.inside.calls { Reason::IndirectIndex } else { Reason::LoopVaryingIndex })
     }
 
     /// Returns the induction variables that occur in an index, innermost first.
@@ -392,11 +381,12 @@ fn combine(
 
 /// Classifies the subscripts on the left side of a root assignment.
 pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
-    let (position, references) = (root.position, &root.statement.written);
+    let (position, reference) = (root.position, root.statement.written.as_deref());
     let mut left = LeftSide {
         kind: ComputationKind::Access,
         axes: BTreeMap::new(),
         subscripts: Vec::new(),
+        other_subscripts: Vec::new(),
         array: None,
         written: None,
         may_be_array: false,
@@ -415,25 +405,23 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
     let classifier = Classifier { unit, root: position, left: None, position, distance: &[] };
     // An implicitly typed name is assumed to be a scalar, which it nearly always is.
     let is_implicit = || target.parts.len() == 1 && resolved.type_of(tree, statement, target).is_some();
-    left.may_be_array = !unit.values.paper_mode
-        && references.is_empty()
-        && resolved.unknown_reason(tree, statement, target).is_some()
-        && !is_implicit();
+    left.may_be_array =
+        reference.is_none() && resolved.unknown_reason(tree, statement, target).is_some() && !is_implicit();
 
-    if let [reference] = references.as_slice() {
-        let written = |subscript: &Subscript| {
-            let exact = subscript.exact.as_deref().or(subscript.values().first());
-            let based = exact.and_then(|index| classifier.value(index, subscript, reference.ordinal == 0).1);
-            WrittenSubscript { based: based.map(Box::new), ..WrittenSubscript::new(subscript) }
-        };
-        let span = written_span(tree, tree.statements[statement].span, reference, target);
-        left.array = Some(reference.array.clone());
-        left.written = Some(WrittenReference { span, subscripts: reference.subscripts.iter().map(written).collect() });
-    }
+    let Some(reference) = reference else { return left };
+    let written = |subscript: &Subscript| {
+        let exact = subscript.exact.as_deref().or(subscript.values().first());
+        let based = exact.and_then(|index| classifier.value(index, subscript, reference.ordinal == 0).1);
+        WrittenSubscript { based: based.map(Box::new), ..WrittenSubscript::new(subscript) }
+    };
+    let span = written_span(tree, tree.statements[statement].span, reference, target);
+    left.array = Some(reference.array.clone());
+    left.written = Some(WrittenReference { span, subscripts: reference.subscripts.iter().map(written).collect() });
 
-    for subscript in references.iter().flat_map(|reference| &reference.subscripts) {
+    for subscript in &reference.subscripts {
         let mut coordinates = classifier.left_coordinates(subscript);
-        if coordinates.iter().any(|coordinate| coordinate.reason().is_some()) {
+        if let Some(reason) = coordinates.iter().find_map(Coordinate::reason) {
+            left.other_subscripts.push((reason, subscript.span));
             coordinates.clear();
         }
         left.subscripts.push(coordinates.first().and_then(Coordinate::axis));
@@ -445,13 +433,6 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
             if first_offset != offset && left.problem.is_none() {
                 left.problem = Some((Reason::SeveralOffsetsOnLeft, subscript.span));
             }
-        }
-        // The paper describes nothing under `b(2*i)`. With the extensions, such a subscript can be an origin.
-        if coordinates.is_empty() && unit.values.paper_mode {
-            if subscript.values().iter().any(|index| classifier.used_counters(index).next().is_some()) {
-                left.kind = ComputationKind::Stencil;
-            }
-            left.problem = Some((Reason::LeftSideNotNeighbour, subscript.span));
         }
     }
     left

@@ -12,7 +12,8 @@ use camfort_syntax::{StatementId, UnitId};
 use serde::{Deserialize, Serialize};
 
 use super::coordinate::{ClassifiedRead, Coordinate, LeftSide};
-use super::relative::{StatementReads, relate, to_paper_model};
+use super::paper::to_paper_model;
+use super::relative::{StatementReads, relate};
 use super::{GridFormula, Interpretation, Reason};
 use crate::formula::{ElementId, Obstacle};
 use crate::spec::ComputationKind;
@@ -178,10 +179,10 @@ pub fn parts_of(description: &Description) -> (&ArrayKey, &NamePath, &[Classifie
     (array, spelling, classified)
 }
 
-/// Replaces the classified reads of an array, whether or not it can be described.
-pub(super) fn set_classified(description: &mut Description, reads: Vec<ClassifiedRead>) {
+/// Returns the classified reads of an array for a change, whether or not it can be described.
+pub(super) fn classified_mut(description: &mut Description) -> &mut Vec<ClassifiedRead> {
     let (Ok(ArrayAccess { classified, .. }) | Err(UndescribedArray { classified, .. })) = description;
-    *classified = reads;
+    classified
 }
 
 /// The identity of a computation in its file. A one-line IF may have two computations.
@@ -243,8 +244,8 @@ pub struct Computation {
     /// The positions in `arrays` of the arrays that another assignment on the line reads with the other
     /// [kind](Self::kind_of).
     pub contested_arrays: Vec<usize>,
-    /// The description with the earlier terms of a sum, if this one has only the increment and the file has
-    /// specifications.
+    /// The description with the earlier terms of a sum, if this one has only the increment. It is present only if the
+    /// file has specifications, or the request [keeps it](super::Request::keeps_details).
     pub total: Option<Box<Computation>>,
 }
 
@@ -288,7 +289,7 @@ impl Computation {
     pub(super) fn forget_unneeded_reads(&mut self) {
         for index in 0..self.arrays.len() {
             if self.formula.is_err() && !self.has_interpretations(index) {
-                set_classified(&mut self.arrays[index], Vec::new());
+                *classified_mut(&mut self.arrays[index]) = Vec::new();
             }
         }
     }
@@ -333,7 +334,7 @@ impl Computation {
             parts.drain(..parts.iter().position(|part| !is_in_place(part)).unwrap_or(0));
         }
         let mut description = relate(array, spelling, &parts, interpretation);
-        set_classified(&mut description, classified.to_vec());
+        *classified_mut(&mut description) = classified.to_vec();
         description
     }
 }

@@ -23,8 +23,7 @@ use crate::spec::ComputationKind;
 pub enum Axis {
     /// An induction variable.
     Variable(SymbolId),
-    /// A section of an array assignment, identified by its position among the sections of the left side. In paper mode,
-    /// every `:` counts as offset 0 along a single shared axis.
+    /// A section of an array assignment, identified by its position among the sections of the left side.
     Section(u32),
 }
 
@@ -96,6 +95,8 @@ pub struct LeftSide {
     /// The loop variable or section of each subscript, or `None` for a subscript that is not of a form such as `i+1` or
     /// `:`.
     pub subscripts: Vec<Option<Axis>>,
+    /// The subscripts that are neither neighbourhood indices nor absolute, as in `b(2*i)`, each with the reason.
+    pub other_subscripts: Vec<(Reason, Span)>,
     /// The array that is assigned, or `None` if the left side is a scalar.
     pub array: Option<ArrayKey>,
     /// The reference as written, or `None` if the left side is a scalar.

@@ -9,11 +9,11 @@ use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
 use super::classify::{classify, left_side};
-use super::computation::set_classified;
+use super::computation::classified_mut;
 use super::contribution::{Contribution, Root};
 use super::frames::frame_of;
 use super::origins::{GridDimensions, common_parts, numbered_rows};
-use super::relative::{relate, relate_as_in_paper};
+use super::relative::relate;
 use super::roots::{has_two_elements, may_be_neighbour};
 use super::search::belongs_to_root;
 use super::splice::{SplicedFormula, splice, splice_in_detail};
@@ -133,7 +133,7 @@ pub(super) fn may_hide_neighbour(
     reads: &[&Contribution],
     is_described: bool,
 ) -> bool {
-    let target = root.statement.written.first();
+    let target = root.statement.written.as_deref();
     let is_counter = |position, symbol| unit.values.is_loop_counter(position, symbol);
     let moves = |position, index: &Index| index.variables().any(|symbol| is_counter(position, symbol));
     // `opposite` is the reference on the other side of the assignment.
@@ -155,7 +155,6 @@ pub(super) fn may_hide_neighbour(
     let has_two = has_two_elements(reads.iter().map(|contribution| &*contribution.read));
     // One element of an array of another rank is an entry of a table, as `drag(soil(i,j))` is.
     let is_field = has_two || target.is_some_and(|target| target.subscripts.len() == reads[0].read.subscripts.len());
-    let target = target.map(|target| &**target);
     reads.iter().any(|Contribution { read, position, .. }| {
         let is_moving = values_of(read).any(|index| moves(*position, index));
         let is_unknown = has_unknown_offset(*position, read, target)
@@ -320,7 +319,7 @@ fn describe_arrays(
             let interpretation = Interpretation::pointwise(left, classified);
             *description = describe_array(unit, left, &contributions[0].read, &reads, &interpretation);
         }
-        set_classified(description, reads.unwrap_or_default());
+        *classified_mut(description) = reads.unwrap_or_default();
     }
     ArrayDescriptions { arrays, boundary_arrays, reads_neighbour }
 }
@@ -417,9 +416,6 @@ fn describe_array(
     let ArrayReference { array, spelling, .. } = first;
     let undescribed = |problem| UndescribedArray::new(array, spelling, problem);
     let reads = reads.as_deref().map_err(|problem| undescribed(*problem))?;
-    if unit.values.paper_mode {
-        return relate_as_in_paper(array, spelling, left, reads);
-    }
     let access = relate(array, spelling, &[(left, reads)], interpretation)?;
     match access.open_subscripts.first() {
         Some(open) if !unit.uses_origins => Err(undescribed((open.reason, open.span))),

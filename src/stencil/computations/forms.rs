@@ -23,8 +23,8 @@ pub enum IndexForm {
     Affine(Axis, i64, i64),
     /// An index that is invariant in the loops, such as `n`. The field is the index expression in normal form.
     Absolute(IndexSum),
-    /// Any other index, with the reason why it cannot be described.
-    Other(Reason),
+    /// Any other index in normal form, with the reason why it cannot be described.
+    Other(IndexSum, Reason),
 }
 
 /// An array read, with the form (such as `i + c`) of each subscript.
@@ -90,22 +90,21 @@ fn survey_reads(
 
 /// Returns the form of each subscript on the left side of a root assignment, or `None` if the left side is a scalar.
 fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
-    let (position, references) = (root.position, &root.statement.written);
+    let position = root.position;
     let classifier = Classifier { unit, root: position, left: None, position, distance: &[] };
     let form = |subscript: &Subscript| {
         let mut coordinates = classifier.left_coordinates(subscript);
         let index = coordinates.iter().position(|coordinate| coordinate.reason().is_some()).unwrap_or(0);
         form_of(&classifier, coordinates.swap_remove(index), subscript)
     };
-    let forms = references.iter().flat_map(|reference| &reference.subscripts).map(form);
-    (!references.is_empty()).then(|| forms.collect())
+    Some(root.statement.written.as_ref()?.subscripts.iter().map(form).collect())
 }
 
 fn form_of(classifier: &Classifier<'_, '_>, coordinate: Coordinate, subscript: &Subscript) -> IndexForm {
     match coordinate {
         Coordinate::Relative(axis, offset) => IndexForm::Neighbour(axis, offset),
         Coordinate::Absolute(index) => IndexForm::Absolute(index.form),
-        Coordinate::Other(_, reason) => affine_form(classifier, subscript).unwrap_or(IndexForm::Other(reason)),
+        Coordinate::Other(sum, reason) => affine_form(classifier, subscript).unwrap_or(IndexForm::Other(sum, reason)),
     }
 }
 

@@ -15,7 +15,7 @@
 //!
 //! `lower` turns each statement into reads and operations. `search` follows the scalars of a root to all its reads, and
 //! `splice` to its formula. `describe` then classifies the reads, and relates them to the left side. `compared`
-//! gives the same reads and formulas to `guard`.
+//! gives the same reads and formulas to `guard`. `paper` is a filter that restricts the result to the paper's model.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -35,6 +35,7 @@ mod increments;
 mod lines;
 mod lower;
 mod origins;
+mod paper;
 mod reason;
 mod relative;
 mod roots;
@@ -65,8 +66,10 @@ pub(crate) use lines::first_on_line;
 pub use lines::statements_on_line;
 pub use lower::{LoweredStatement, SectionRange, has_specifiable_operands, may_be_array};
 pub use origins::{BaseKind, BasedIndex, DimensionUse, Interpretation, RelatedConstants};
+pub(crate) use paper::{relate_as_in_paper, restrict_to_paper};
+pub use paper::{restrict_survey_to_paper, to_paper_model};
 pub use reason::Reason;
-pub use relative::{StatementReads, relate, relate_as_in_paper, specifiable_offsets, to_paper_model};
+pub use relative::{StatementReads, relate, specifiable_offsets};
 pub use splice::{SplicedFormula, array_in_file, constant_in_module, value_in_file};
 pub use subscript::{ArrayReference, ReadId, Subscript, SubscriptKind};
 pub use summarise::file_summaries;
@@ -112,8 +115,9 @@ pub enum Selection {
 /// The computations of a file that are wanted, and the way to describe them.
 #[derive(Clone, Copy)]
 pub struct Request<'r> {
-    pub paper_mode: bool,
     pub selection: Selection,
+    /// Whether the classified reads and the totals are kept even in a file without specifications, which costs memory.
+    pub keeps_details: bool,
     /// Returns whether the computations of a statement are needed. Others may be in the result too.
     pub is_wanted: &'r dyn Fn(StatementId) -> bool,
     /// Returns whether the comments above a statement state an operator.
@@ -127,8 +131,8 @@ pub struct Request<'r> {
 impl Request<'_> {
     /// The request for all computations of a file on its own.
     pub const ALL: Self = Request {
-        paper_mode: false,
         selection: Selection::All,
+        keeps_details: false,
         is_wanted: &|_| true,
         has_operator: &|_| false,
         has_element_factor: false,
@@ -143,9 +147,9 @@ pub fn computations(
     specified_statements: &BTreeSet<StatementId>,
     request: Request<'_>,
 ) -> Vec<Computation> {
-    let Request { paper_mode, selection, is_wanted, library, .. } = request;
-    let may_be_root =
-        |id| may_be_in_root(tree, resolved, paper_mode, id) || !paper_mode && may_read_neighbour(tree, id);
+    let request = Request { keeps_details: request.keeps_details || !specified_statements.is_empty(), ..request };
+    let Request { selection, is_wanted, library, .. } = request;
+    let may_be_root = |id| may_be_in_root(tree, resolved, id) || may_read_neighbour(tree, id);
     let has_specification = |statements: &[StatementId]| statements.iter().any(|id| specified_statements.contains(id));
     let is_needed = |_, statements: &[StatementId]| {
         has_specification(statements)
@@ -154,17 +158,15 @@ pub fn computations(
                 && statements.iter().any(|&id| may_be_root(id))
     };
     let mut computations = Vec::new();
-    let grids = (!paper_mode).then(|| GridDimensions::new(tree, resolved));
-    let model = if paper_mode { Model::Paper } else { Model::Origins };
-    for_each_unit(tree, resolved, model, library, is_needed, |unit| {
+    let grids = GridDimensions::new(tree, resolved);
+    for_each_unit(tree, resolved, Origins::All, library, is_needed, |unit| {
         unit.records_subscripts = request.has_element_factor;
         // A specification of a construct, and the explanation of a failure, need all roots of their unit.
         if selection == Selection::Stencils || !has_specification(&unit.values.flow.statements.raw) {
             unit.restrict_to(is_wanted);
         }
-        let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements, request);
-        // Only the check of a specification needs all classified reads, so a file without one saves that memory.
-        if specified_statements.is_empty() {
+        let mut unit_computations = unit_computations(unit, &grids, specified_statements, request);
+        if !request.keeps_details {
             unit_computations.iter_mut().for_each(Computation::forget_unneeded_reads);
         }
         computations.extend(unit_computations);
@@ -188,7 +190,7 @@ pub fn detailed_computations(
     }
     let grids = GridDimensions::new(tree, resolved);
     let is_needed = |_, unit_statements: &[StatementId]| unit_statements.iter().any(|id| statements.contains(id));
-    for_each_unit(tree, resolved, Model::Origins, library, is_needed, |unit| {
+    for_each_unit(tree, resolved, Origins::All, library, is_needed, |unit| {
         let mut search = FlowSearch::new(unit);
         for position in statements.iter().filter_map(|&statement| unit.values.flow.position(statement)) {
             let root = unit.non_root(&mut search, position, true).map(|root| Root { is_root: true, ..root });
@@ -215,11 +217,11 @@ fn enclosing_loops(unit: &UnitContext<'_>, position: FlowPosition) -> Vec<(Symbo
 /// optionally on those of their parts.
 fn unit_computations(
     unit: &UnitContext<'_>,
-    grids: Option<&GridDimensions<'_>>,
+    grids: &GridDimensions<'_>,
     specified_statements: &BTreeSet<StatementId>,
     request: Request<'_>,
 ) -> Vec<Computation> {
-    let ValueContext { tree, paper_mode, .. } = unit.values;
+    let tree = unit.values.tree;
     let Request { selection, is_wanted, .. } = request;
     let describe = |root: &Root| describe_as_requested(unit, grids, specified_statements, request, root);
 
@@ -233,21 +235,18 @@ fn unit_computations(
             computations = unit_roots(unit, &mut search, specified_statements, selection, &describe);
         }
     }
-    if matches!(selection, Selection::Stencils | Selection::All) && !paper_mode {
+    if matches!(selection, Selection::Stencils | Selection::All) {
         let statements = computations.iter().filter(|root| !root.is_pointwise).flat_map(|root| &root.parts);
         parts = statements.map(|&statement| ComputationId { statement, is_assignment: true }).collect();
     }
     add_non_roots(unit, &mut search, specified_statements, &parts, selection, &describe, &mut computations);
     computations.sort_by_key(Computation::id);
-    if paper_mode {
-        return computations;
-    }
 
     // The comment above a line with several assignments covers all their reads, and so describes totals.
     for computation in computations.iter_mut().filter(|computation| is_only_assignment(tree, computation.statement)) {
         if let Some(increment) = increments::increment_of(unit, &mut search, computation, &describe) {
             let total = std::mem::replace(computation, increment);
-            computation.total = (!specified_statements.is_empty()).then(|| Box::new(total));
+            computation.total = request.keeps_details.then(|| Box::new(total));
         }
     }
     lines::join_lines(tree, &mut computations);
@@ -257,19 +256,19 @@ fn unit_computations(
 /// Describes a computation, with its formula only if the request needs that.
 fn describe_as_requested(
     unit: &UnitContext<'_>,
-    grids: Option<&GridDimensions<'_>>,
+    grids: &GridDimensions<'_>,
     specified_statements: &BTreeSet<StatementId>,
     Request { selection, has_operator, .. }: Request<'_>,
     root: &Root,
 ) -> Computation {
-    let ValueContext { tree, flow, paper_mode, .. } = unit.values;
+    let ValueContext { tree, flow, .. } = unit.values;
     let loops = if specified_statements.is_empty() { Vec::new() } else { enclosing_loops(unit, root.position) };
     let by_array = describe::group_by_array(unit, root);
     let statement = flow.statements[root.position];
     let is_specified = specified_statements.contains(&statement);
     let describe_with = |needs_formula| {
         let formula = describe::plain_formula(unit, root, needs_formula);
-        describe::describe(unit, grids, root, &by_array, formula)
+        describe::describe(unit, Some(grids), root, &by_array, formula)
     };
     let with_formula_if = |needs_formula: fn(&Computation) -> bool| {
         let computation = describe_with(false);
@@ -277,7 +276,6 @@ fn describe_as_requested(
     };
 
     let computation = match selection {
-        _ if paper_mode => describe_with(false),
         _ if has_operator(first_on_line(tree, statement)) => describe_with(true),
         Selection::SpecifiedLines => describe_with(false),
         // Only its operator shows whether a far offset needs a comment.
@@ -306,11 +304,10 @@ fn unit_roots(
     selection: Selection,
     describe: &dyn Fn(&Root) -> Computation,
 ) -> Vec<Computation> {
-    let ValueContext { tree, flow, paper_mode, .. } = unit.values;
+    let ValueContext { tree, flow, .. } = unit.values;
     let describe_root = |root: &Root| {
         let statement = flow.statements[root.position];
-        let is_pointwise = !paper_mode
-            && !specified_statements.contains(&statement)
+        let is_pointwise = !specified_statements.contains(&statement)
             && is_alone_on_line(tree, statement)
             && !has_specifiable_operands(&tree.statements[statement].kind)
             && describe::is_pointwise(unit, root)
@@ -326,17 +323,15 @@ fn unit_roots(
     };
 
     let (mut roots, covered_positions) = unit.describe_roots(search, false, describe_root);
-    if !paper_mode {
-        roots.extend(unit.origin_roots(search, covered_positions, describe));
-        roots.extend(unit.operand_roots(search, describe));
-    }
+    roots.extend(unit.origin_roots(search, covered_positions, describe));
+    roots.extend(unit.operand_roots(search, describe));
     roots
 }
 
 /// Returns the computations that [`Selection::ShownNeighbours`] treats as parts. They include conditions and arguments.
 fn shown_neighbours(
     unit: &UnitContext<'_>,
-    grids: Option<&GridDimensions<'_>>,
+    grids: &GridDimensions<'_>,
     specified_statements: &BTreeSet<StatementId>,
     is_wanted: &dyn Fn(StatementId) -> bool,
 ) -> BTreeSet<ComputationId> {
@@ -363,21 +358,18 @@ fn add_non_roots(
     describe: &dyn Fn(&Root) -> Computation,
     computations: &mut Vec<Computation>,
 ) {
-    let ValueContext { tree, flow, paper_mode, .. } = unit.values;
+    let ValueContext { tree, flow, .. } = unit.values;
     let range = flow.statements.first().zip(flow.statements.last());
     let mut statements: BTreeSet<StatementId> =
         range.into_iter().flat_map(|(first, last)| specified_statements.range(first..=last)).copied().collect();
-    if !paper_mode {
-        statements.extend(parts.iter().map(|part| part.statement));
-        // A comment covers a whole line, such as `b(i) = a(i-1); s = a(i)`, so the rest of that line is described too.
-        let sharing_roots =
-            computations.iter().filter(|root| !root.is_assignment || !is_alone_on_line(tree, root.statement));
-        statements.extend(sharing_roots.map(|root| root.statement));
-        statements = whole_lines(tree, statements).collect();
-    }
+    statements.extend(parts.iter().map(|part| part.statement));
+    // A comment covers a whole line, such as `b(i) = a(i-1); s = a(i)`, so the rest of that line is described too.
+    let sharing_roots =
+        computations.iter().filter(|root| !root.is_assignment || !is_alone_on_line(tree, root.statement));
+    statements.extend(sharing_roots.map(|root| root.statement));
 
     let roots: BTreeSet<ComputationId> = computations.iter().map(Computation::id).collect();
-    for statement in statements {
+    for statement in whole_lines(tree, statements) {
         let Some(position) = flow.position(statement) else { continue };
         let is_optional = selection == Selection::Stencils
             && !specified_statements.contains(&statement)
@@ -403,17 +395,10 @@ fn add_non_roots(
 
 /// Returns the computations of a file for the survey, in source order. Besides the roots, these are the assignments in
 /// loops or to whole arrays that read only at absolute indices.
-pub fn survey_computations(
-    tree: &Tree,
-    resolved: &Resolved,
-    paper_mode: bool,
-    library: &dyn SummaryLibrary,
-) -> Vec<SurveyComputation> {
+pub fn survey_computations(tree: &Tree, resolved: &Resolved, library: &dyn SummaryLibrary) -> Vec<SurveyComputation> {
     let mut computations = Vec::new();
-    let is_needed =
-        |_, statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
-    let model = if paper_mode { Model::Paper } else { Model::Loops };
-    for_each_unit(tree, resolved, model, library, is_needed, |unit| {
+    let is_needed = |_, statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, id));
+    for_each_unit(tree, resolved, Origins::Loops, library, is_needed, |unit| {
         let describe = |root: &Root| forms::survey_computation(unit, root);
         computations.extend(unit.describe_roots(&mut FlowSearch::new(unit), true, describe).0);
     });
@@ -421,22 +406,20 @@ pub fn survey_computations(
     computations
 }
 
-/// The rules by which reads are described.
+/// The values from which offsets may count.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Model {
-    /// The rules of the paper and of CamFort.
-    Paper,
-    /// The extensions, but only DO variables and sections are origins.
+enum Origins {
+    /// Only DO variables and sections.
     Loops,
-    /// All extensions.
-    Origins,
+    /// All origins of docs/reference/semantics.md, section 7.
+    All,
 }
 
 /// Analyses each program unit that `is_needed` accepts, given its statements.
 fn for_each_unit(
     tree: &Tree,
     resolved: &Resolved,
-    model: Model,
+    origins: Origins,
     library: &dyn SummaryLibrary,
     is_needed: impl Fn(UnitId, &[StatementId]) -> bool,
     mut visit: impl FnMut(&mut UnitContext<'_>),
@@ -453,19 +436,18 @@ fn for_each_unit(
         let edges = NamedEdges::new(&summaries, &flow);
         let values = ValueContext {
             named_origin: &|statement, symbol| edges.origin(statement, symbol),
-            paper_mode: model == Model::Paper,
             changed_by_internal: &changed_by_internal,
             ..ValueContext::new(tree, resolved, &flow, &summaries.lower_bounds)
         };
-        visit(&mut UnitContext::new(values, &summaries, model == Model::Origins));
+        visit(&mut UnitContext::new(values, &summaries, origins == Origins::All));
     }
 }
 
 /// Returns whether a statement opens a loop, or assigns a whole array or a section. A unit without such a statement has
 /// no roots that vary with a loop or section.
-fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper_mode: bool, id: StatementId) -> bool {
+fn may_be_in_root(tree: &Tree, resolved: &Resolved, id: StatementId) -> bool {
     let kind = &tree.statements[id].kind;
     let context = ExpressionContext { tree, resolved, statement: id };
     matches!(kind, StatementKind::Do { .. } | StatementKind::ForallConstruct(_) | StatementKind::Forall { .. })
-        || !paper_mode && assignment_of(kind).is_some_and(|(target, _, _)| is_array_valued(context, target))
+        || assignment_of(kind).is_some_and(|(target, _, _)| is_array_valued(context, target))
 }

@@ -1,7 +1,7 @@
 //! Makes the reads of one array relative to the left side, and detects repeated reads.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use camfort_math::region::{ANY_FIXED, DecodedIndex, Direction};
 use camfort_semantics::expression::NamePath;
@@ -9,7 +9,7 @@ use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use rustc_hash::FxHashSet;
 
-use super::coordinate::{Axis, ClassifiedRead, Coordinate, LeftSide};
+use super::coordinate::{ClassifiedRead, Coordinate, LeftSide};
 use super::origins::{Measure, has_unrelated_constants, measure};
 use super::{
     ArrayAccess, BaseKind, ConstantNames, Description, Interpretation, Offsets, OpenSubscript, Reason,
@@ -69,70 +69,7 @@ fn needs_redundant_along(access: &ArrayAccess) -> bool {
     with_defaults.any(|(code, default)| DecodedIndex::decode(code).direction() == Some(Direction::Along(default)))
 }
 
-/// Describes the reads of an array as CamFort does. In each dimension all reads must use the same variable, and the
-/// variables must be a subset or superset of those on the left. The result has no classified reads.
-///
-/// # Errors
-///
-/// The reason why the reads cannot be described.
-pub fn relate_as_in_paper(
-    array: &ArrayKey,
-    spelling: &NamePath,
-    left: &LeftSide,
-    reads: &[ClassifiedRead],
-) -> Description {
-    let mut access = new_access(array, spelling, &[(left, reads)], Interpretation::default());
-    let first = &reads[0];
-    let mut axes: Vec<Option<Axis>> = vec![None; first.coordinates.len()];
-    let mut inconsistent_read = None;
-    for read in reads {
-        let is_consistent = record_axes(&mut axes, read);
-        if !is_consistent {
-            inconsistent_read.get_or_insert(read.span);
-        }
-        let offset = |coordinate: &Coordinate| {
-            let Coordinate::Relative(axis, offset) = *coordinate else { return None };
-            Some(offset.saturating_sub(left.origin(axis)))
-        };
-        let offsets: Offsets = read.coordinates.iter().map(offset).collect();
-        access.reads.push(relative_read(read, offsets.iter().flatten().any(|offset| *offset != 0), offsets));
-    }
-
-    let axes = BTreeSet::from_iter(axes.into_iter().flatten());
-    let on_left = BTreeSet::from_iter(left.axes.keys().copied());
-    if !axes.is_subset(&on_left) && !axes.is_superset(&on_left) {
-        inconsistent_read.get_or_insert(first.span);
-    }
-
-    let is_too_far = |offset: &i64| DecodedIndex::Offset(Direction::Usual, *offset).encode().is_none();
-    let far_read = access.reads.iter().find(|read| read.offsets.iter().flatten().any(is_too_far));
-    let is_absolute = access.reads.iter().all(|read| read.offsets.iter().all(Option::is_none));
-    let problems = [
-        reads.iter().find_map(ClassifiedRead::first_obstacle),
-        is_absolute.then_some((Reason::AbsoluteOnly, first.span)),
-        left.problem,
-        inconsistent_read.map(|span| (Reason::InconsistentInductionVariables, span)),
-        far_read.map(|read| (Reason::NonNeighbourIndex, read.span)),
-    ];
-    finish(access, problems.into_iter().flatten().next())
-}
-
-/// Records the axis of each dimension that has none yet. Returns `false` at the first one that a read contradicts.
-fn record_axes(axes: &mut [Option<Axis>], read: &ClassifiedRead) -> bool {
-    if read.coordinates.len() != axes.len() {
-        return false;
-    }
-    for (axis, coordinate) in axes.iter_mut().zip(&read.coordinates) {
-        let Some(read_axis) = coordinate.axis() else { continue };
-        let first_axis = *axis.get_or_insert(read_axis);
-        if first_axis != read_axis {
-            return false;
-        }
-    }
-    true
-}
-
-fn new_access(
+pub(super) fn new_access(
     array: &ArrayKey,
     spelling: &NamePath,
     parts: &[StatementReads<'_>],
@@ -160,13 +97,13 @@ fn new_access(
     }
 }
 
-fn relative_read(read: &ClassifiedRead, is_neighbour: bool, offsets: Offsets) -> RelativeRead {
+pub(super) fn relative_read(read: &ClassifiedRead, is_neighbour: bool, offsets: Offsets) -> RelativeRead {
     let ClassifiedRead { span, statement, is_carried, element, .. } = *read;
     RelativeRead { offsets, span, statement, is_neighbour, is_carried, element }
 }
 
 /// Removes duplicates from the reads of an array, unless a problem prevents its description.
-fn finish(mut access: ArrayAccess, problem: Option<(Reason, Span)>) -> Description {
+pub(super) fn finish(mut access: ArrayAccess, problem: Option<(Reason, Span)>) -> Description {
     if let Some(problem) = problem {
         return Err(UndescribedArray::new(&access.array, &access.spelling, problem));
     }
@@ -334,12 +271,6 @@ pub fn specifiable_offsets(reads: &[RelativeRead], is_retained: impl Fn(usize) -
         offsets
     };
     reads.iter().map(masked_offsets).collect()
-}
-
-/// Converts a read to the paper's model, which ignores which loop variable an offset is relative to, and treats fixed
-/// indices as unconstrained.
-pub fn to_paper_model(offsets: &Offsets) -> Offsets {
-    offsets.iter().map(|&code| DecodedIndex::decode(code?).offset()).collect()
 }
 
 /// Returns whether two separate references read the same element. Each read comes with a key for its element.

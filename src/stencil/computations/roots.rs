@@ -43,8 +43,7 @@ impl UnitContext<'_> {
         let flow = self.values.flow;
         let may_be_root = |&position: &FlowPosition| {
             let Some((target, value)) = self.values.assignment(position) else { return false };
-            let assigns_array =
-                || !self.values.paper_mode && is_array_valued(self.values.expression_context(position), target);
+            let assigns_array = || is_array_valued(self.values.expression_context(position), target);
             !self.is_skipped(position)
                 && (flow.loops.innermost(position).is_some() || assigns_array())
                 && !self.reads_nothing(position, target, value)
@@ -197,14 +196,15 @@ impl UnitContext<'_> {
 
     /// Returns whether the statement at a position may show a neighbour, without following its scalars. `a(k+1)` may
     /// be one, because a scalar may bring `a(k)`.
-    pub(super) fn may_show_neighbour(&self, grids: Option<&GridDimensions<'_>>, position: FlowPosition) -> bool {
+    pub(super) fn may_show_neighbour(&self, grids: &GridDimensions<'_>, position: FlowPosition) -> bool {
         let reads_neighbour = |statement, is_assignment| {
             let root = Root::without_inflow(position, statement, is_assignment);
             if is_pointwise(self, &root) {
                 return false;
             }
             !root.contributions.iter().flat_map(|contribution| &contribution.read.subscripts).all(has_no_offset)
-                || describe(self, grids, &root, &group_by_array(self, &root), Err(Obstacle::NoFormula)).reads_neighbour
+                || describe(self, Some(grids), &root, &group_by_array(self, &root), Err(Obstacle::NoFormula))
+                    .reads_neighbour
         };
         let has_reads = |(target, value)| !self.reads_nothing(position, target, value);
         let kind = &self.values.tree.statements[self.values.flow.statements[position]].kind;
@@ -227,8 +227,8 @@ impl UnitContext<'_> {
         let root = if is_assignment {
             self.values.assignment(position).map(|_| search.contributions(position))
         } else {
-            let has_operands = !self.values.paper_mode && has_specifiable_operands(kind);
-            has_operands.then(|| search.operand_reads(position, lower_operands(self, position, false)))
+            has_specifiable_operands(kind)
+                .then(|| search.operand_reads(position, lower_operands(self, position, false)))
         };
         root.map(|root| Root { is_root: false, ..root })
     }
@@ -266,8 +266,7 @@ impl UnitContext<'_> {
             SubscriptKind::Index(values) | SubscriptKind::Window(values) => {
                 values.iter().flat_map(Index::variables).any(is_counter)
             }
-            SubscriptKind::Aligned { .. } => !self.values.paper_mode,
-            SubscriptKind::Unaligned(_) => true,
+            SubscriptKind::Aligned { .. } | SubscriptKind::Unaligned(_) => true,
             SubscriptKind::Other(_) => false,
         })
     }

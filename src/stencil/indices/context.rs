@@ -20,8 +20,6 @@ pub struct ValueContext<'t> {
     pub resolved: &'t Resolved,
     /// The control flow and data flow of the unit.
     pub flow: &'t UnitFlow,
-    /// Whether to reproduce the behaviour of the original CamFort.
-    pub paper_mode: bool,
     /// Variables of this unit or its hosts that an internal procedure may change.
     pub changed_by_internal: &'t BTreeSet<SymbolId>,
     /// The lower bounds of the file's arrays that are not declared as constants.
@@ -45,7 +43,6 @@ impl<'t> ValueContext<'t> {
             tree,
             resolved,
             flow,
-            paper_mode: false,
             changed_by_internal: const { &BTreeSet::new() },
             lower_bounds,
             named_origin: &|_, _| None,

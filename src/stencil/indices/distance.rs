@@ -90,9 +90,7 @@ impl ValueContext<'_> {
         self.memo.resets.get_or_compute((id, variable), || {
             let mut definitions = flow.values.definitions.items(variable).iter();
             let is_update = |position| flow.positions_of(id).contains(&position) && self.is_update(position, variable);
-            if self.paper_mode
-                || !definitions.any(|&definition| is_update(flow.effects.definitions[definition].position))
-            {
+            if !definitions.any(|&definition| is_update(flow.effects.definitions[definition].position)) {
                 return None;
             }
             let iterations = Iterations::all(self, id, &[]).after_first(true);
@@ -115,7 +113,7 @@ impl ValueContext<'_> {
         let usage = self.flow.effects.uses[index];
         let value = flow.values.value_by_use[index].map(|value| flow.values.all[value]);
         // A value that arrives without a merge of definitions has not passed the back edge of a loop.
-        if self.paper_mode || matches!(value, Some(SsaValue::Defined(_))) {
+        if matches!(value, Some(SsaValue::Defined(_))) {
             return Some(Distance::new());
         }
         let position = flow.effects.definitions[reaching.definition].position;

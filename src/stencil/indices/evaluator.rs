@@ -10,7 +10,6 @@ use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
 use camfort_semantics::sums::{integer_literal, summands};
 use camfort_source::{Span, limits};
 use camfort_syntax::forms::as_name;
-use camfort_syntax::intrinsics::{self, Evaluation};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Expression, ExpressionKind, Reference};
 
@@ -101,7 +100,7 @@ impl<'a, 't> Evaluator<'a, 't> {
     /// Returns the possible values of an expression that is not a sum.
     fn summand(&self, expression: &Expression) -> Option<Vec<Index>> {
         match &expression.kind {
-            ExpressionKind::Conditional(branches, last) if !self.values.paper_mode && !self.is_exact => {
+            ExpressionKind::Conditional(branches, last) if !self.is_exact => {
                 self.selected_values(branches.iter().map(|(condition, value)| (condition, value)), last)
             }
             ExpressionKind::Reference(reference) => self.reference(expression, reference),
@@ -137,16 +136,12 @@ impl<'a, 't> Evaluator<'a, 't> {
             if let Some(symbol) = symbol
                 && let PartClass::Scalar | PartClass::Unknown = self.context.resolved.classify_first_part(symbol, part)
             {
-                let symbol = self.canonical_symbol(symbol);
+                let symbol = canonical_symbol(self.context.resolved, symbol);
                 return Some(self.variable_values(symbol).unwrap_or_else(|| vec![Index::variable(symbol)]));
             }
             return Some(self.constant_or_opaque(expression));
         }
-        if self.values.paper_mode {
-            if let Some(dividend) = self.modulo_argument(reference) {
-                return self.linear_values(dividend);
-            }
-        } else if let Some((function, arguments)) = self.context.intrinsic(reference)
+        if let Some((function, arguments)) = self.context.intrinsic(reference)
             && let Some(values) = self.border_function(expression, function, arguments)
         {
             return Some(values);
@@ -156,24 +151,6 @@ impl<'a, 't> Evaluator<'a, 't> {
             return Some(vec![self.values.lower_bounds.lower_bound(&array, dimension).to_index()]);
         }
         Some(self.constant_or_opaque(expression))
-    }
-
-    /// Returns `e` for `mod(e, n)` or `modulo(e, n)`. This is used only to reproduce the results of CamFort.
-    fn modulo_argument<'r>(&self, reference: &'r Reference) -> Option<&'r Expression> {
-        let [part] = reference.parts.as_slice() else { return None };
-        let function = intrinsics::function(self.context.tree.names.text(part.name.name))?;
-        let is_modulo = matches!(function.evaluation, Some(Evaluation::Remainder | Evaluation::Modulo));
-        let [arguments] = part.lists.as_slice() else { return None };
-        match arguments.items.as_slice() {
-            [argument, _] if is_modulo => argument.expression(),
-            _ => None,
-        }
-    }
-
-    /// Returns the variable that a symbol denotes. An associate name of a whole variable is replaced by that variable,
-    /// except in `paper` mode.
-    fn canonical_symbol(&self, symbol: SymbolId) -> SymbolId {
-        if self.values.paper_mode { symbol } else { canonical_symbol(self.context.resolved, symbol) }
     }
 
     /// Returns the values that replace a scalar, or `None` if it stays symbolic.
@@ -229,13 +206,9 @@ impl<'a, 't> Evaluator<'a, 't> {
         replaced_symbols: &mut BTreeSet<SymbolId>,
     ) {
         let Some(symbol) = self.context.first_symbol(reference) else { return };
-        let symbol = self.canonical_symbol(symbol);
+        let symbol = canonical_symbol(self.context.resolved, symbol);
         let version = || {
-            let variable = if self.values.paper_mode {
-                None
-            } else {
-                self.values.scalar_variable(self.context.statement, reference)
-            };
+            let variable = self.values.scalar_variable(self.context.statement, reference);
             self.values.version(self.position, symbol, variable)
         };
 

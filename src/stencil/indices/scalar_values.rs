@@ -30,7 +30,7 @@ impl<'t> ValueContext<'t> {
     /// `is_exact` is set, there is only one value.
     pub fn scalar_values(&self, position: FlowPosition, symbol: SymbolId, is_exact: bool) -> Option<Rc<[Index]>> {
         let symbol = canonical_symbol(self.resolved, symbol);
-        if self.paper_mode || self.is_loop_counter(position, symbol) {
+        if self.is_loop_counter(position, symbol) {
             return None;
         }
         let key = (position, symbol, is_exact);

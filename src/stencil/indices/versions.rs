@@ -61,7 +61,7 @@ impl ValueContext<'_> {
         let aliases = if variable.may_have_aliases() { self.alias_changes() } else { &[] };
         self.version_from(position, &|limit| {
             let mut alias_changes = aliases[..aliases.partition_point(|&(change, _)| change <= limit)].iter();
-            let alias_change = alias_changes.rfind(|(_, alias)| *alias != symbol || self.paper_mode);
+            let alias_change = alias_changes.rfind(|(_, alias)| *alias != symbol);
             last_up_to(calls, limit).max(last_up_to(includes, limit)).max(alias_change.map(|&(change, _)| change))
         })
     }
@@ -179,7 +179,7 @@ impl ValueContext<'_> {
 
     fn backward_jumps(&self) -> &[(FlowPosition, FlowPosition)] {
         self.memo.backward_jumps.get_or_init(|| {
-            let jumps = self.flow.control.jumps.all().iter().filter(|jump| jump.to <= jump.from && !self.paper_mode);
+            let jumps = self.flow.control.jumps.all().iter().filter(|jump| jump.to <= jump.from);
             let mut jumps: Vec<_> =
                 jumps.filter_map(|jump| self.flow.position(jump.to).zip(self.flow.position(jump.from))).collect();
             jumps.sort_unstable();
@@ -193,7 +193,7 @@ impl ValueContext<'_> {
         self.memo.missing_includes.get_or_init(|| {
             let source = &self.tree.source;
             let mut positions = Vec::new();
-            if source.missing_includes.is_empty() || self.paper_mode {
+            if source.missing_includes.is_empty() {
                 return positions;
             }
 

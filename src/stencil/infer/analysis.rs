@@ -19,6 +19,7 @@ use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusi
 use super::outcome::InferOutcome;
 use super::{CommentStyle, DraftCache, Inference, InferenceFilter, branches, infer};
 use crate::builds::Combinations;
+use crate::builds::summarise_for_any_build;
 use crate::check::{CheckedFile, Verdict};
 use crate::computations::FileReadSummaries;
 use crate::{AnalysisDepth, StencilOptions, Stencils, rules};
@@ -84,7 +85,7 @@ impl Analysis for Infer {
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
-        self.stencils.summarise(view, summaries)
+        summarise_for_any_build(view, summaries)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> InferOutcome {
@@ -149,7 +150,6 @@ impl Infer {
             findings: checked_file.findings,
             insertions,
             style,
-            is_paper: self.stencils.options.paper,
             included: included_insertions,
             covered: checked_file.covered,
             blocking_rules: checked_file.violated_rules.into_iter().map(|rule| rule.code.to_owned()).collect(),
@@ -253,17 +253,15 @@ impl Infer {
             inclusions.extend(self.configuration_inclusions(configured_view, &inference, &checked_file)?);
             candidates.add(configured_view, &inference);
         }
-        if !self.stencils.options.paper {
-            let is_shared = is_shared(view);
-            let statements = BTreeSet::from_iter(candidates.spans().filter(|&span| is_shared(span)));
-            let Combinations { views, untested } = Combinations::new(view, &statements);
-            for combination in &views {
-                let (inference, checked_file) = self.infer_in_combination(combination, context, &statements);
-                inclusions.extend(self.configuration_inclusions(combination, &inference, &checked_file)?);
-            }
-            // A combination that was not analysed may read other elements, so it counts as a disagreement.
-            inclusions.extend(untested.into_iter().map(|span| Inclusion::objection(view, span)));
+        let is_shared = is_shared(view);
+        let statements = BTreeSet::from_iter(candidates.spans().filter(|&span| is_shared(span)));
+        let Combinations { views, untested } = Combinations::new(view, &statements);
+        for combination in &views {
+            let (inference, checked_file) = self.infer_in_combination(combination, context, &statements);
+            inclusions.extend(self.configuration_inclusions(combination, &inference, &checked_file)?);
         }
+        // A combination that was not analysed may read other elements, so it counts as a disagreement.
+        inclusions.extend(untested.into_iter().map(|span| Inclusion::objection(view, span)));
         // Most headers have the same lines in all procedures and configurations.
         let mut seen = FxHashSet::default();
         inclusions.retain(|inclusion| seen.insert(digest(inclusion)));

@@ -175,7 +175,6 @@ fn insertion_line(view: &FileView<'_>, computation: &InferredComputation) -> Opt
 /// holds the outcome of each view.
 fn withdraw_disputed(views: &[FileView<'_>], outcomes: &mut [&mut InferOutcome], vote: &Vote<'_>) {
     let primary = &views[0];
-    let paper_mode = outcomes[0].is_paper;
     let mut votes = Vec::new();
     let mut candidates = Candidates::default();
     for (view, outcome) in views.iter().zip(&*outcomes) {
@@ -185,7 +184,7 @@ fn withdraw_disputed(views: &[FileView<'_>], outcomes: &mut [&mut InferOutcome],
 
     // The combinations for a statement in an included file have voted with its includers.
     let is_shared = is_shared(primary);
-    let is_untried = |&span: &Span| primary.texts().is_in_root(span) && (paper_mode || !is_shared(span));
+    let is_untried = |&span: &Span| primary.texts().is_in_root(span) && !is_shared(span);
     let statements = BTreeSet::from_iter(candidates.spans().filter(is_untried));
     // Two `#if` branches may change the reads only together, so their combinations vote too.
     let Combinations { views: combinations, untested } = Combinations::new(primary, &statements);
@@ -197,20 +196,13 @@ fn withdraw_disputed(views: &[FileView<'_>], outcomes: &mut [&mut InferOutcome],
             let voters = votes.iter().filter(|(view, _)| view.is_active(view.path(), line));
             let proposals: Vec<Option<&Proposal>> = voters.map(|(_, proposals)| proposals.get(&line)).collect();
             // A combination of branches that was not analysed may disagree on any array.
-            let is_all_disputed = untested.contains(&computation.span)
-                || paper_mode && proposals.windows(2).any(|pair| texts(pair[0]) != texts(pair[1]));
-            if is_all_disputed {
+            if untested.contains(&computation.span) {
                 computation.withdraw(Reason::ConfigurationsDiffer, |_| true);
             } else {
                 settle(computation, &proposals);
             }
         }
     }
-}
-
-fn texts(proposal: Option<&Proposal>) -> Vec<String> {
-    let arrays = proposal.into_iter().flat_map(Proposal::values);
-    arrays.flat_map(|array| &array.preferred).map(InferredSpecification::text).collect()
 }
 
 /// Gives each array of a computation the strongest specification that holds in all configurations, or else none.

@@ -25,7 +25,7 @@ use super::{
 use crate::StencilOptions;
 use crate::computations::{
     ArrayAccess, Computation, ConstantNames, Interpretation, Offsets, RelativeRead, UndescribedArray,
-    specifiable_offsets, to_paper_model,
+    specifiable_offsets,
 };
 use crate::index_record::index_records;
 use crate::spec::{Approximation, ComputationKind, Region, union_to_region, union_to_short_region};
@@ -81,11 +81,7 @@ pub(crate) struct InferenceRequest<'r> {
 
 /// Infers at least the demanded specifications of a file.
 pub(crate) fn infer_demanded(tree: &Tree, computations: &[Computation], request: InferenceRequest<'_>) -> Inference {
-    let points = if request.options.paper {
-        InsertionPoints::as_in_paper(tree, computations.iter())
-    } else {
-        InsertionPoints::new(tree)
-    };
+    let points = InsertionPoints::new(tree);
     let mut filter = DemandFilter::new(request.demand);
     let mut inference = Inference::default();
     for computation in computations.iter().rev().filter(|computation| computation.is_root || computation.is_part) {
@@ -112,11 +108,7 @@ struct ReadPattern {
 impl ReadPattern {
     fn new(access: &ArrayAccess, language: Language) -> Self {
         let is_retained = |dimension| language.fixed || access.interpretation.dimension(dimension).uses_fixed;
-        let reads = if language.paper {
-            access.reads.iter().map(|read| subscript_scheme(&to_paper_model(&read.offsets))).collect()
-        } else {
-            specifiable_offsets(&access.reads, is_retained).iter().map(subscript_scheme).collect()
-        };
+        let reads = specifiable_offsets(&access.reads, is_retained).iter().map(subscript_scheme).collect();
         let ArrayAccess { kind, read_once, ref constant_names, .. } = *access;
         let constant_names = constant_names.clone();
         ReadPattern { reads, language, kind, read_once, constant_names, implied: Vec::new() }

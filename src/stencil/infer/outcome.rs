@@ -24,6 +24,4 @@ pub struct InferOutcome {
     /// The codes of the rules whose errors in this file prevent all insertions, even if the errors are not reported.
     pub blocking_rules: Vec<String>,
     pub(super) style: CommentStyle,
-    /// Whether the file was analysed as in the paper.
-    pub(super) is_paper: bool,
 }

@@ -1,14 +1,9 @@
 //! Chooses the position of a computation's comments: above the line that contains it.
-//!
-//! In the paper's model a comment describes only the next statement. A later statement on the line gets one only if the
-//! first opens a loop, FORALL or WHERE around it, and no other computation in that construct reads the array.
 
 use camfort_source::{LogicalStatement, SourceNote, is_name_byte};
 use camfort_syntax::{StatementId, Tree};
-use rustc_hash::FxHashMap;
 
 use super::Reason;
-use crate::attach::construct_end;
 use crate::computations::{Computation, first_on_line, parts_of};
 use crate::spec::WORDS;
 
@@ -21,11 +16,6 @@ pub struct InsertionPoints<'t> {
     unexpanded_macros: Vec<u32>,
     /// The sorted offsets at which a statement begins in a macro and cannot have a comment.
     generated_starts: Vec<u32>,
-    /// Whether a comment describes all statements of its line, and not only the first statement or construct.
-    covers_whole_line: bool,
-    /// In the paper's model, the root assignments that read each array, in source order. An array is listed under its
-    /// lower-case name, such as `grid%t`, and under the parts of that name.
-    readers: FxHashMap<String, Vec<StatementId>>,
 }
 
 impl<'t> InsertionPoints<'t> {
@@ -36,26 +26,7 @@ impl<'t> InsertionPoints<'t> {
             has_clashing_macro: has_clashing_macro(tree),
             unexpanded_macros: unexpanded_macros(tree),
             generated_starts: repeated_lines(tree),
-            covers_whole_line: true,
-            readers: FxHashMap::default(),
         }
-    }
-
-    /// Creates the lookup for the paper's model, given the computations of a file in source order. No statement that
-    /// begins in a macro can have a comment.
-    pub fn as_in_paper<'c>(tree: &'t Tree, computations: impl Iterator<Item = &'c Computation>) -> Self {
-        let mut readers: FxHashMap<String, Vec<StatementId>> = FxHashMap::default();
-        for computation in computations.filter(|computation| computation.is_root) {
-            for array in &computation.arrays {
-                let name = parts_of(array).1.in_lower_case();
-                for component in name.names().filter(|component| **component != *name) {
-                    readers.entry(component.to_owned()).or_default().push(computation.statement);
-                }
-                readers.entry(name.to_string()).or_default().push(computation.statement);
-            }
-        }
-        let generated_starts = starts_in_macros(tree, tree.source.statements.iter());
-        InsertionPoints { generated_starts, covers_whole_line: false, readers, ..InsertionPoints::new(tree) }
     }
 
     /// Returns the statement above which the comments of a computation go.
@@ -68,12 +39,7 @@ impl<'t> InsertionPoints<'t> {
             return Err(Reason::InsideMacro);
         }
         let first = first_on_line(self.tree, computation);
-        if first == computation {
-            return Ok(computation);
-        }
-        let is_enclosing =
-            self.covers_whole_line || construct_end(self.tree, first).is_some_and(|last| computation <= last);
-        if is_enclosing && !self.differs_from_source(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
+        if self.differs_from_source(first) { Err(Reason::SeveralStatementsOnLine) } else { Ok(first) }
     }
 
     /// Returns the reason why a specification for the array `spelling` cannot be inserted above a computation, or
@@ -82,20 +48,7 @@ impl<'t> InsertionPoints<'t> {
         let neither_kind = computation.left.may_be_array.then_some(Reason::UndeclaredArray);
         let namesakes = computation.arrays.iter().filter(|array| parts_of(array).1.eq_ignore_ascii_case(spelling));
         let clash = (self.has_clashing_macro || namesakes.count() > 1).then_some(Reason::NameClash);
-        self.position_obstacle(computation.statement, spelling).or(neither_kind).or(clash)
-    }
-
-    fn position_obstacle(&self, computation: StatementId, spelling: &str) -> Option<Reason> {
-        match self.insertion_statement(computation) {
-            Err(reason) => Some(reason),
-            Ok(anchor) if anchor == computation => None,
-            Ok(anchor) => {
-                let readers = self.readers.get(&spelling.to_ascii_lowercase()).map_or(&[][..], Vec::as_slice);
-                let last = construct_end(self.tree, anchor).unwrap_or(anchor);
-                let is_another = |reader: &&StatementId| **reader != computation && (anchor..=last).contains(*reader);
-                readers.iter().find(is_another).map(|_| Reason::SeveralStatementsOnLine)
-            }
-        }
+        self.insertion_statement(computation.statement).err().or(neither_kind).or(clash)
     }
 
     /// Returns whether a statement differs from the text of its line in the input file, for example because of a macro.
@@ -135,17 +88,11 @@ fn unexpanded_macros(tree: &Tree) -> Vec<u32> {
 /// Returns the sorted offsets of the lines that a preprocessor command repeats, so that a comment would describe only
 /// the first copy.
 fn repeated_lines(tree: &Tree) -> Vec<u32> {
-    let starts =
-        starts_in_macros(tree, tree.source.statements.iter().filter(|statement| statement.position_on_line == 0));
-    starts.chunk_by(u32::eq).filter(|copies| copies.len() > 1).map(|copies| copies[0]).collect()
-}
-
-/// Returns the sorted offsets at which some statements begin, if that is in a macro.
-fn starts_in_macros<'t>(tree: &Tree, statements: impl Iterator<Item = &'t LogicalStatement>) -> Vec<u32> {
-    let statements = statements.filter(|statement| begins_in_macro(tree, statement));
-    let mut starts = Vec::from_iter(statements.map(|statement| statement.span.start));
+    let statements = tree.source.statements.iter();
+    let generated = statements.filter(|statement| statement.position_on_line == 0 && begins_in_macro(tree, statement));
+    let mut starts = Vec::from_iter(generated.map(|statement| statement.span.start));
     starts.sort_unstable();
-    starts
+    starts.chunk_by(u32::eq).filter(|copies| copies.len() > 1).map(|copies| copies[0]).collect()
 }
 
 /// Returns whether a statement begins in a macro expansion, and so has no first line of its own.

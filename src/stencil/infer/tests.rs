@@ -10,7 +10,7 @@ use proptest::test_runner::FileFailurePersistence;
 
 use super::*;
 use crate::StencilOptions;
-use crate::computations::{Request, computations};
+use crate::computations::{Request, computations, restrict_to_paper};
 use crate::spec::{RegionEnvironment, SpecificationLine, denote, parse};
 
 /// Infers the specifications of one assignment in a nest of loops over `i` and `j`.
@@ -30,7 +30,11 @@ fn inferred_with(language: Language, assignment: &str, cache: &DraftCache) -> In
     );
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("s.f90"), text.clone());
-    let array_computations = computations(view.tree(), view.names(), &BTreeSet::new(), Request::ALL);
+    let request = Request { keeps_details: language.paper, ..Request::ALL };
+    let mut array_computations = computations(view.tree(), view.names(), &BTreeSet::new(), request);
+    if language.paper {
+        restrict_to_paper(view.tree(), view.names(), &mut array_computations);
+    }
     let mut inference = infer(
         view.tree(),
         &array_computations,

@@ -80,6 +80,14 @@ fn a_pointwise_statement_is_annotated_only_on_request() {
 }
 
 #[test]
+fn the_analysis_is_the_same_with_and_without_paper() {
+    let text = procedure("i = j + 1\nd(m,j) = f(m-1,i) + x\nx = c(j)\nif (c(j+1) > 0) d(2:m,j) = f(1:m-1,j)");
+    let computations = run(&text, &["debug", "computations", "a.f90"]).output;
+    assert!(computations.contains("(-1, 1) at 7:10"), "{computations}");
+    assert_eq!(run(&text, &["debug", "computations", "--paper", "a.f90"]).output, computations);
+}
+
+#[test]
 fn an_editor_shows_the_offsets_of_a_row_and_offers_a_pointwise_comment_only_on_request() {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("a.f90"), procedure("d(1,j) = f(2,j) - f(m-1,j)\nc(j) = 2*c(j)"));

@@ -71,7 +71,7 @@ fn the_survey_agrees_with_inference() {
         let project = Project::load(std::slice::from_ref(&path), primary_only);
         let view = project.view(&path, bytes);
         // The survey has only DO variables and sections as origins.
-        let surveyed = survey_computations(view.tree(), view.names(), false, &NoLibrary).into_iter();
+        let surveyed = survey_computations(view.tree(), view.names(), &NoLibrary).into_iter();
         let array_computations: Vec<_> = surveyed.map(|entry| entry.computation).filter(|root| root.is_root).collect();
         let inferred =
             infer(view.tree(), &array_computations, &StencilOptions::default(), &DraftCache::default()).computations;

@@ -47,7 +47,7 @@ pub(super) fn root_footprint(
 ) -> Footprint {
     let file = values.file;
     let position = root.position;
-    let written = root.statement.written.first().map(|left| &**left);
+    let written = root.statement.written.as_deref();
     let left_side =
         if kind == RootKind::Operands { None } else { values.scalars.assignment(position).map(|sides| sides.0) };
     let mut callee = None;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::Budget;
 use camfort_semantics::expression::NamePath;
+use camfort_math::region::RegionLanguage;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::Native;
@@ -229,7 +230,7 @@ fn relative_reads(
     budget.spend(cost_of(reads) * claims.len()).ok()?;
     let array = ArrayKey { symbol: SymbolId::new(0), components: Vec::new() };
     let rank = reads.first()?.coordinates.len();
-    if input.paper {
+    if input.language == RegionLanguage::Paper {
         return relate_as_in_paper(&array, &NamePath::default(), left, reads).ok();
     }
     let access =

@@ -1,8 +1,7 @@
 //! Records the references to arrays.
 
 use camfort_semantics::flow::{canonical_symbol, selector_of};
-use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, TypeCategory};
-use camfort_semantics::values::ArrayKey;
+use camfort_semantics::names::{ExpressionContext, PartClass, TypeCategory};
 use camfort_source::Span;
 use camfort_syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Part, Reference};
 
@@ -11,23 +10,16 @@ use super::alignment::{Alignment, Alignments};
 use super::designator::{Designator, Dimensions};
 use super::dimension::{DimensionKind, ReferenceDimension, SectionRange};
 use crate::computations::Reason;
-use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
+use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind};
 use crate::formula::{Function, NodeId, Operation};
-use crate::indices::Evaluator;
 
 impl Lowering<'_, '_> {
-    /// Takes the sections of a left side as the axes, collects the reads in its subscripts, and returns the arrays that
+    /// Takes the sections of a left side as the axes, collects the reads in its subscripts, and returns the array that
     /// it writes.
-    pub(super) fn collect_target(&mut self, target: &Reference) -> Vec<ArrayReference> {
+    pub(super) fn collect_target(&mut self, target: &Reference) -> Option<ArrayReference> {
         let span = self.context().tree.statements[self.context().statement].span;
-        let first_read = self.reads.len();
         let is_array = self.reads_only(|lowering| lowering.record_array(target, span, None));
-        if !is_array {
-            return Vec::new();
-        } else if self.values().paper_mode {
-            return self.reads.extract_if(first_read.., |reference| reference.span == span).collect();
-        }
-        self.reads.pop().into_iter().collect()
+        if is_array { self.reads.pop() } else { None }
     }
 
     /// Lowers a reference to an array. Returns `None` for a scalar or a function.
@@ -38,7 +30,6 @@ impl Lowering<'_, '_> {
         let mut selector_value = None;
         // The associate name of an array expression is an array, and its elements carry the reads of that expression.
         if let Some((association, selector)) = selector_of(tree, resolved, canonical_symbol(resolved, symbol))
-            && !self.values().paper_mode
             && resolved.symbol(symbol).shape.is_some()
             && self.variable_selector(symbol).is_none()
         {
@@ -75,9 +66,8 @@ impl Lowering<'_, '_> {
     /// `false` for a scalar or a function. `alignments` is `None` for a left side, which defines the axes.
     fn record_array(&mut self, reference: &Reference, span: Span, alignments: Option<&Alignments>) -> bool {
         let context = self.context();
-        let paper_mode = self.values().paper_mode;
         let Some(symbol) = context.first_symbol(reference) else { return false };
-        let is_associated = !paper_mode && self.variable_selector(symbol).is_some();
+        let is_associated = self.variable_selector(symbol).is_some();
         if !is_associated
             && reference.as_name().is_some()
             && !is_array(&context.resolved.classify_first_part(symbol, &reference.parts[0]))
@@ -94,10 +84,6 @@ impl Lowering<'_, '_> {
                 || self.values().is_comparing && !unknown_lists.all(|list| may_be_subscripts(context, list));
         if is_call || !is_associated && !has_unknown && !classes.iter().any(is_array) {
             return false;
-        }
-        if paper_mode {
-            self.record_as_in_paper(symbol, reference, &classes, span);
-            return true;
         }
 
         // After `associate (ahead => old(3:n))`, a read of `ahead(i)` is recorded under both names.
@@ -130,21 +116,6 @@ impl Lowering<'_, '_> {
         // The subscripts of a composed read are not the written ones, so it must not count as a direct read.
         self.reads.push(ArrayReference { ordinal: is_composed.into(), ..read });
         true
-    }
-
-    /// Records each subscripted part of a reference as an array of its own, as CamFort does.
-    fn record_as_in_paper(&mut self, symbol: SymbolId, reference: &Reference, classes: &[PartClass], span: Span) {
-        let context = self.context();
-        let parts = reference.parts.iter().zip(classes).enumerate();
-        for (index, (part, class)) in parts.filter(|(_, part)| may_be_array(*part)) {
-            let key = ArrayKey::new(symbol, &reference.parts[..=index]);
-            let name = spelling(context, std::slice::from_ref(part));
-            let subscripts = paper_subscripts(&self.evaluator, part, class);
-            self.reads
-                .push(ArrayReference { is_known_array: is_array(class), ..self.new_read(key, name, span, subscripts) });
-        }
-        let lists = reference.parts.iter().flat_map(|part| part.all_lists());
-        lists.for_each(|list| self.collect_arguments(list, &Alignments::scalar()));
     }
 
     /// Collects the reads in the subscripts of a reference, except in vector subscripts.
@@ -230,29 +201,6 @@ fn axis(dimension: &ReferenceDimension<'_>) -> Option<SectionRange> {
         DimensionKind::Section(range, _) => Some(range.clone()),
         DimensionKind::Vector(_) => Some(SectionRange::default()),
         DimensionKind::Index(_) | DimensionKind::Unknown => None,
-    }
-}
-
-/// Returns the subscripts of a part that may be an array, as CamFort interprets them.
-fn paper_subscripts(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartClass) -> Vec<Subscript> {
-    let rank = if let PartClass::Array { rank } = class { *rank } else { 0 };
-    let whole_dimension = SubscriptKind::Aligned { axis: 0, offset: Ok(0), value: None };
-    let subscript_kind = |subscript: &Argument| match &subscript.value {
-        ArgumentValue::Expression(expression) => SubscriptKind::Index(evaluator.evaluate(expression)),
-        ArgumentValue::Section(section) if section.stride.is_some() => SubscriptKind::Other(Reason::StridedSection),
-        ArgumentValue::Section(section) if section.lower.is_none() && section.upper.is_none() => {
-            whole_dimension.clone()
-        }
-        ArgumentValue::Section(_)
-        | ArgumentValue::AlternateReturn(_)
-        | ArgumentValue::Omitted
-        | ArgumentValue::Multiple(_) => SubscriptKind::Other(Reason::NonNeighbourIndex),
-    };
-    match part.lists.first() {
-        Some(list) => {
-            list.items.iter().map(|subscript| Subscript::new(subscript_kind(subscript), subscript.span)).collect()
-        }
-        None => (0..rank).map(|_| Subscript::new(whole_dimension.clone(), part.name.span)).collect(),
     }
 }
 

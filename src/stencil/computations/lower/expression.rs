@@ -224,7 +224,6 @@ impl Lowering<'_, '_> {
     fn lower_reference(&mut self, whole: &Expression, reference: &Reference, alignments: &Alignments) -> NodeId {
         let context = self.context();
         let span = whole.span;
-        let paper_mode = self.values().paper_mode;
         let ExpressionContext { tree, resolved, statement } = context;
         let symbol = resolved.symbol_at(statement, reference.parts[0].name.name);
         // The name may be a dummy argument of a statement function that is being inlined.
@@ -260,17 +259,15 @@ impl Lowering<'_, '_> {
                 });
                 return self.expression_symbol(whole);
             }
-            Some((function, list)) if !paper_mode => return self.lower_intrinsic(whole, function, list, alignments),
-            Some(_) | None => {}
+            Some((function, list)) => return self.lower_intrinsic(whole, function, list, alignments),
+            None => {}
         }
 
         if let Some(node) = self.lower_array(reference, span, alignments) {
             return node;
         }
-        if !paper_mode
-            && let Some(node) = self
-                .lower_selector(reference, span, alignments)
-                .or_else(|| self.lower_call(whole, reference, alignments))
+        if let Some(node) =
+            self.lower_selector(reference, span, alignments).or_else(|| self.lower_call(whole, reference, alignments))
         {
             return node;
         }

@@ -76,10 +76,9 @@ impl Lowering<'_, '_> {
         alignments: &Alignments,
     ) -> NodeId {
         let context = self.context();
-        let paper_mode = self.values().paper_mode;
         let classes = context.classify(reference);
-        // An elemental function reads its arguments in place. The paper assumes that of every function.
-        let passes_through = paper_mode || self.is_elemental(reference);
+        // An elemental function reads its arguments in place.
+        let passes_through = self.is_elemental(reference);
         let symbol = context.first_symbol(reference);
         let mut operands = Vec::new();
         for (index, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {

@@ -65,9 +65,8 @@ use alignment::Alignments;
 /// The reads and the arithmetic of one statement.
 #[derive(Default, Debug)]
 pub struct LoweredStatement {
-    /// The array reference on the left side of an assignment; the list is empty for a scalar. In paper mode there is
-    /// one entry for each subscripted part, so two for `a(i)%b(j)`.
-    pub written: Vec<Rc<ArrayReference>>,
+    /// The array reference on the left side of an assignment, or `None` for a scalar.
+    pub written: Option<Rc<ArrayReference>>,
     /// The reads in the right side and in the subscripts of both sides. An element node holds an index into this list.
     pub(super) reads: IndexVec<ElementId, Rc<ArrayReference>>,
     /// The operations, each after its operands. The last one is the result. They mean nothing if there are more than
@@ -150,21 +149,21 @@ impl<'a, 't> Lowering<'a, 't> {
         }
     }
 
-    /// Lowers an assignment, and returns the references on its left side.
-    fn lower_sides(&mut self, target: &Reference, value: &Expression) -> Vec<ArrayReference> {
+    /// Lowers an assignment, and returns the array reference on its left side.
+    fn lower_sides(&mut self, target: &Reference, value: &Expression) -> Option<ArrayReference> {
         let written = self.collect_target(target);
         let value = self.lower_term(value, &Alignments::aligned(self.axes.len()), false);
         self.convert(value, self.is_integer(target));
         written
     }
 
-    /// Returns the statement, given the references on its left side.
-    fn finish(mut self, written: Vec<ArrayReference>) -> LoweredStatement {
+    /// Returns the statement, given the array reference on its left side.
+    fn finish(mut self, written: Option<ArrayReference>) -> LoweredStatement {
         if self.context().is_from_macro() {
             number_macro_reads(&mut self.reads);
         }
         let Arithmetic { nodes, scalars, inputs, .. } = self.arithmetic;
-        let written = written.into_iter().map(Rc::new).collect();
+        let written = written.map(Rc::new);
         LoweredStatement { written, reads: self.reads.into_iter().map(Rc::new).collect(), nodes, scalars, inputs }
     }
 

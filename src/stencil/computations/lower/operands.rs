@@ -101,7 +101,7 @@ pub(crate) fn lower_operands(
     }
     let operation = Operation::Opaque(Function::Operands, std::mem::take(&mut lowering.arithmetic.operands));
     lowering.push(operation, context.tree.statements[context.statement].span, false);
-    lowering.finish(Vec::new())
+    lowering.finish(None)
 }
 
 /// Returns the sections that a mask is aligned with: those of the first assignment that it controls.

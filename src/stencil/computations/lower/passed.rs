@@ -45,10 +45,7 @@ impl Lowering<'_, '_> {
     /// Records the non-local arrays that a callee in this file reads.
     pub(super) fn record_nonlocal_reads(&mut self, reference: &Reference) {
         let context = self.context();
-        let list = reference.parts.last().and_then(|last| last.lists.first());
-        if let Some(list) = list
-            && !self.values().paper_mode
-        {
+        if let Some(list) = reference.parts.last().and_then(|last| last.lists.first()) {
             let callees = self.unit.functions.procedures.candidate_callees(context.statement, reference);
             self.record_nonlocal_arrays(callees, list.span);
         }

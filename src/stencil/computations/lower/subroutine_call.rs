@@ -80,7 +80,7 @@ pub(crate) fn passed_reads(
     let callees = unit.functions.procedures.callees_at(flow.unit, position);
     lowering.record_nonlocal_arrays(callees, tree.statements[flow.statements[position]].span);
     lowering.reads.iter_mut().for_each(|read| read.is_passed_to_unknown = true);
-    lowering.finish(Vec::new())
+    lowering.finish(None)
 }
 
 /// Counts one more inlined call, and returns `value` unless that exceeds the limit.
@@ -194,7 +194,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             }
         }
         // The variable may be a part of an argument, or contain one.
-        is_argument.then(|| lowering.finish(Vec::new()))
+        is_argument.then(|| lowering.finish(None))
     }
 
     /// Returns the scalar variable that an expression consists of, or `None` for any other expression.

@@ -62,7 +62,7 @@ pub(crate) fn lower_element(
     lowering.evaluator.context.statement = statement;
     let value = lowering.lower_term(value, &at_element(element), false);
     lowering.convert(value, is_integer);
-    lowering.finish(Vec::new())
+    lowering.finish(None)
 }
 
 fn at_element(positions: &[Position]) -> Alignments {

@@ -58,8 +58,7 @@ impl Nodes {
                 let is_node = match kind {
                     DefinitionKind::CallArgument => true,
                     DefinitionKind::FunctionArgument => {
-                        !unit.values.paper_mode
-                            && by_functions.binary_search(&effects.variables.symbol(variable)).is_ok()
+                        by_functions.binary_search(&effects.variables.symbol(variable)).is_ok()
                     }
                     DefinitionKind::Assignment | DefinitionKind::Other | DefinitionKind::Unparsed => false,
                 };

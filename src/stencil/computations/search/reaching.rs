@@ -64,7 +64,7 @@ pub(super) fn reaching_definitions(
             if definition.kind == DefinitionKind::Unparsed {
                 inflow.unparsed.push(definition.position);
             }
-            if let Some(node) = node_of(unit, nodes, definition)
+            if let Some(node) = node_of(nodes, definition)
                 && let Some(distance) = unit.values.age_of_reads(index, reaching)
             {
                 // A value of unknown age may come from this iteration too.
@@ -102,7 +102,7 @@ pub(super) fn collect_unvisited_inputs(
         let add = |id| {
             let definition: Definition = flow.effects.definitions[id];
             if may_belong(unit, node, definition.position) {
-                sources.extend(node_of(unit, nodes, definition));
+                sources.extend(node_of(nodes, definition));
             }
         };
         count += flow.for_each_unvisited_definition(index, visited_values, add);
@@ -157,16 +157,10 @@ fn is_result_without_reads(unit: &UnitContext<'_>, node: FlowNode, definition: D
 }
 
 /// Returns the node for a definition, or `None` if the search does not follow that definition.
-fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Option<FlowNodeId> {
+fn node_of(nodes: &Nodes, definition: Definition) -> Option<FlowNodeId> {
     match definition.kind {
         DefinitionKind::Assignment => Some(nodes.statement(definition.position)),
-        DefinitionKind::CallArgument | DefinitionKind::FunctionArgument => {
-            if unit.values.paper_mode {
-                None
-            } else {
-                nodes.call_result(definition)
-            }
-        }
+        DefinitionKind::CallArgument | DefinitionKind::FunctionArgument => nodes.call_result(definition),
         DefinitionKind::Unparsed | DefinitionKind::Other => None,
     }
 }

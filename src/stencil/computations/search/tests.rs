@@ -13,12 +13,11 @@ use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{self, ModuleIndex};
 use fixedbitset::FixedBitSet;
 use proptest::prelude::*;
-use proptest::sample::select;
 use proptest::test_runner::TestRunner;
 
 use crate::computations::search::reaching::collect_unvisited_inputs;
 use crate::computations::search::*;
-use crate::computations::{Model, NoLibrary, for_each_unit};
+use crate::computations::{NoLibrary, Origins, for_each_unit};
 use crate::indices::Distance;
 use crate::indices::add_distances;
 
@@ -364,7 +363,7 @@ struct Tally {
 
 /// Compares the search with the oracle, taking each assignment of a program as the root. The error describes the
 /// difference.
-fn compare(text: &str, paper_mode: bool, tally: &Tally) -> Result<(), String> {
+fn compare(text: &str, tally: &Tally) -> Result<(), String> {
     let tree = parse(Path::new("s.f90"), text.as_bytes(), &SourceOptions::default());
     let index = ModuleIndex::new(names::summarise(&tree));
     let resolved = names::resolve(&tree, &index);
@@ -372,7 +371,7 @@ fn compare(text: &str, paper_mode: bool, tally: &Tally) -> Result<(), String> {
     for_each_unit(
         &tree,
         &resolved,
-        if paper_mode { Model::Paper } else { Model::Loops },
+        Origins::Loops,
         &NoLibrary,
         |_, _| true,
         |unit| {
@@ -432,7 +431,7 @@ fn compare(text: &str, paper_mode: bool, tally: &Tally) -> Result<(), String> {
                 });
                 if actual != expected || !root.parts.iter().eq(&expected_through) {
                     result = Err(format!(
-                        "{text}root {position:?}, paper {paper_mode}\nmissing: {:?}\ntoo many: {:?}\nthrough {:?}, expected {expected_through:?}",
+                        "{text}root {position:?}\nmissing: {:?}\ntoo many: {:?}\nthrough {:?}, expected {expected_through:?}",
                         expected.difference(&actual).collect::<Vec<_>>(),
                         actual.difference(&expected).collect::<Vec<_>>(),
                         root.parts,
@@ -449,10 +448,8 @@ fn compare(text: &str, paper_mode: bool, tally: &Tally) -> Result<(), String> {
 fn all_that_is_on_some_path_is_found_and_nothing_else() {
     let tally = Tally::default();
     let config = ProptestConfig { cases: 400, failure_persistence: None, ..ProptestConfig::default() };
-    let programs = (program(), select(vec![false, false, false, true]));
-    let outcome = TestRunner::new(config).run(&programs, |(program, paper_mode)| {
-        compare(&program.text(), paper_mode, &tally).map_err(TestCaseError::fail)
-    });
+    let outcome = TestRunner::new(config)
+        .run(&program(), |program| compare(&program.text(), &tally).map_err(TestCaseError::fail));
     outcome.unwrap_or_else(|error| panic!("{error}"));
     let (compared_count, skipped_count) = (tally.compared.get(), tally.skipped.get());
     assert!(skipped_count * 4 < compared_count, "{skipped_count} roots were skipped, {compared_count} compared");
@@ -480,6 +477,6 @@ end do
 end
 ";
     let tally = Tally::default();
-    compare(text, false, &tally).expect("the search finds what is on all paths");
+    compare(text, &tally).expect("the search finds what is on all paths");
     assert_eq!((tally.compared.get(), tally.skipped.get()), (5, 0));
 }
