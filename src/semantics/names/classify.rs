@@ -1,5 +1,6 @@
 //! Classifies each part of a reference such as `a(i)%b(j)`, and computes the ranks of associate names.
 
+use camfort_syntax::Argument;
 use camfort_syntax::*;
 use smallvec::{SmallVec, smallvec};
 
@@ -57,6 +58,15 @@ impl Resolved {
     /// Returns the rank of an expression in a statement, if it is known.
     pub fn rank(&self, tree: &Tree, statement: StatementId, expression: &Expression) -> Option<u8> {
         self.shape_and_type(tree, self.scope_of(statement), expression).0.map(|shape| shape.rank)
+    }
+
+    /// Returns whether some part of a reference is an array from which it may select several elements. Unlike the
+    /// [rank](Self::rank), this is known even if another part is not, as in `a(:)%x` with a missing type.
+    pub fn may_select_several(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> bool {
+        reference.parts.iter().zip(&self.classify(tree, statement, reference)).any(|(part, class)| {
+            matches!(class, PartClass::Array { .. })
+                && self.part_rank(tree, self.scope_of(statement), part, class) != Some(0)
+        })
     }
 
     fn classify_in_scope(&self, tree: &Tree, scope: ScopeId, reference: &Reference) -> ClassifiedReference<'_> {
@@ -166,37 +176,36 @@ impl Resolved {
         if self.is_parameter_inquiry(reference) {
             return Some(Shape::with_rank(0));
         }
-        let mut rank = 0;
-        for (part, class) in reference.parts.iter().zip(&classified.classes) {
-            match (class, part.lists.first()) {
-                (PartClass::Array { rank: 0 }, _) => return None,
-                (PartClass::Array { rank: array_rank }, None) => rank += *array_rank as usize,
-                (PartClass::Array { .. }, Some(subscripts)) => {
-                    for subscript in &subscripts.items {
-                        rank += match &subscript.value {
-                            ArgumentValue::Section(_) => 1,
-                            // The number of subscripts that it represents is not tracked.
-                            ArgumentValue::Multiple(_) => return None,
-                            // A vector subscript keeps its dimension.
-                            ArgumentValue::Expression(index) => usize::from(
-                                self.shape_and_type(tree, scope, index).0.is_some_and(|shape| shape.rank > 0),
-                            ),
-                            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => 0,
-                        };
-                    }
-                }
-                (
-                    PartClass::Scalar | PartClass::Constant | PartClass::Substring | PartClass::StructureConstructor,
-                    _,
-                ) => {}
-                _ => return None,
-            }
-        }
+        let parts = reference.parts.iter().zip(&classified.classes);
+        let rank = parts.map(|(part, class)| self.part_rank(tree, scope, part, class)).sum::<Option<usize>>()?;
         let is_whole_array = reference.parts.last().is_some_and(|part| part.lists.is_empty());
         match classified.shape {
             // A whole array keeps its bounds.
             Some(shape) if is_whole_array && usize::from(shape.rank) == rank => Some(shape.clone()),
             _ => Some(section_shape(rank)),
+        }
+    }
+
+    /// Returns the number of dimensions that one part adds to a reference, if that is known.
+    fn part_rank(&self, tree: &Tree, scope: ScopeId, part: &Part, class: &PartClass) -> Option<usize> {
+        let subscript_rank = |subscript: &Argument| match &subscript.value {
+            ArgumentValue::Section(_) => Some(1),
+            // The number of subscripts that it represents is not tracked.
+            ArgumentValue::Multiple(_) => None,
+            // A vector subscript keeps its dimension.
+            ArgumentValue::Expression(index) => {
+                Some(self.shape_and_type(tree, scope, index).0.is_some_and(|shape| shape.rank > 0).into())
+            }
+            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => Some(0),
+        };
+        match (class, part.lists.first()) {
+            (PartClass::Array { rank: 0 }, _) => None,
+            (PartClass::Array { rank }, None) => Some(*rank as usize),
+            (PartClass::Array { .. }, Some(subscripts)) => subscripts.items.iter().map(subscript_rank).sum(),
+            (PartClass::Scalar | PartClass::Constant | PartClass::Substring | PartClass::StructureConstructor, _) => {
+                Some(0)
+            }
+            _ => None,
         }
     }
 }

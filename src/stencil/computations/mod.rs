@@ -80,7 +80,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use camfort_semantics::flow::{FlowPosition, assignment_of};
-use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
+use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_syntax::{StatementId, StatementKind, Tree, UnitId};
 
@@ -88,7 +88,6 @@ use crate::formula::Obstacle;
 use crate::indices::ValueContext;
 use edges::NamedEdges;
 use lines::{is_alone_on_line, is_only_assignment, whole_lines};
-use lower::is_array_valued;
 use origins::GridDimensions;
 use roots::may_read_neighbour;
 use search::FlowSearch;
@@ -447,7 +446,6 @@ fn for_each_unit(
 /// no roots that vary with a loop or section.
 fn may_be_in_root(tree: &Tree, resolved: &Resolved, id: StatementId) -> bool {
     let kind = &tree.statements[id].kind;
-    let context = ExpressionContext { tree, resolved, statement: id };
     matches!(kind, StatementKind::Do { .. } | StatementKind::ForallConstruct(_) | StatementKind::Forall { .. })
-        || assignment_of(kind).is_some_and(|(target, _, _)| is_array_valued(context, target))
+        || assignment_of(kind).is_some_and(|(target, _, _)| resolved.may_select_several(tree, id, target))
 }

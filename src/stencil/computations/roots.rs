@@ -10,9 +10,7 @@ use rustc_hash::FxHashMap;
 
 use super::contribution::{Contribution, Root};
 use super::describe::{describe, group_by_array, has_no_offset, is_pointwise};
-use super::lower::{
-    LoweredStatement, has_specifiable_operands, is_array_valued, is_in_association, lower_operands, operands,
-};
+use super::lower::{LoweredStatement, has_specifiable_operands, is_in_association, lower_operands, operands};
 use super::origins::{GridDimensions, is_shifted};
 use super::search::FlowSearch;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
@@ -40,10 +38,10 @@ impl UnitContext<'_> {
         includes_fixed_reads: bool,
         mut describe: impl FnMut(&Root) -> T,
     ) -> (Vec<T>, FixedBitSet) {
-        let flow = self.values.flow;
+        let ValueContext { tree, resolved, flow, .. } = self.values;
         let may_be_root = |&position: &FlowPosition| {
             let Some((target, value)) = self.values.assignment(position) else { return false };
-            let assigns_array = || is_array_valued(self.values.expression_context(position), target);
+            let assigns_array = || resolved.may_select_several(tree, flow.statements[position], target);
             !self.is_skipped(position)
                 && (flow.loops.innermost(position).is_some() || assigns_array())
                 && !self.reads_nothing(position, target, value)

@@ -3,7 +3,7 @@
 use camfort_semantics::flow::{canonical_symbol, selector_of};
 use camfort_semantics::names::{ExpressionContext, PartClass, TypeCategory};
 use camfort_source::Span;
-use camfort_syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Part, Reference};
+use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference};
 
 use super::Lowering;
 use super::alignment::{Alignment, Alignments};
@@ -202,24 +202,4 @@ fn axis(dimension: &ReferenceDimension<'_>) -> Option<SectionRange> {
         DimensionKind::Vector(_) => Some(SectionRange::default()),
         DimensionKind::Index(_) | DimensionKind::Unknown => None,
     }
-}
-
-/// Returns whether the target of an assignment is a section or a whole array.
-pub(crate) fn is_array_valued(context: ExpressionContext<'_>, target: &Reference) -> bool {
-    let classes = context.classify(target);
-    target.parts.iter().zip(&classes).any(|(part, class)| match (class, part.lists.first()) {
-        (PartClass::Array { .. }, None) => true,
-        (PartClass::Array { .. }, Some(subscripts)) => {
-            subscripts.items.iter().any(|subscript| match &subscript.value {
-                ArgumentValue::Section(_) => true,
-                ArgumentValue::Multiple(operand) => matches!(**operand, ArgumentValue::Section(_)),
-                // A vector subscript.
-                ArgumentValue::Expression(index) => {
-                    matches!(index.kind, ExpressionKind::Reference(_)) && context.is_array(index)
-                }
-                ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => false,
-            })
-        }
-        _ => false,
-    })
 }

@@ -35,7 +35,6 @@ mod section;
 mod subroutine_call;
 mod unrolled;
 
-pub(super) use array::is_array_valued;
 pub use array::may_be_array;
 pub use dimension::SectionRange;
 pub use operands::has_specifiable_operands;
