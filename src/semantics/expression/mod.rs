@@ -163,12 +163,9 @@ impl ResolvedExpression {
         ResolvedExpression(Arc::new(Node { form, parts: parts.into(), class, hash }))
     }
 
-    /// Creates a variable from its lower-case [path](Self::path), such as `n` or `grid%nx`.
-    pub fn variable(path: &str) -> Self {
-        match path.rsplit_once('%') {
-            Some((parent, name)) => ResolvedExpression::variable(parent).with_component(name),
-            None => ResolvedExpression::leaf(Form::Name(path.into())),
-        }
+    /// Creates a variable from its lower-case name.
+    pub fn variable(name: &str) -> Self {
+        ResolvedExpression::leaf(Form::Name(name.into()))
     }
 
     /// Creates a literal, with a minus sign if it is negative.

@@ -2,8 +2,8 @@
 
 use camfort_diagnostics::Finding;
 use camfort_math::Budget;
-use camfort_semantics::expression::NamePath;
 use camfort_math::region::RegionLanguage;
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::values::ArrayKey;
 
 use super::input::CheckInput;

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use camfort_math::region::{DecodedIndex, Direction};
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::names::{ExpressionContext, Resolved};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
@@ -210,7 +211,7 @@ fn describe_as_in_paper(computation: &mut Computation) {
 /// The reason why the reads cannot be described.
 pub(crate) fn relate_as_in_paper(
     array: &ArrayKey,
-    spelling: &str,
+    spelling: &NamePath,
     left: &LeftSide,
     reads: &[ClassifiedRead],
 ) -> Description {

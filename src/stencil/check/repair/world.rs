@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::Budget;
-use camfort_semantics::expression::NamePath;
 use camfort_math::region::RegionLanguage;
+use camfort_semantics::expression::NamePath;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::Native;
