@@ -96,13 +96,9 @@ impl<'m> Normaliser<'_, 'm> {
     }
 
     fn may_call(&self, expression: &Expression) -> bool {
-        let mut may_call = false;
-        visit::walk_subexpressions(expression, &mut |operand| {
-            may_call |= forms::as_reference(operand).is_some_and(|reference| {
-                self.designator(reference).is_none_or(|found| found.steps.len() < reference.parts.len())
-            });
-        });
-        may_call
+        visit::any_reference_in(expression, |reference| {
+            self.designator(reference).is_none_or(|found| found.steps.len() < reference.parts.len())
+        })
     }
 
     fn designator(&self, reference: &Reference) -> Option<Designator> {
@@ -222,11 +218,9 @@ impl<'m> Normaliser<'_, 'm> {
 
     /// Returns whether the reference that starts a span gets an associate name.
     fn is_selector(&self, span: Span) -> bool {
-        let mut is_selector = false;
-        self.file.walk_entities(self.id, |_, reference, access| {
-            is_selector |= access == visit::Access::Selector && reference.span().start == span.start;
-        });
-        is_selector
+        self.file.tree.any_reference(self.id, |reference, access| {
+            access == visit::Access::Selector && reference.span().start == span.start
+        })
     }
 
     /// Returns the subscripts of one part of a reference, which ends a `span`, in the order of the old dimensions.

@@ -10,7 +10,7 @@ use std::hash::{BuildHasher, Hash};
 use camfort_interpreter::probe::{ExpressionId, OperandRole, Probe};
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolKind};
 use camfort_source::Span;
-use camfort_syntax::visit::{walk_references, walk_subexpressions};
+use camfort_syntax::visit::{any_reference_in, walk_references};
 use camfort_syntax::*;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
@@ -76,16 +76,10 @@ pub(crate) fn changed_operands(
 
 /// Returns whether an expression consists of constants and intrinsic functions.
 pub(crate) fn is_constant(context: ExpressionContext<'_>, expression: &Expression) -> bool {
-    let names = context.resolved;
-    let mut is_constant = true;
-    walk_subexpressions(expression, &mut |operand| {
-        if let ExpressionKind::Reference(reference) = &operand.kind {
-            let symbol = names.symbol_at(context.statement, reference.parts[0].name.name).map(|id| names.symbol(id));
-            is_constant &=
-                symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Parameter(_) | SymbolKind::Intrinsic));
-        }
-    });
-    is_constant
+    !any_reference_in(expression, |reference| {
+        let kind = context.first_symbol(reference).map(|id| &context.resolved.symbol(id).kind);
+        !matches!(kind, Some(SymbolKind::Parameter(_) | SymbolKind::Intrinsic))
+    })
 }
 
 /// The two ends of a range of indices.

@@ -157,15 +157,12 @@ impl File {
 
     /// Returns whether a statement calls a procedure through a binding that has other procedures too.
     pub fn may_call_overrider(&self, id: StatementId, procedure: &str) -> bool {
-        let mut has_overrider = false;
-        self.walk_entities(id, |_, reference, _| {
+        self.tree.any_reference(id, |reference, _| {
             let overloads = call_site(self.context(id), reference).into_iter().flat_map(|site| site.overloads);
-            for overload in overloads.filter(|overload| overload.procedures.len() > 1) {
-                let mut specifics = overload.procedures.iter().flatten();
-                has_overrider |= specifics.any(|specific| specific.name.text(&self.tree, &self.names) == procedure);
-            }
-        });
-        has_overrider
+            let overridden = overloads.filter(|overload| overload.procedures.len() > 1);
+            let mut specifics = overridden.flat_map(|overload| overload.procedures).flatten();
+            specifics.any(|specific| specific.name.text(&self.tree, &self.names) == procedure)
+        })
     }
 
     pub(crate) fn locals(&self, scope: ScopeId) -> &[SymbolId] {

@@ -2,8 +2,8 @@
 
 use camfort_math::exact::Exact;
 use camfort_semantics::names::PartClass;
-use camfort_syntax::visit::walk_subexpressions;
-use camfort_syntax::{Expression, ExpressionKind};
+use camfort_syntax::Expression;
+use camfort_syntax::visit::any_reference_in;
 
 use super::{Invention, Machine, Result};
 use crate::execution::HaltKind;
@@ -47,15 +47,9 @@ impl<'p> Machine<'p> {
         }
 
         // A function may have side effects, which could not be undone.
-        let names = &self.file.names;
-        let mut has_call = false;
-        walk_subexpressions(operand, &mut |expression| {
-            if let ExpressionKind::Reference(reference) = &expression.kind {
-                let classes = names.classify(&self.file.tree, self.statement, reference);
-                has_call |= classes.iter().any(|class| matches!(class, PartClass::Function | PartClass::Unknown));
-            }
-        });
-        if has_call {
+        let context = self.file.context(self.statement);
+        let may_call = |class: &PartClass| matches!(class, PartClass::Function | PartClass::Unknown);
+        if any_reference_in(operand, |reference| context.classify(reference).iter().any(may_call)) {
             return;
         }
 

@@ -14,7 +14,7 @@ use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, 
 use camfort_source::limits;
 use camfort_syntax::directives::Directives;
 use camfort_syntax::forms::{as_name, as_reference};
-use camfort_syntax::visit::{walk_references, walk_subexpressions};
+use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{
     BinaryOperator, ConstructKind, Expression, ExpressionKind, InputOutput, IoOperation, Name, StatementId,
     StatementKind, Tree, UnitId,
@@ -197,12 +197,8 @@ impl<'a, 't> ValueTrace<'a, 't> {
     fn has_call(&self, first: StatementId, last: StatementId) -> bool {
         let (tree, resolved) = (self.tree, self.file.procedures.resolved);
         (first.raw()..=last.raw()).map(StatementId::from_raw).any(|id| {
-            let kind = &tree.statements[id].kind;
-            let mut has_call = matches!(kind.executed_statement(), StatementKind::Call { .. });
-            walk_references(&tree.names, kind, &mut |reference, _| {
-                has_call |= resolved.classify(tree, id, reference).iter().any(may_be_call);
-            });
-            has_call
+            matches!(tree.statements[id].kind.executed_statement(), StatementKind::Call { .. })
+                || tree.any_reference(id, |reference, _| resolved.classify(tree, id, reference).iter().any(may_be_call))
         })
     }
 

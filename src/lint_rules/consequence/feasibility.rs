@@ -17,7 +17,6 @@ use camfort_semantics::values::accesses::{AccessLoopId, DataAccess, FileAccesses
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::ConditionSolver;
 use camfort_source::limits;
-use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::{
     BinaryOperator, Expression, ExpressionKind, LiteralKind, StatementId, StatementKind, Tree, UnitId, declarative,
 };
@@ -75,15 +74,14 @@ impl<'a, 't> Feasibility<'a, 't> {
     fn construct_entered_by_nan(&self, id: StatementId) -> Option<StatementId> {
         let (tree, resolved) = (self.file.procedures.tree, self.file.procedures.resolved);
         let compares_reals = |&statement: &StatementId| {
-            let (context, mut is_found) = (ExpressionContext { tree, resolved, statement }, false);
-            walk_expressions(&tree.names, &tree.statements[statement].kind, &mut |expression| {
-                let ExpressionKind::Binary(test) = &expression.kind else { return };
+            let context = ExpressionContext { tree, resolved, statement };
+            tree.any_expression(statement, |expression| {
+                let ExpressionKind::Binary(test) = &expression.kind else { return false };
                 let is_real =
                     |operand| context.type_of(operand).is_none_or(|type_| type_.category == TypeCategory::Real);
-                is_found |= matches!(test.rest[..], [(BinaryOperator::LessEqual | BinaryOperator::GreaterEqual, _)])
-                    && test.operands().any(is_real);
-            });
-            is_found
+                matches!(test.rest[..], [(BinaryOperator::LessEqual | BinaryOperator::GreaterEqual, _)])
+                    && test.operands().any(is_real)
+            })
         };
         let constructs = tree.constructs_around(id).filter(|construct| {
             let branch_header = construct.branch_header(id).unwrap_or(id);

@@ -8,7 +8,7 @@ use camfort_syntax::forms::{
 };
 use camfort_syntax::intrinsics::IntrinsicClass;
 use camfort_syntax::print::{Style, statement_text};
-use camfort_syntax::visit::{walk_expressions, walk_subexpressions};
+use camfort_syntax::visit::{any_reference_in, walk_expressions};
 use camfort_syntax::{
     BinaryOperator, ConstructKind, Expression, ExpressionKind, Name, Operations, Reference, StatementId, StatementKind,
 };
@@ -166,13 +166,9 @@ impl<'t> DuplicateSearch<'_, 't> {
 
     /// Tests whether an expression in this statement or a nearby one satisfies `is_wanted`.
     fn has_nearby(&self, is_wanted: &dyn Fn(&Expression) -> bool) -> bool {
-        let (tree, index, mut is_found) = (self.file.tree, self.statement.index(), false);
-        let neighbours =
-            tree.statements.iter().take(index + PATTERN_DISTANCE).skip(index.saturating_sub(PATTERN_DISTANCE));
-        neighbours.for_each(|statement| {
-            walk_expressions(&tree.names, &statement.kind, &mut |expression| is_found |= is_wanted(expression))
-        });
-        is_found
+        let (tree, index) = (self.file.tree, self.statement.index());
+        let window = tree.statements.indices().take(index + PATTERN_DISTANCE);
+        window.skip(index.saturating_sub(PATTERN_DISTANCE)).any(|id| tree.any_expression(id, is_wanted))
     }
 
     fn find_in_operation(&self, expression: &'t Expression) -> Option<Duplicate<'t>> {
@@ -227,23 +223,19 @@ impl<'t> DuplicateSearch<'_, 't> {
     /// are also equal before macros are expanded.
     fn is_written_twice(&self, first: &Expression, second: &Expression) -> bool {
         let (file, context) = (self.file, self.file.context(self.statement));
-        let (mut has_variable, mut is_pure) = (false, true);
-        walk_subexpressions(second, &mut |expression| {
-            let ExpressionKind::Reference(reference) = &expression.kind else { return };
-            let classes = file.resolved.classify(file.tree, self.statement, reference);
-            let symbol = file.resolved.symbol_at(self.statement, reference.parts[0].name.name);
-            has_variable |= symbol.is_some_and(|symbol| {
-                matches!(file.resolved.symbol(symbol).kind, SymbolKind::Variable | SymbolKind::AssociateName { .. })
-            });
-            is_pure &= reference.parts.iter().zip(classes).all(|(part, class)| {
-                part.lists.is_empty() || !matches!(class, PartClass::Function | PartClass::Unknown)
-            });
-            is_pure &=
-                context.intrinsic(reference).is_none_or(|(function, _)| function.class != IntrinsicClass::Impure);
+        let has_variable = any_reference_in(second, |reference| {
+            let kind = context.first_symbol(reference).map(|symbol| &file.resolved.symbol(symbol).kind);
+            matches!(kind, Some(SymbolKind::Variable | SymbolKind::AssociateName { .. }))
+        });
+        let is_impure = any_reference_in(second, |reference| {
+            let mut parts = reference.parts.iter().zip(context.classify(reference));
+            parts.any(|(part, class)| {
+                !part.lists.is_empty() && matches!(class, PartClass::Function | PartClass::Unknown)
+            }) || context.intrinsic(reference).is_some_and(|(function, _)| function.class == IntrinsicClass::Impure)
         });
         let text = |operand: &Expression| file.tree.source.texts.bytes(unparenthesised(operand).span);
         let has_same_text = !context.is_from_macro() || text(first).eq_ignore_ascii_case(text(second));
-        has_variable && is_pure && first.span.end <= second.span.start && has_same_text
+        has_variable && !is_impure && first.span.end <= second.span.start && has_same_text
     }
 
     fn is_element(&self, expression: &Expression) -> bool {
@@ -355,20 +347,17 @@ impl<'t> DuplicateSearch<'_, 't> {
     /// Tests whether a difference is an operand of `==` or `/=`, or a real part of such an operand. Tests such as
     /// `x - x /= 0` and `maxval(abs(x - x)) /= 0` detect NaN and infinity.
     fn is_test_for_nan(&self, difference: &Expression, term: &Expression) -> bool {
-        let (tree, mut is_compared) = (self.file.tree, false);
+        let tree = self.file.tree;
         let type_ = as_reference(term).and_then(|term| self.file.resolved.type_of(tree, self.statement, term));
         let may_be_real = type_.is_none_or(|type_| type_.base != BaseType::Integer);
-        walk_expressions(&tree.names, &tree.statements[self.statement].kind, &mut |expression| {
-            if let ExpressionKind::Binary(comparison) = &expression.kind
-                && matches!(comparison.rest.first(), Some((BinaryOperator::Equal | BinaryOperator::NotEqual, _)))
-            {
-                is_compared |= comparison.operands().any(|operand| {
-                    std::ptr::eq(unparenthesised(operand), difference)
-                        || may_be_real && operand.span.encloses(difference.span)
-                });
-            }
-        });
-        is_compared
+        let has_difference = |operand: &Expression| {
+            std::ptr::eq(unparenthesised(operand), difference) || may_be_real && operand.span.encloses(difference.span)
+        };
+        tree.any_expression(self.statement, |expression| {
+            let ExpressionKind::Binary(comparison) = &expression.kind else { return false };
+            matches!(comparison.rest.first(), Some((BinaryOperator::Equal | BinaryOperator::NotEqual, _)))
+                && comparison.operands().any(has_difference)
+        })
     }
 
     /// Tests whether an operation is the whole value of an assignment such as `nan = x/x` or `a(i) = a(i) - a(i)`.
@@ -396,32 +385,26 @@ impl<'t> DuplicateSearch<'_, 't> {
 
     /// Tests whether the statement also adds two different elements of one array, as a stencil does.
     fn has_neighbour_sum(&self) -> bool {
-        let (tree, mut is_found) = (self.file.tree, false);
-        walk_expressions(&tree.names, &tree.statements[self.statement].kind, &mut |expression| {
-            if let [(false, left), (false, right)] = terms(expression)[..] {
-                is_found |= self.is_element(left) && array_name(left) == array_name(right) && form(left) != form(right);
-            }
-        });
-        is_found
+        self.file.tree.any_expression(self.statement, |expression| {
+            let [(false, left), (false, right)] = terms(expression)[..] else { return false };
+            self.is_element(left) && array_name(left) == array_name(right) && form(left) != form(right)
+        })
     }
 
     /// Tests whether a sum is multiplied by one half, as in `0.5*(a + b)`.
     fn is_halved(&self, sum: &Expression) -> bool {
-        let (tree, mut is_halved) = (self.file.tree, false);
+        let tree = self.file.tree;
         let is_half = |operator: BinaryOperator, factor: &Expression| {
             let value = self.file.resolved.real_constant(tree, self.statement, factor);
             value.map(f64::abs) == Some(if operator == BinaryOperator::Divide { 2.0 } else { 0.5 })
         };
-        walk_expressions(&tree.names, &tree.statements[self.statement].kind, &mut |expression| {
-            if let ExpressionKind::Binary(product) = &expression.kind
-                && matches!(product.rest.first(), Some((BinaryOperator::Multiply | BinaryOperator::Divide, _)))
+        tree.any_expression(self.statement, |expression| {
+            let ExpressionKind::Binary(product) = &expression.kind else { return false };
+            matches!(product.rest.first(), Some((BinaryOperator::Multiply | BinaryOperator::Divide, _)))
                 && product.operands().any(|factor| std::ptr::eq(unparenthesised(factor), sum))
-            {
-                is_halved = is_half(BinaryOperator::Multiply, &product.first)
-                    || product.rest.iter().any(|(operator, factor)| is_half(*operator, factor));
-            }
-        });
-        is_halved
+                && (is_half(BinaryOperator::Multiply, &product.first)
+                    || product.rest.iter().any(|(operator, factor)| is_half(*operator, factor)))
+        })
     }
 
     /// Finds an ELSE IF that repeats an earlier condition of the IF construct that this statement opens.

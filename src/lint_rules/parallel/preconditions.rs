@@ -13,7 +13,7 @@ use camfort_syntax::directives::DirectiveLeaf::{
     Task, Taskloop, Teams,
 };
 use camfort_syntax::directives::{Clause, DirectiveApi};
-use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::visit::Access;
 use camfort_syntax::{StatementKind, Tree};
 
 use super::clauses::{ClauseAdvice, NewClause, must_leave_clause};
@@ -248,17 +248,15 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
 
     /// Tests whether a statement function or an associate name refers to a variable.
     fn has_other_name(&self, symbol: SymbolId) -> bool {
-        let (file, mut has_alias) = (self.nest.file, false);
-        for &id in file.accesses.procedures.statements(self.nest.unit_id) {
+        let file = self.nest.file;
+        file.accesses.procedures.statements(self.nest.unit_id).iter().any(|&id| {
             let kind = &file.tree.statements[id].kind;
             let is_function = matches!(kind, StatementKind::Assignment { target, .. }
                 if is_statement_function(file.resolved, id, target));
-            walk_references(&file.tree.names, kind, &mut |reference, access| {
-                has_alias |= (is_function || access == Access::Selector)
-                    && file.symbol(id, reference.parts[0].name) == Some(symbol);
-            });
-        }
-        has_alias
+            file.tree.any_reference(id, |reference, access| {
+                (is_function || access == Access::Selector) && file.symbol(id, reference.parts[0].name) == Some(symbol)
+            })
+        })
     }
 
     /// Tests whether a write is in an inner construct that divides its work, so that one clause cannot be enough.

@@ -9,8 +9,7 @@ use camfort_semantics::values::accesses::{AccessKind, DataAccess, StatementPoint
 use camfort_solve::conditions::ConditionSolver;
 use camfort_source::limits;
 use camfort_syntax::forms::{as_name, as_reference};
-use camfort_syntax::visit::walk_references;
-use camfort_syntax::{StatementId, StatementKind, UnitKind};
+use camfort_syntax::{Argument, StatementId, StatementKind, UnitKind};
 
 use super::reasons::UndefinedReason;
 use super::rules::NOT_ALLOCATED;
@@ -85,18 +84,15 @@ pub(super) fn finding<'a>(
 
 /// Returns whether the unit applies ALLOCATED to a variable, and so expects that it may have no storage.
 fn is_status_tested(variable: &TrackedVariable<'_>) -> bool {
-    let (tree, mut is_tested) = (variable.tree, false);
+    let tree = variable.tree;
     let Some(unit) = variable.accesses.first().and_then(|access| tree.unit_of[access.statement]) else { return false };
     let unit = &tree.units[unit];
-    for id in (unit.first.raw()..unit.contains.unwrap_or(unit.last).raw()).map(StatementId::from_raw) {
-        walk_references(&tree.names, &tree.statements[id].kind, &mut |call, _| {
-            is_tested |= variable.is_intrinsic(id, call, "allocated")
-                && call
-                    .arguments()
-                    .any(|argument| argument.expression().and_then(as_name) == Some(variable.symbol.name));
-        });
-    }
-    is_tested
+    let is_variable = |argument: &Argument| argument.expression().and_then(as_name) == Some(variable.symbol.name);
+    (unit.first.raw()..unit.contains.unwrap_or(unit.last).raw()).map(StatementId::from_raw).any(|id| {
+        tree.any_reference(id, |call, _| {
+            variable.is_intrinsic(id, call, "allocated") && call.arguments().any(is_variable)
+        })
+    })
 }
 
 /// Returns a finding and its statement if the first reference to a local pointer is ASSOCIATED, which needs a defined

@@ -8,8 +8,7 @@ use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess};
 use camfort_source::limits;
 use camfort_syntax::forms::as_reference;
-use camfort_syntax::visit::walk_references;
-use camfort_syntax::{Intent, Reference, StatementKind};
+use camfort_syntax::{Intent, Part, Reference, StatementKind};
 
 use super::allocation::is_protected;
 use super::callers::{actual_argument, receiving_dummy};
@@ -119,13 +118,9 @@ fn direct_effect<'a>(
 
 /// Tests whether an access names only an element, section or substring of its variable.
 fn has_subscripts(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
-    let (tree, mut is_whole_variable) = (variable.tree, access.is_whole);
-    if !is_whole_variable {
-        walk_references(&tree.names, &tree.statements[access.statement].kind, &mut |reference, _| {
-            is_whole_variable |= reference.parts.iter().any(|part| part.name.span.end == access.span.end);
-        });
-    }
-    !is_whole_variable
+    let ends_with_name = |part: &Part| part.name.span.end == access.span.end;
+    !access.is_whole
+        && !variable.tree.any_reference(access.statement, |reference, _| reference.parts.iter().any(ends_with_name))
 }
 
 /// Returns the attributes of the dummy argument to which a CALL passes a variable. With an implicit interface, it

@@ -2,11 +2,11 @@
 //! exit status that means success, so only the words of the message tell a failure from a normal end.
 
 use camfort_syntax::format::{EditDescriptor, FormatItem, FormatSpecification};
-use camfort_syntax::forms::{as_label, as_reference};
-use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::forms::as_label;
+use camfort_syntax::visit::any_reference_in;
 use camfort_syntax::{
-    BinaryOperator, ConstructId, ConstructKind, Expression, ExpressionKind, IoOperation, LiteralKind, StatementId,
-    StatementKind, Tree, UnitKind, string_contents,
+    BinaryOperator, ConstructId, ConstructKind, Expression, ExpressionKind, IoOperation, LiteralKind, Reference,
+    StatementId, StatementKind, Tree, UnitKind, string_contents,
 };
 
 use crate::names::{ExpressionContext, Resolved, TypeCategory};
@@ -242,14 +242,9 @@ fn assigned_message(tree: &Tree, statements: &[StatementId]) -> Vec<String> {
     let mut texts = Vec::new();
     add_literals(tree, value, &mut texts);
     texts.retain(|text| is_phrase(text));
-    let mut is_shown = false;
-    for shown_value in statements[1..].iter().filter(|_| !texts.is_empty()).flat_map(|&id| shown_values(tree, id)) {
-        walk_subexpressions(shown_value, &mut |operand| {
-            is_shown |=
-                as_reference(operand).is_some_and(|shown| shown.parts[0].name.name == target.parts[0].name.name);
-        });
-    }
-    if is_shown { texts } else { Vec::new() }
+    let is_target = |shown: &Reference| shown.parts[0].name.name == target.parts[0].name.name;
+    let mut values = statements[1..].iter().flat_map(|&id| shown_values(tree, id));
+    if !texts.is_empty() && values.any(|value| any_reference_in(value, is_target)) { texts } else { Vec::new() }
 }
 
 /// Returns whether a text has several words, unlike the name of a file or of an option.

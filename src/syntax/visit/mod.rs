@@ -14,11 +14,12 @@ mod access;
 mod action;
 mod declaration;
 mod expression;
+mod search;
 mod visitor;
 
 pub use access::Access;
 pub use expression::{walk_argument, walk_expression, walk_list, walk_reference, walk_type_spec};
-
+pub use search::any_reference_in;
 pub use visitor::{StatementVisitor, Visitor};
 
 use super::ast::expression::{Expression, Reference};

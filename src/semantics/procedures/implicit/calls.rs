@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use camfort_syntax::forms::as_reference;
-use camfort_syntax::visit::{Access, walk_expressions, walk_references, walk_subexpressions};
+use camfort_syntax::visit::{Access, walk_subexpressions};
 use camfort_syntax::{Expression, ExpressionKind, Intent, Reference, StatementId, StatementKind, Tree, UnitKind, jump};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -87,13 +87,10 @@ impl<'t> CallFinder<'t> {
     fn has_call(&mut self, id: StatementId) -> bool {
         let (tree, resolved) = (self.tree, self.resolved);
         let (context, kind) = (ExpressionContext { tree, resolved, statement: id }, &tree.statements[id].kind);
-        let mut has_call = matches!(kind.executed_statement(), StatementKind::Assignment { target, value }
-            if self.assignment_has_call(context, target, value));
-        walk_expressions(&tree.names, kind, &mut |expression| has_call |= self.operation_has_call(context, expression));
-        walk_references(&tree.names, kind, &mut |reference, access| {
-            has_call |= self.access_has_call(id, reference, access)
-        });
-        has_call
+        matches!(kind.executed_statement(), StatementKind::Assignment { target, value }
+            if self.assignment_has_call(context, target, value))
+            || tree.any_expression(id, |expression| self.operation_has_call(context, expression))
+            || tree.any_reference(id, |reference, access| self.access_has_call(id, reference, access))
     }
 
     /// Returns whether an assignment is defined, assigns a component by a defined assignment, or finalises its target.

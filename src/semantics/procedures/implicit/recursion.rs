@@ -50,12 +50,11 @@ fn saved_variables(file: &FileProcedures<'_>, unit: UnitId) -> FxHashSet<SymbolI
 /// calls.
 fn call_effect_statement(file: &FileProcedures<'_>, id: StatementId) -> Option<StatementId> {
     let (tree, resolved, statement) = (file.tree, file.resolved, &file.tree.statements[id]);
-    let mut has_call = false;
-    walk_references(&tree.names, &statement.kind, &mut |reference, access| {
+    let has_call = tree.any_reference(id, |reference, access| {
         let symbol = resolved.symbol_at(id, reference.parts[0].name.name);
         let is_intrinsic = symbol.is_some_and(|symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::Intrinsic));
-        has_call |= !is_intrinsic
-            && (access == Access::Called || resolved.classify(tree, id, reference).contains(&PartClass::Function));
+        !is_intrinsic
+            && (access == Access::Called || resolved.classify(tree, id, reference).contains(&PartClass::Function))
     });
     // A CALL evaluates its arguments first. A labelled statement may end a loop, so its successor is not the next one.
     let is_plain_call =

@@ -4,7 +4,6 @@ use std::ops::Range;
 
 use camfort_source::contains_word;
 use camfort_syntax::directives::Directives;
-use camfort_syntax::visit::walk_references;
 use camfort_syntax::{
     Argument, ArgumentValue, ConstructId, DoControl, Reference, Section, StatementId, StatementKind, Tree, UnitId,
 };
@@ -232,13 +231,11 @@ impl<'t> Liveness<'t> {
     }
 
     fn has_impure_function(&self, id: StatementId, is_pure: impl Fn(StatementId, &Reference) -> bool) -> bool {
-        let mut is_impure = false;
-        walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, _| {
+        self.tree.any_reference(id, |reference, _| {
             let classes = self.resolved.classify(self.tree, id, reference);
             let may_call = classes.iter().any(|class| matches!(class, PartClass::Function | PartClass::Unknown));
-            is_impure = is_impure || may_call && !is_pure(id, reference);
-        });
-        is_impure
+            may_call && !is_pure(id, reference)
+        })
     }
 
     /// Returns whether an access depends on the earlier state of its variable. Even an assignment to an allocatable
