@@ -95,8 +95,7 @@ impl<'v> ResolvedStatement<'v> {
             Access::PointerAssigned | Access::Nullified => self.has_attribute(reference, |symbol| symbol.is_pointer),
             _ => true,
         };
-        let is_defined =
-            access.requires_variable() && !matches!(access, Access::Index | Access::Initialized | Access::Equivalenced);
+        let is_defined = access.may_define() && access != Access::Argument;
         let fault = if self.resolved.is_undeclared(self.id, reference.parts[0].name.name, &self.tree.names)
             && classes.first() != Some(&PartClass::Intrinsic)
         {

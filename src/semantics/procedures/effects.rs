@@ -128,33 +128,12 @@ impl<'t> StatementVisitor<'t> for EffectCollector<'t> {
 
 impl<'t> Visitor<'t> for EffectCollector<'t> {
     fn name(&mut self, name: Identifier, access: Access) {
-        match access {
-            Access::Assigned | Access::DoVariable => {
-                self.define_name(name.name, DefinitionKind::Other, self.is_certain)
-            }
-            // The index of FORALL, DO CONCURRENT or an array constructor is distinct from an outer variable of that
-            // name.
-            Access::Index
-            | Access::Read
-            | Access::Output
-            | Access::Listed
-            | Access::Bound
-            | Access::Declared
-            | Access::Named => {}
-            // These occur only as part of another statement.
-            Access::PointerAssigned
-            | Access::Nullified
-            | Access::Allocated
-            | Access::Deallocated
-            | Access::Input
-            | Access::Specifier
-            | Access::OutputUnit
-            | Access::Synchronized
-            | Access::Argument
-            | Access::Called
-            | Access::Selector
-            | Access::Initialized
-            | Access::Equivalenced => self.define_name(name.name, DefinitionKind::Other, false),
+        // The index of FORALL, DO CONCURRENT or an array constructor is distinct from an outer variable of that name.
+        if access.is_object_access()
+            && !matches!(access, Access::Index | Access::Read | Access::Output | Access::Listed)
+        {
+            let kills = self.is_certain && matches!(access, Access::Assigned | Access::DoVariable);
+            self.define_name(name.name, DefinitionKind::Other, kills);
         }
     }
 
@@ -163,25 +142,14 @@ impl<'t> Visitor<'t> for EffectCollector<'t> {
             return self.call(reference);
         }
         self.record_call(reference);
-        match access {
-            Access::Assigned | Access::DoVariable | Access::PointerAssigned | Access::Nullified | Access::Input => {
-                self.define(reference, DefinitionKind::Other, self.is_certain)
-            }
-            Access::Allocated | Access::Deallocated | Access::Specifier | Access::Synchronized | Access::Argument => {
-                self.define(reference, DefinitionKind::Other, false)
-            }
-            Access::OutputUnit => self.output_unit(reference),
-            // Initialisation and equivalence take effect before execution starts.
-            Access::Initialized | Access::Equivalenced => {}
-            Access::Read
-            | Access::Output
-            | Access::Selector
-            | Access::Called
-            | Access::Index
-            | Access::Listed
-            | Access::Bound
-            | Access::Declared
-            | Access::Named => {}
+        if access == Access::OutputUnit {
+            self.output_unit(reference);
+        } else if access.may_define() {
+            let replaces_value = matches!(
+                access,
+                Access::Assigned | Access::DoVariable | Access::PointerAssigned | Access::Nullified | Access::Input
+            );
+            self.define(reference, DefinitionKind::Other, self.is_certain && replaces_value);
         }
         walk_reference(self, reference, access);
     }

@@ -90,6 +90,13 @@ impl Access {
         }
     }
 
+    /// Returns whether this access may define its variable during execution. Initialisation and equivalence take effect
+    /// before that, and an [index](Access::Index) is distinct from an outer variable of its name.
+    pub fn may_define(self) -> bool {
+        let has_no_effect = matches!(self, Access::Initialized | Access::Equivalenced | Access::Index);
+        self.requires_variable() && !has_no_effect || self == Access::Argument
+    }
+
     /// Returns whether this access is to a data object or a called procedure. The names of those entities are valid
     /// even without a declaration.
     pub fn is_object_access(self) -> bool {

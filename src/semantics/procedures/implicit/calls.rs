@@ -12,7 +12,7 @@ use camfort_syntax::visit::{Access, walk_subexpressions};
 use camfort_syntax::{Expression, ExpressionKind, Intent, Reference, StatementId, StatementKind, Tree, UnitKind, jump};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{LocatedEffects, is_definable};
+use super::LocatedEffects;
 use crate::flow::{ImplicitEffect, may_jump};
 use crate::names::{
     BaseType, ExpressionContext, OperatorName, Resolved, ScopeId, ScopeKind, SpecificProcedure, Specifics, SymbolKind,
@@ -140,7 +140,7 @@ impl<'t> CallFinder<'t> {
             let variable = resolved.symbol(symbol);
             variable.is_equivalenced && (self.has_cray_pointers || variable.use_associated)
         };
-        if is_definable(access) && resolved.symbol_at(id, first).is_some_and(is_pointee) {
+        if access.may_define() && resolved.symbol_at(id, first).is_some_and(is_pointee) {
             return true;
         }
         if matches!(access, Access::Input | Access::Output) {

@@ -7,7 +7,7 @@ use camfort_syntax::intrinsics::{self, OPENMP_PREFIXES};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Name, Reference, Statement, StatementId, StatementKind, Tree, declarative};
 
-use super::{LocatedEffects, is_definable, may_reallocate};
+use super::{LocatedEffects, may_reallocate};
 use crate::flow::{ImplicitEffect, names_in_text};
 use crate::names::{PartClass, SymbolId};
 use crate::procedures::{FileProcedures, parse_fragment};
@@ -88,7 +88,7 @@ impl ConditionalLines<'_, '_> {
             return;
         }
         walk_references(&fragment.names, &statement.kind, &mut |reference, access| {
-            if is_definable(access) {
+            if access.may_define() {
                 self.define(reference, access);
             } else if self.calls_procedure(reference, access) {
                 self.effects.push(ImplicitEffect::Call);

@@ -72,7 +72,7 @@ impl FileProcedures<'_> {
         let mut changes = BTreeSet::new();
         for id in (statements.start.index()..statements.end.index()).map(StatementId::new) {
             walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
-                if is_definable(access) {
+                if access.may_define() {
                     let symbol = self.resolved.symbol_at(id, reference.parts[0].name.name);
                     changes.extend(symbol.and_then(|symbol| self.change(symbol, may_reallocate(reference, access))));
                 }
@@ -90,12 +90,6 @@ impl FileProcedures<'_> {
         let effect = if may_reallocate { ImplicitEffect::Allocation(symbol) } else { ImplicitEffect::Value(symbol) };
         (is_variable && variable.intent != Some(Intent::In)).then_some(effect)
     }
-}
-
-/// Returns whether an access may define its variable during execution.
-fn is_definable(access: Access) -> bool {
-    let is_declaration = matches!(access, Access::Initialized | Access::Equivalenced);
-    access.requires_variable() && !is_declaration || access == Access::Argument
 }
 
 /// Returns whether an access that defines a variable may also change its allocation or association.
