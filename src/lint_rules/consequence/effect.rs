@@ -81,7 +81,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
         } else if first.kind.may_read() {
             self.trace_reads(accesses)
         } else if self.file.is_confined(self.unit_id, first.variable.symbol) {
-            self.trace_reads(&self.accesses_of(first.variable.symbol))
+            self.trace_reads(&Vec::from_iter(self.unit().accesses_to(first.variable.symbol)))
         } else {
             None
         }
@@ -89,10 +89,6 @@ impl<'a, 't> ValueTrace<'a, 't> {
 
     fn unit(&self) -> &'a UnitAccesses {
         self.file.unit(self.unit_id)
-    }
-
-    fn accesses_of(&self, symbol: SymbolId) -> Vec<&'a DataAccess> {
-        self.unit().accesses.iter().filter(|access| access.variable.symbol == symbol).collect()
     }
 
     /// Traces the values of the reads among some accesses.
@@ -152,7 +148,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
         }
         let unit = self.unit();
         let store = unit.accesses_in(id..=id).last().filter(|access| access.kind == AccessKind::Write)?;
-        let (symbol, accesses) = (store.variable.symbol, self.accesses_of(store.variable.symbol));
+        let (symbol, accesses) = (store.variable.symbol, Vec::from_iter(unit.accesses_to(store.variable.symbol)));
         let (variable, is_confined) =
             (self.file.procedures.resolved.symbol(symbol), self.file.is_confined(self.unit_id, symbol));
         // The value may determine a size, a length or a clause.

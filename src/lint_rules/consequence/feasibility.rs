@@ -133,8 +133,7 @@ impl<'a, 't> Feasibility<'a, 't> {
         if !is_constant && !self.file.is_confined(paths.unit_id, key.symbol) {
             return None;
         }
-        let is_write = |access: &&DataAccess| access.variable.symbol == key.symbol && access.kind.may_change();
-        let writes = Vec::from_iter(paths.unit.accesses.iter().filter(is_write));
+        let writes = Vec::from_iter(paths.unit.accesses_to(key.symbol).filter(|access| access.kind.may_change()));
         if writes.is_empty() {
             return Some(Condition::Logical(variable, self.declared_flag(key.symbol)?));
         }
@@ -190,8 +189,7 @@ fn fixed_flag(tree: &Tree, name: &str, (statement, value): (StatementId, &Expres
 impl UnitPaths {
     /// Returns the condition that the counters of a loop and of the loops around it are in their ranges.
     fn loop_ranges(&self, innermost_loop: Option<AccessLoopId>) -> Condition {
-        let loops = self.unit.loop_and_ancestors(innermost_loop);
-        Condition::all(loops.filter_map(|id| self.unit.loops[id].counter.as_ref()?.range()))
+        Condition::all(self.unit.counters_around(innermost_loop).filter_map(|counter| counter.range()))
     }
 
     /// Returns the condition that no array that a statement indexes is declared with a negative extent. A loop such as

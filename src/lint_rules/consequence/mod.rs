@@ -145,9 +145,8 @@ impl Consequences<'_, '_> {
 
     /// Returns the accesses to the variable of a blamed access, from its statement on.
     fn accesses_from(&self, unit: UnitId, faulty_access: &DataAccess) -> Vec<&DataAccess> {
-        let (symbol, first) = (faulty_access.variable.symbol, faulty_access.statement);
-        let is_later = |access: &&DataAccess| access.variable.symbol == symbol && access.statement >= first;
-        self.file.accesses().unit(unit).accesses.iter().filter(is_later).collect()
+        let accesses = self.file.accesses().unit(unit).accesses_to(faulty_access.variable.symbol);
+        accesses.filter(|access| access.statement >= faulty_access.statement).collect()
     }
 
     /// Returns the access that a finding blames. If a call both reads and writes the variable, returns the write.
@@ -166,10 +165,8 @@ impl Consequences<'_, '_> {
             true => self.file.tree().executable_units(),
             false => Vec::new(),
         };
-        let is_read = move |access: &DataAccess| access.variable.symbol == symbol && access.kind.may_read();
-        candidates
-            .into_iter()
-            .filter(move |&candidate| candidate != unit && file.unit(candidate).accesses.iter().any(is_read))
+        let reads = move |candidate| file.unit(candidate).accesses_to(symbol).any(|access| access.kind.may_read());
+        candidates.into_iter().filter(move |&candidate| candidate != unit && reads(candidate))
     }
 
     /// Returns the accesses that may have the same fault as a blamed one: all later writes for a write, and otherwise

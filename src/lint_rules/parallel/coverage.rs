@@ -135,10 +135,8 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
         let definitions = earlier.iter().filter(|access| self.is_definition(access));
         let coverage =
             Condition::any(definitions.filter_map(|write| self.sets_element(write, usage)).collect::<Vec<_>>());
-        let ranges = usage.subscripts.iter().map(|subscript| match subscript {
-            AccessSubscript::Index(index) => SymbolicRange { lower: Some(index.clone()), upper: Some(index.clone()) },
-            AccessSubscript::Range(range) | AccessSubscript::Within(range) => range.clone(),
-        });
+        let bounds = usage.subscripts.iter().map(AccessSubscript::bounds);
+        let ranges = bounds.map(|(lower, upper)| SymbolicRange { lower: lower.cloned(), upper: upper.cloned() });
         let is_accessed = self.has_element(&ranges.collect::<Vec<_>>());
         let is_in_bounds = unit.bounds.get(&self.symbol).and_then(|bounds| self.has_element(bounds));
         let conditions = [premise.clone(), unit.execution_condition(usage), coverage.not()].into_iter();
@@ -149,7 +147,7 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
     fn sets_element(&self, write: &DataAccess, usage: &DataAccess) -> Option<Condition> {
         let unit = self.nest.unit;
         let common_loop = unit.common_loop(write.innermost_loop, usage.innermost_loop);
-        if write.guard.any_variable(&mut |variable| !unit.is_fixed_in(variable, common_loop)) {
+        if !unit.is_fixed_condition(&write.guard, common_loop) {
             return None;
         }
         let mut unguarded_write = DataAccess { guard: Condition::True, kind: AccessKind::Write, ..write.clone() };

@@ -68,10 +68,9 @@ impl<'t> ParallelFile<'t> {
 
     /// Tests whether an internal procedure of a unit accesses a variable.
     pub(super) fn is_used_by_internal(&self, unit: UnitId, symbol: SymbolId) -> bool {
-        self.accesses.contained(unit).iter().map(|&id| self.accesses.unit(id)).any(|procedure| {
-            procedure.escaped.contains(&symbol)
-                || procedure.accesses.iter().any(|access| access.variable.symbol == symbol)
-        })
+        let mut procedures = self.accesses.contained(unit).iter().map(|&id| self.accesses.unit(id));
+        procedures
+            .any(|procedure| procedure.escaped.contains(&symbol) || procedure.accesses_to(symbol).next().is_some())
     }
 
     /// Returns the value of a clause that has one constant integer argument.

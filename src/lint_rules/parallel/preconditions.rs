@@ -96,14 +96,11 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
         };
         let is_repeated = unit.cycle_around(statements.start).is_some()
             || self.construct.loops.first().is_some_and(|&id| unit.loops[id].parent.is_some());
-        let is_earlier_write = |access: &DataAccess| {
-            access.variable.symbol == self.advice.symbol
-                && access.kind.may_change()
-                && access.statement < statements.start
-        };
+        let is_earlier_write = |access: &DataAccess| access.kind.may_change() && access.statement < statements.start;
         let is_fresh =
             file.procedures.is_local(self.nest.unit_id, self.variable) && !self.variable.is_saved && !is_repeated;
-        self.construct.loops.iter().any(may_be_empty) && (!is_fresh || unit.accesses.iter().any(is_earlier_write))
+        self.construct.loops.iter().any(may_be_empty)
+            && (!is_fresh || unit.accesses_to(self.advice.symbol).any(is_earlier_write))
     }
 
     /// Returns all possible accesses of the construct to the variable.

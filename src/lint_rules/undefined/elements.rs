@@ -65,7 +65,7 @@ pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolv
     let mut note = None;
     for (position, &read) in variable.accesses.iter().enumerate().filter(|(_, read)| read.kind == AccessKind::Read) {
         let dimensions = read.subscripts.iter().zip(declared_bounds);
-        let subscripts = dimensions.map(|(subscript, bounds)| with_declared_bounds(subscript, bounds)).collect();
+        let subscripts = dimensions.map(|(subscript, bounds)| subscript.with_declared_bounds(bounds)).collect();
         let writes = variable.preceding_writes(position).collect();
         match (ArrayRead { variable, position, read, subscripts, declared_bounds, writes }).check(solver) {
             Some(_) if variable.unused_copy_reason(read).is_some() => {}
@@ -74,20 +74,6 @@ pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolv
         }
     }
     note
-}
-
-fn with_declared_bounds(subscript: &AccessSubscript, bounds: &SymbolicRange) -> AccessSubscript {
-    let AccessSubscript::Range(SymbolicRange { lower, upper }) = subscript.clone() else { return subscript.clone() };
-    let (lower, upper) = (lower.or_else(|| bounds.lower.clone()), upper.or_else(|| bounds.upper.clone()));
-    AccessSubscript::Range(SymbolicRange { lower, upper })
-}
-
-/// Returns the least and the greatest index of a subscript in one execution of its statement.
-fn index_range(subscript: &AccessSubscript) -> (Option<&Term>, Option<&Term>) {
-    match subscript {
-        AccessSubscript::Index(index) => (Some(index), Some(index)),
-        AccessSubscript::Range(range) | AccessSubscript::Within(range) => (range.lower.as_ref(), range.upper.as_ref()),
-    }
 }
 
 /// Returns `lower + margin <= upper`, or no constraint if a bound is unknown.
@@ -130,7 +116,7 @@ impl<'a> ArrayRead<'_, 'a> {
         let Some(last) = unit.hull(&subscripts[0], None).upper.filter(|last| last != index) else { return false };
         let may_exceed = |limit: &Term| last.distance_from(limit).is_none_or(|excess| excess > 0);
         let is_at_start =
-            |dimension: usize| index_range(&subscripts[dimension]).1 == self.declared_bounds[dimension].lower.as_ref();
+            |dimension: usize| subscripts[dimension].bounds().1 == self.declared_bounds[dimension].lower.as_ref();
         shortfall.dimension > 0
             && (1..=shortfall.dimension).all(is_at_start)
             && self.declared_bounds[0].upper.as_ref().is_some_and(may_exceed)
@@ -139,9 +125,7 @@ impl<'a> ArrayRead<'_, 'a> {
 
     /// Returns whether the assumed sizes allow a write to run. They do not if it belongs to a case such as `n == 3`.
     fn may_run(&self, write: &DataAccess, premise: &Condition, solver: &mut ConditionSolver) -> bool {
-        let is_fixed = |conjunct: &&Condition| {
-            !conjunct.any_variable(&mut |variable| !self.variable.unit.is_fixed_in(variable, None))
-        };
+        let is_fixed = |conjunct: &&Condition| self.variable.unit.is_fixed_condition(conjunct, None);
         let fixed_guard = Condition::all(write.guard.conjuncts().iter().filter(is_fixed).cloned());
         fixed_guard == Condition::True || !solver.is_impossible(&[premise.clone(), fixed_guard])
     }
@@ -162,8 +146,8 @@ impl<'a> ArrayRead<'_, 'a> {
             for (dimension, (read, write_subscript)) in self.subscripts.iter().zip(&write.subscripts).enumerate() {
                 let (read_range, write_range) = (unit.hull(read, common_loop), unit.hull(write_subscript, common_loop));
                 for (is_upper, outer, inner, bound) in [
-                    (false, &write_range.lower, &read_range.lower, index_range(write_subscript).0),
-                    (true, &read_range.upper, &write_range.upper, index_range(write_subscript).1),
+                    (false, &write_range.lower, &read_range.lower, write_subscript.bounds().0),
+                    (true, &read_range.upper, &write_range.upper, write_subscript.bounds().1),
                 ] {
                     let distance =
                         outer.as_ref().zip(inner.as_ref()).and_then(|(outer, inner)| outer.distance_from(inner));
@@ -194,7 +178,7 @@ impl<'a> ArrayRead<'_, 'a> {
             if matches!(subscript, AccessSubscript::Within(_)) {
                 return None;
             }
-            let index = if is_upper { index_range(subscript).1 } else { index_range(subscript).0 }?;
+            let index = if is_upper { subscript.bounds().1 } else { subscript.bounds().0 }?;
             for (_, id, coefficient) in unit.counters_in(index) {
                 let counter = unit.loops[id].counter.as_ref()?;
                 let is_last = ((coefficient > 0) == is_upper) == (counter.step? > 0);
@@ -210,19 +194,16 @@ impl<'a> ArrayRead<'_, 'a> {
 
     /// Returns the lower and upper bounds of the loops around an access and of the sections in it.
     fn ranges(&self, access: &'a DataAccess) -> Vec<(&Term, &Term)> {
-        let unit = self.variable.unit;
-        let loops =
-            unit.loop_and_ancestors(access.innermost_loop).filter_map(|id| unit.loops[id].counter.as_ref()?.bounds());
+        let loops = self.variable.unit.counters_around(access.innermost_loop).filter_map(|counter| counter.bounds());
         let sections = access.subscripts.iter().filter(|subscript| !matches!(subscript, AccessSubscript::Index(_)));
-        loops.chain(sections.filter_map(|subscript| index_range(subscript).0.zip(index_range(subscript).1))).collect()
+        loops.chain(sections.filter_map(|subscript| subscript.bounds().0.zip(subscript.bounds().1))).collect()
     }
 
     /// Returns the assumptions under which the read accesses the boundary elements in `face`, excluding the guard of
     /// the read.
     fn premise(&self, face: &ReadFace, nearest_write: &'a DataAccess) -> Condition {
         let unit = self.variable.unit;
-        let counters =
-            unit.loop_and_ancestors(self.read.innermost_loop).filter_map(|id| unit.loops[id].counter.as_ref());
+        let counters = unit.counters_around(self.read.innermost_loop);
         let mut conditions: Vec<Condition> = counters.filter_map(|counter| counter.range()).collect();
         for (id, value) in &face.fixed_loops {
             let counter = unit.loops[*id].counter.as_ref();
@@ -240,7 +221,7 @@ impl<'a> ArrayRead<'_, 'a> {
         }
         // An element outside the array is a fault of another kind.
         for (subscript, bounds) in face.subscripts.iter().zip(self.declared_bounds) {
-            let (lower, upper) = index_range(subscript);
+            let (lower, upper) = subscript.bounds();
             conditions.push(ordering_condition(bounds.lower.as_ref(), lower, 0));
             conditions.push(ordering_condition(upper, bounds.upper.as_ref(), 0));
         }
@@ -263,9 +244,9 @@ impl<'a> ArrayRead<'_, 'a> {
             let mut conditions = vec![premise.clone(), self.read.guard.clone(), order];
             conditions.extend(unit.execution_condition(write).substitute(&renaming));
             for (read, write_subscript) in face.subscripts.iter().zip(&write.subscripts) {
-                let (lower, upper) = index_range(write_subscript);
+                let (lower, upper) = write_subscript.bounds();
                 let [lower, upper] = [lower, upper].map(|bound| substitute(bound?, &renaming));
-                let (first, last) = index_range(read);
+                let (first, last) = read.bounds();
                 conditions.push(ordering_condition(lower.as_ref(), last, 0));
                 conditions.push(ordering_condition(first, upper.as_ref(), 0));
                 conditions.push(ordering_condition(lower.as_ref(), upper.as_ref(), 0));
@@ -363,7 +344,7 @@ impl<'a> ArrayRead<'_, 'a> {
         };
         let text = |subscripts: &[AccessSubscript], replace: &dyn Fn(&Term) -> Option<Term>| {
             let ranges = subscripts.iter().map(|subscript| {
-                let (lower, upper) = index_range(subscript);
+                let (lower, upper) = subscript.bounds();
                 let range = SymbolicRange { lower: lower.and_then(replace), upper: upper.and_then(replace) };
                 let hull = unit.hull(&AccessSubscript::Range(range.clone()), None);
                 unit.range_text(&SymbolicRange { lower: hull.lower.or(range.lower), upper: hull.upper.or(range.upper) })
@@ -377,7 +358,7 @@ impl<'a> ArrayRead<'_, 'a> {
         let mut finding = variable.finding(&ELEMENTS_NOT_DEFINED, self.read, message, &label);
         let defined_section = text(&write.subscripts, &|term| Some(term.clone()));
         finding.cite(variable.location(write.span), format!("defines only '{defined_section}'"));
-        let index = index_range(&write.subscripts[shortfall.dimension]).0;
+        let index = write.subscripts[shortfall.dimension].bounds().0;
         let short_loop = index.and_then(|index| unit.counters_in(index).next()).map(|(_, id, _)| id);
         match short_loop.filter(|&id| !unit.is_inside(self.read.innermost_loop, Some(id))) {
             Some(id) => {

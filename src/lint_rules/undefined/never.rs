@@ -75,13 +75,8 @@ fn always_follows(variable: &TrackedVariable<'_>, read: usize, write: usize) -> 
     let (read, write) = (variable.accesses[read], variable.accesses[write]);
     let common_loop = unit.common_loop(read.innermost_loop, write.innermost_loop);
     // A loop or section whose bounds vary may be empty at first.
-    let has_fixed_loops =
-        unit.loop_and_ancestors(read.innermost_loop).take_while(|&id| Some(id) != common_loop).all(|id| {
-            let counter = unit.loops[id].counter.as_ref();
-            counter.is_some_and(|counter| {
-                unit.is_fixed_term(&counter.first, None) && unit.is_fixed_term(&counter.limit, None)
-            })
-        });
+    let mut inner_loops = unit.loop_and_ancestors(read.innermost_loop).take_while(|&id| Some(id) != common_loop);
+    let has_fixed_loops = inner_loops.all(|id| unit.has_fixed_bounds(id, None));
     let has_fixed_extents = read.subscripts.iter().all(|subscript| match subscript {
         AccessSubscript::Index(_) => true,
         AccessSubscript::Range(range) | AccessSubscript::Within(range) => {

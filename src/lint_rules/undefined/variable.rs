@@ -32,8 +32,7 @@ pub(super) struct TrackedVariable<'a> {
 
 /// Tests whether an access is evidently never executed: its guard is false, or a loop around it has no iterations.
 pub(super) fn is_dead(unit: &UnitAccesses, access: &DataAccess) -> bool {
-    let mut bounds =
-        unit.loop_and_ancestors(access.innermost_loop).filter_map(|id| unit.loops[id].counter.as_ref()?.bounds());
+    let mut bounds = unit.counters_around(access.innermost_loop).filter_map(|counter| counter.bounds());
     access.guard == Condition::False
         || bounds.any(|(lower, upper)| Condition::at_most(lower, upper) == Some(Condition::False))
 }
@@ -89,8 +88,7 @@ impl<'a> TrackedVariable<'a> {
             return *cycle.start() <= later.statement || is_in_enclosing_loop;
         }
         let excludes = |conjunct: &Condition| {
-            !conjunct.any_variable(&mut |variable| !unit.is_fixed_in(variable, None))
-                && later.guard.evidently_implies(&conjunct.not())
+            unit.is_fixed_condition(conjunct, None) && later.guard.evidently_implies(&conjunct.not())
         };
         (first < second || unit.common_loop(earlier.innermost_loop, later.innermost_loop).is_some())
             && !earlier.guard.conjuncts().iter().any(excludes)
@@ -99,7 +97,7 @@ impl<'a> TrackedVariable<'a> {
     /// Tests whether dead code defines or allocates the variable. The code that uses the variable then belongs to the
     /// same disabled feature, although the analysis may not see that.
     pub(super) fn has_dead_definition(&self) -> bool {
-        let mut accesses = self.unit.accesses.iter().filter(|access| access.variable.symbol == self.key.symbol);
+        let mut accesses = self.unit.accesses_to(self.key.symbol);
         accesses.any(|access| access.kind.may_change() && access.guard == Condition::False)
     }
 

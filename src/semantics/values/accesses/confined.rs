@@ -12,14 +12,14 @@ impl FileAccesses<'_> {
     pub fn is_confined(&self, id: UnitId, symbol: SymbolId) -> bool {
         let (variable, bounds) = (self.procedures.resolved.symbol(symbol), &self.procedures.tree.units[id]);
         let is_shared = variable.may_have_aliases() || variable.in_common;
-        let mut internal_accesses = self.contained(id).iter().flat_map(|&procedure| &self.unit(procedure).accesses);
+        let mut internal_accesses = self.contained(id).iter().flat_map(|&inner| self.unit(inner).accesses_to(symbol));
         matches!(variable.kind, SymbolKind::Variable)
             && self.procedures.is_local(id, variable)
             && !self.procedures.tree.is_fragment(id)
             && variable.type_.is_some_and(|type_| type_.derived().is_none())
             && !(is_shared || variable.is_volatile || variable.is_dummy || variable.is_result)
             && !self.has_unlisted_use(id, symbol, [bounds.first, bounds.last])
-            && !internal_accesses.any(|access| access.variable.symbol == symbol)
+            && internal_accesses.next().is_none()
     }
 
     /// Tests whether the statements of a unit from `first` to `last` may use a variable without a listed access.

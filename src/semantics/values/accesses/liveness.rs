@@ -128,8 +128,7 @@ impl<'t> Liveness<'t> {
             other_block => earlier_blocks.contains(other_block.index()),
         };
 
-        let accesses = self.file.unit(self.unit).accesses.iter();
-        let writes = accesses.filter(|access| access.variable.symbol == symbol && access.kind.may_write());
+        let writes = self.file.unit(self.unit).accesses_to(symbol).filter(|access| access.kind.may_write());
         self.locals.contains_key(&symbol) && !writes.filter_map(|write| self.position(write.statement)).any(may_precede)
     }
 

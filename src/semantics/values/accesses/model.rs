@@ -74,6 +74,25 @@ pub enum AccessSubscript {
     Within(SymbolicRange),
 }
 
+impl AccessSubscript {
+    /// Returns the least and the greatest index in one execution of the statement.
+    pub fn bounds(&self) -> (Option<&Term>, Option<&Term>) {
+        match self {
+            AccessSubscript::Index(index) => (Some(index), Some(index)),
+            AccessSubscript::Range(range) | AccessSubscript::Within(range) => {
+                (range.lower.as_ref(), range.upper.as_ref())
+            }
+        }
+    }
+
+    /// Returns the subscript with the declared bounds of its dimension in place of omitted ones.
+    pub fn with_declared_bounds(&self, bounds: &SymbolicRange) -> AccessSubscript {
+        let AccessSubscript::Range(SymbolicRange { lower, upper }) = self.clone() else { return self.clone() };
+        let (lower, upper) = (lower.or_else(|| bounds.lower.clone()), upper.or_else(|| bounds.upper.clone()));
+        AccessSubscript::Range(SymbolicRange { lower, upper })
+    }
+}
+
 /// One access to a variable.
 #[derive(Clone, Debug)]
 pub struct DataAccess {
@@ -231,6 +250,11 @@ impl UnitAccesses {
         &from_first[..from_first.partition_point(|access| access.statement <= *statements.end())]
     }
 
+    /// Returns the accesses to a variable or to its components.
+    pub fn accesses_to(&self, symbol: SymbolId) -> impl Iterator<Item = &DataAccess> {
+        self.accesses.iter().filter(move |access| access.variable.symbol == symbol)
+    }
+
     /// Returns the enclosing loop and the path condition of a statement. A one-line IF or FORALL has a further entry
     /// for its action.
     pub fn points(&self, statement: StatementId) -> &[StatementPoint] {
@@ -241,6 +265,11 @@ impl UnitAccesses {
     /// Returns a loop and the loops around it, inner loops first.
     pub fn loop_and_ancestors(&self, innermost: Option<AccessLoopId>) -> impl Iterator<Item = AccessLoopId> + '_ {
         std::iter::successors(innermost, |&id| self.loops[id].parent)
+    }
+
+    /// Returns the counters of a loop and of the loops around it, inner loops first.
+    pub fn counters_around(&self, innermost: Option<AccessLoopId>) -> impl Iterator<Item = &LoopCounter> {
+        self.loop_and_ancestors(innermost).filter_map(|id| self.loops[id].counter.as_ref())
     }
 
     /// Tests whether `inner` is `outer` or lies inside it. `None` stands for the whole unit.
@@ -284,6 +313,11 @@ impl UnitAccesses {
         self.is_inside(iteration, self.value_info(variable).scope)
     }
 
+    /// Like [`Self::is_fixed_in`], for all variables of a condition.
+    pub fn is_fixed_condition(&self, condition: &Condition, iteration: Option<AccessLoopId>) -> bool {
+        !condition.any_variable(&mut |variable| !self.is_fixed_in(variable, iteration))
+    }
+
     /// Tests whether a condition depends on a variable of the program.
     pub fn depends_on(&self, condition: &Condition, symbol: SymbolId) -> bool {
         condition
@@ -308,8 +342,7 @@ impl UnitAccesses {
     /// Returns the condition under which an access is executed: its path condition and the known ranges of its loop
     /// counters.
     pub fn execution_condition(&self, access: &DataAccess) -> Condition {
-        let ranges =
-            self.loop_and_ancestors(access.innermost_loop).filter_map(|id| self.loops[id].counter.as_ref()?.range());
+        let ranges = self.counters_around(access.innermost_loop).filter_map(LoopCounter::range);
         Condition::all(ranges.chain([access.guard.clone()]))
     }
 

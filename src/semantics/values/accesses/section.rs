@@ -26,12 +26,7 @@ impl UnitAccesses {
     /// Returns a range that contains all values of a subscript during one iteration of `outer_loop`, or during the
     /// whole unit if `outer_loop` is `None`.
     pub fn hull(&self, subscript: &AccessSubscript, outer_loop: Option<AccessLoopId>) -> SymbolicRange {
-        let (lower, upper) = match subscript {
-            AccessSubscript::Index(index) => (Some(index), Some(index)),
-            AccessSubscript::Range(range) | AccessSubscript::Within(range) => {
-                (range.lower.as_ref(), range.upper.as_ref())
-            }
-        };
+        let (lower, upper) = subscript.bounds();
         SymbolicRange {
             lower: lower.and_then(|term| self.term_bound(term, outer_loop, false)),
             upper: upper.and_then(|term| self.term_bound(term, outer_loop, true)),
@@ -71,6 +66,12 @@ impl UnitAccesses {
         !any_variable(term, &mut |variable| !self.is_fixed_in(variable, iteration))
     }
 
+    /// Tests whether a loop has a counter whose bounds are [fixed](Self::is_fixed_term) in an iteration of another loop.
+    pub fn has_fixed_bounds(&self, id: AccessLoopId, iteration: Option<AccessLoopId>) -> bool {
+        let Some(counter) = &self.loops[id].counter else { return false };
+        self.is_fixed_term(&counter.first, iteration) && self.is_fixed_term(&counter.limit, iteration)
+    }
+
     /// Tests whether an access is unconditional, and is in a rectangular loop nest in which each counter indexes one
     /// dimension.
     fn fills_section(&self, access: &DataAccess, outer_loop: Option<AccessLoopId>) -> bool {
@@ -78,11 +79,9 @@ impl UnitAccesses {
         let is_certain = !access.is_masked && !matches!(access.kind, AccessKind::MayRead | AccessKind::MayWrite);
         let is_rectangular =
             self.loop_and_ancestors(access.innermost_loop).take_while(|&id| Some(id) != outer_loop).all(|id| {
-                let counter = self.loops[id].counter.as_ref().filter(|counter| matches!(counter.step, Some(1 | -1)));
-                let has_fixed_bounds = counter.is_some_and(|counter| {
-                    self.is_fixed_term(&counter.first, outer_loop) && self.is_fixed_term(&counter.limit, outer_loop)
-                });
-                has_fixed_bounds && !self.loops[id].is_left_early
+                let has_unit_step =
+                    self.loops[id].counter.as_ref().is_some_and(|counter| matches!(counter.step, Some(1 | -1)));
+                has_unit_step && self.has_fixed_bounds(id, outer_loop) && !self.loops[id].is_left_early
             });
         let mut indexing_loops = Vec::new();
         let mut is_dense = |subscript: &AccessSubscript| match subscript {

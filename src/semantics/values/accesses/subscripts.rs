@@ -148,10 +148,7 @@ impl<'t> AccessRecorder<'t> {
         let declared_bounds = self.bounds.get(&access.variable.symbol)?;
         let mut actual = access.subscripts.clone();
         for (subscript, bounds) in actual.iter_mut().zip(declared_bounds) {
-            if let AccessSubscript::Range(range) = subscript {
-                range.lower = range.lower.take().or_else(|| bounds.lower.clone());
-                range.upper = range.upper.take().or_else(|| bounds.upper.clone());
-            }
+            *subscript = subscript.with_declared_bounds(bounds);
         }
         let entry_values: FxHashMap<SymbolicVariable, Term> = (call.summary.entry_values.iter())
             .filter_map(|(variable, key)| Some((*variable, self.callee_entry_value(state, call, key)?)))

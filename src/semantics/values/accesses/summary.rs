@@ -49,8 +49,7 @@ impl DummySections {
     /// Summarises the accesses of a procedure to one dummy argument.
     pub(super) fn new(unit: &UnitAccesses, symbol: SymbolId, is_assumed_shape: bool) -> Self {
         let bounds = unit.bounds.get(&symbol).cloned().unwrap_or_default();
-        let accesses: Vec<&DataAccess> =
-            unit.accesses.iter().filter(|access| access.variable.symbol == symbol).collect();
+        let accesses: Vec<&DataAccess> = unit.accesses_to(symbol).collect();
         let unknown_section = AccessSection { ranges: vec![SymbolicRange::default(); bounds.len()], is_exact: false };
         let (mut reads, mut writes) = (Vec::new(), Vec::new());
         for (index, access) in accesses.iter().enumerate() {
