@@ -111,11 +111,6 @@ fn has_acted(run: &Execution, site: Site) -> bool {
     run.executed.contains_key(&site) && run.decisions.get(&site).is_none_or(|decision| decision.outcomes[1])
 }
 
-/// Returns a statement, with the statements of the construct that it opens.
-pub(super) fn controlled(file: &File, id: StatementId) -> impl Iterator<Item = StatementId> {
-    (id.index()..=file.extent(id).end().index()).map(StatementId::new)
-}
-
 /// A run of one version in which the versions agree, with the file of a goal.
 #[derive(Clone, Copy)]
 pub(super) struct RunEvidence<'e> {
@@ -239,8 +234,9 @@ impl Goal {
                 && !is_assignment(file, id)
                 && !matches!(kind, construct_part!() | StatementKind::Do { .. })
         };
-        self.is_read |=
-            controlled(file, id).any(|id| has_other_action(id) || is_assignment(file, id) && stores(id) > Effect::None);
+        self.is_read |= file
+            .extent_statements(id)
+            .any(|id| has_other_action(id) || is_assignment(file, id) && stores(id) > Effect::None);
         self.open_conditions = if self.is_read { None } else { overwrites.open_conditions(file, id) };
     }
 
@@ -279,7 +275,7 @@ impl Goal {
                     _ => effects.changes,
                 }
             };
-            controlled(file, id).map(effect).max().unwrap_or_default()
+            file.extent_statements(id).map(effect).max().unwrap_or_default()
         };
 
         // These statements give no value that could be followed.
@@ -287,7 +283,7 @@ impl Goal {
             file.tree.statements[id].kind.executed_statement(),
             StatementKind::Deallocate { .. } | StatementKind::Nullify(_) | StatementKind::Continue
         );
-        let has_jumped = controlled(file, id).any(|id| is_jump(file, id) && has_acted(run, file.site(id)));
+        let has_jumped = file.extent_statements(id).any(|id| is_jump(file, id) && has_acted(run, file.site(id)));
         let least =
             if has_jumped || is_release && self.untested_readers.is_empty() { Effect::Discrete } else { Effect::None };
         Score {

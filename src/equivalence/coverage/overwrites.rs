@@ -8,7 +8,6 @@ use camfort_interpreter::program::{File, Site};
 use camfort_syntax::{StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::goal::controlled;
 use crate::changes::operands::is_constant;
 use crate::changes::statements::{is_jump, is_stop};
 
@@ -84,7 +83,7 @@ impl Overwrites {
         let headers = tree.constructs_around(other.statement).flat_map(|construct| &construct.headers);
         let conditions = FxHashSet::from_iter(headers.copied().chain([other.statement]));
         let may_skip =
-            |condition| controlled(file, condition).any(|inner| is_jump(file, inner) && !is_stop(file, inner));
+            |condition| file.extent_statements(condition).any(|inner| is_jump(file, inner) && !is_stop(file, inner));
         let is_around = |condition: StatementId| {
             tree.constructs_around(id).any(|construct| {
                 construct.headers.contains(&condition)

@@ -175,10 +175,8 @@ impl<'v> Edit<'v> {
         let [old_previous, new_previous] = statements.map(place_in_unit);
         let only =
             |headers: &[String], other: &[String]| headers.iter().find(|header| !other.contains(header)).cloned();
-        let is_loop = self.new.0.tree.construct_of[self.new.1].is_some_and(|index| {
-            let construct = &self.new.0.tree.constructs[index];
-            construct.kind == ConstructKind::Do && construct.headers[0] == self.new.1
-        });
+        let construct = self.new.0.tree.opened_construct(self.new.1);
+        let is_loop = construct.is_some_and(|construct| construct.kind == ConstructKind::Do);
 
         let place = match (only(&old_headers, &new_headers), only(&new_headers, &old_headers)) {
             (Some(left), None) => format!("inside `{left}`, and is now outside it"),

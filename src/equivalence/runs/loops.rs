@@ -8,11 +8,6 @@ use camfort_syntax::{Argument, DoControl, StatementId, StatementKind, forms};
 use crate::changes::mentions::{Mention, variable_mentions};
 use crate::changes::statements::callees_at;
 
-/// Returns a statement, followed by the rest of the construct if the statement opens one.
-pub(super) fn statements_of(file: &File, id: StatementId) -> impl Iterator<Item = StatementId> + use<> {
-    (id.index()..=file.extent(id).end().index()).map(StatementId::new)
-}
-
 /// Returns whether a statement opens a loop that repeats its work on the same elements, as a time loop does. A loop
 /// whose counter is a subscript, as in `a(i) = 0`, does not.
 pub(super) fn repeats_work(file: &File, header: StatementId) -> bool {
@@ -24,7 +19,7 @@ pub(super) fn repeats_work(file: &File, header: StatementId) -> bool {
     };
 
     let mut is_subscript = false;
-    for id in statements_of(file, header) {
+    for id in file.extent_statements(header) {
         walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
             let is_array = reference.parts.len() > 1 || file.entity_at(id, reference).and_then(Entity::rank).is_some();
             walk_indices(reference, &mut |index| is_subscript |= is_array && forms::as_name(index) == Some(counter));
@@ -61,14 +56,14 @@ fn has_independent_iterations(unit: ProgramUnit<'_>, header: StatementId) -> boo
     else {
         return false;
     };
-    if !statements_of(file, header).all(|id| only_computes(file, id)) {
+    if !file.extent_statements(header).all(|id| only_computes(file, id)) {
         return false;
     }
 
     let counter = variable.parts[0].name.name;
     let is_counter = |subscript: &Argument| subscript.expression().and_then(forms::as_name) == Some(counter);
     let dimension = |mention: &Mention<'_>| mention.reference.parts[0].lists.first()?.items.iter().position(is_counter);
-    let whole = header..*file.extent(header).end() + 1;
+    let whole = header..file.tree.last_statement(header) + 1;
     let all = variable_mentions(unit, &whole);
     let liveness = unit.liveness();
     all.iter().filter(|mention| mention.access.requires_variable()).all(|change| {

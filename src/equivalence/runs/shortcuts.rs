@@ -10,7 +10,7 @@ use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::environment::OtherVersion;
-use super::loops::{repeats_work, statements_of};
+use super::loops::repeats_work;
 use crate::changes::statements::{is_jump, statement_words};
 use crate::changes::variant::Variant;
 
@@ -165,7 +165,7 @@ fn is_time_loop(variant: &Variant<'_>, side: Side, (unit, header): (ProgramUnit<
     }
 
     let mut controls = vec![header];
-    for id in statements_of(file, header) {
+    for id in file.extent_statements(header) {
         // `if (t > t_end) exit` also decides when the loop ends.
         if is_jump(file, id) {
             let conditions = tree.constructs_around(id).take_while(|construct| construct.kind != ConstructKind::Do);

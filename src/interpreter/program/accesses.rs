@@ -5,7 +5,7 @@ use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::ScopeKind;
 use camfort_source::{contains_word, is_conditional_line};
 use camfort_syntax::visit::Access;
-use camfort_syntax::{Prefix, StatementId, StatementKind, UnitKind};
+use camfort_syntax::{StatementId, StatementKind, UnitKind};
 
 use super::{Entity, File, ProgramUnit};
 
@@ -36,10 +36,7 @@ pub fn users(variable: Entity<'_>) -> impl Iterator<Item = ProgramUnit<'_>> {
 /// Returns whether a file has a submodule or a separate module procedure, which sees the private variables of its host.
 fn may_have_submodules(file: &File) -> bool {
     let tree = &file.tree;
-    tree.units.indices().any(|id| {
-        tree.units[id].kind == UnitKind::Submodule
-            || tree.subprogram(id).is_some_and(|subprogram| subprogram.prefixes.contains(&Prefix::Module))
-    })
+    tree.units.indices().any(|id| tree.units[id].kind == UnitKind::Submodule || tree.is_separate_procedure(id))
 }
 
 /// Returns whether all reads of a variable name it. Others could be through an alias, or in a defined assignment.

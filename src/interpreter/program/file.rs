@@ -176,8 +176,7 @@ impl File {
 
     /// Returns a statement, followed by the rest of the construct if the statement opens one.
     pub fn extent(&self, id: StatementId) -> RangeInclusive<StatementId> {
-        let construct = self.tree.constructs_around(id).next().filter(|construct| construct.headers[0] == id);
-        id..=construct.map_or(id, |construct| construct.last)
+        id..=self.tree.last_statement(id)
     }
 
     /// Returns the construct to which an EXIT or CYCLE refers, or `None` for any other statement.
@@ -186,6 +185,11 @@ impl File {
         let kind = tree.statements[id].kind.executed_statement();
         let (StatementKind::Cycle(name) | StatementKind::Exit(name)) = kind else { return None };
         Some(&tree.constructs[exited_construct(tree, id, *name)?])
+    }
+
+    /// Returns the statements in the [extent](File::extent) of a statement.
+    pub fn extent_statements(&self, id: StatementId) -> impl Iterator<Item = StatementId> + use<> {
+        (id.index()..=self.tree.last_statement(id).index()).map(StatementId::new)
     }
 
     /// Returns the name of the OpenMP lock routine that a CALL statement calls. Like a directive, such a call has no

@@ -410,9 +410,8 @@ impl<'t> DuplicateSearch<'_, 't> {
     /// Finds an ELSE IF that repeats an earlier condition of the IF construct that this statement opens.
     fn find_in_branches(&self) -> Option<Duplicate<'t>> {
         let tree = self.file.tree;
-        let construct = &tree.constructs[tree.construct_of[self.statement]?];
-        if construct.kind != ConstructKind::If || construct.headers.len() < 2 || construct.headers[0] != self.statement
-        {
+        let construct = tree.opened_construct(self.statement)?;
+        if construct.kind != ConstructKind::If || construct.headers.len() < 2 {
             return None;
         }
         let conditions = construct.headers.iter().map_while(|&header| {

@@ -4,7 +4,7 @@ use camfort_diagnostics::Finding;
 use camfort_math::symbolic::Condition;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses};
-use camfort_syntax::{Attribute, Prefix, StatementKind, UnitId, UnitKind};
+use camfort_syntax::{Attribute, StatementKind, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
 use super::reasons::UndefinedReason;
@@ -31,9 +31,7 @@ fn module_findings(context: &FileContext<'_>, module: UnitId) -> Vec<Finding> {
     let is_inside = |unit: &UnitId| (first..=last).contains(&tree.units[*unit].first);
     let units: Vec<UnitId> = tree.units.indices().filter(is_inside).collect();
     // A submodule can define the private variables of its ancestor.
-    let is_separate =
-        |unit: &UnitId| tree.subprogram(*unit).is_some_and(|subprogram| subprogram.prefixes.contains(&Prefix::Module));
-    if unset_symbols.is_empty() || units.iter().any(is_separate) {
+    if unset_symbols.is_empty() || units.iter().any(|&unit| tree.is_separate_procedure(unit)) {
         return Vec::new();
     }
     for unit in units.iter().map(|&unit| file.unit(unit)) {

@@ -120,9 +120,8 @@ pub(super) fn loops(
 
 /// Returns the last statement of the DO or FORALL construct that a statement opens.
 fn last_loop_statement(tree: &Tree, id: StatementId) -> Option<StatementId> {
-    let construct = &tree.constructs[tree.construct_of[id]?];
-    let is_loop = matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall);
-    (is_loop && construct.headers.first() == Some(&id)).then_some(construct.last)
+    let construct = tree.opened_construct(id)?;
+    matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall).then_some(construct.last)
 }
 
 /// Returns the induction variables of a loop header, and whether its iterations run in order.

@@ -108,6 +108,16 @@ impl Tree {
         std::iter::successors(self.construct_of[id], |&construct| self.constructs[construct].parent)
     }
 
+    /// Returns the construct that a statement opens.
+    pub fn opened_construct(&self, id: StatementId) -> Option<&Construct> {
+        self.constructs_around(id).next().filter(|construct| construct.headers.first() == Some(&id))
+    }
+
+    /// Returns the last statement of the construct that a statement opens, or else the statement itself.
+    pub fn last_statement(&self, id: StatementId) -> StatementId {
+        self.opened_construct(id).map_or(id, |construct| construct.last)
+    }
+
     /// Returns whether a statement is in a WHERE or FORALL construct, so that it may assign only some array elements.
     pub fn is_masked(&self, id: StatementId) -> bool {
         self.construct_of[id].is_some_and(|construct| {

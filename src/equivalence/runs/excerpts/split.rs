@@ -13,7 +13,7 @@ use camfort_syntax::{Construct, ConstructKind, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 use similar::{Algorithm, DiffTag};
 
-use crate::runs::loops::{repeats_work, statements_of};
+use crate::runs::loops::repeats_work;
 
 /// The statements of the old version, and the statements that replace them.
 pub(super) type Ranges = [Range<StatementId>; 2];
@@ -83,13 +83,13 @@ impl<'p> Splitter<'p> {
 
     /// Returns the hunk for two items with the same outline, unless all their statements are alike.
     fn edited_container(&self, items: [StatementId; 2]) -> Option<Hunk> {
-        let [old, new] = [Old, New].map(|side| self.spell(side, statements_of(self.units[side].file, items[side])));
+        let [old, new] = [Old, New].map(|side| self.spell(side, self.units[side].file.extent_statements(items[side])));
         if old == new {
             return None;
         }
         let [old, new] = [Old, New].map(|side| branches(self.units[side].file, items[side]));
         Some(Hunk {
-            ranges: [Old, New].map(|side| items[side]..*self.units[side].file.extent(items[side]).end() + 1),
+            ranges: [Old, New].map(|side| items[side]..self.units[side].file.tree.last_statement(items[side]) + 1),
             branches: old.into_iter().zip(new).map(Ranges::from).collect(),
             is_time_loop: repeats_work(self.units[Old].file, items[Old]),
         })
@@ -100,7 +100,7 @@ impl<'p> Splitter<'p> {
         let file = self.units[side].file;
         match container(file, item) {
             Some(construct) => self.spell(side, construct.headers.iter().copied().chain([construct.last])),
-            None => self.spell(side, statements_of(file, item)),
+            None => self.spell(side, file.extent_statements(item)),
         }
     }
 
@@ -124,14 +124,14 @@ fn items(file: &File, block: &Range<StatementId>) -> Vec<StatementId> {
     let mut next = block.start;
     while next < block.end {
         items.push(next);
-        next = *file.extent(next).end() + 1;
+        next = file.tree.last_statement(next) + 1;
     }
     items
 }
 
 fn container(file: &File, item: StatementId) -> Option<&Construct> {
     let tree = &file.tree;
-    let construct = tree.constructs_around(item).next().filter(|construct| construct.headers[0] == item)?;
+    let construct = tree.opened_construct(item)?;
     // The last statement of `do 10` may be an assignment, or may end an inner loop too.
     let has_plain_end = tree.construct_of[construct.last] == tree.construct_of[item]
         && matches!(tree.statements[construct.last].kind, StatementKind::End { .. } | StatementKind::Continue);

@@ -192,12 +192,6 @@ impl<'a, 't> AccessWalker<'a, 't> {
         Some(&self.tree.constructs[self.tree.construct_of[id]?])
     }
 
-    /// Returns the last statement of the construct that a statement opens, or else the statement itself.
-    fn last_statement(&self, id: StatementId) -> StatementId {
-        let construct = self.construct(id).filter(|construct| construct.headers.first() == Some(&id));
-        construct.map_or(id, |construct| construct.last)
-    }
-
     fn execute(&mut self, id: StatementId, kind: &'t StatementKind, uses: &'a [VariableUse<'t>]) {
         use StatementKind as Kind;
         let (innermost_loop, guard) = (self.control.scalars.scope, self.control.guard.clone());
@@ -207,7 +201,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
             Kind::If { .. } | Kind::Forall { .. } => self.execute_one_line(id, kind, uses),
             Kind::IfThen(condition) => {
                 self.record_uses(id, uses);
-                self.open_branch(self.last_statement(id), condition);
+                self.open_branch(self.tree.last_statement(id), condition);
             }
             Kind::SelectCase(_) | Kind::SelectType(_) | Kind::SelectRank(_) => self.select(id, kind, uses),
             Kind::ElseIf(..) | Kind::Else(_) | Kind::Case { .. } | Kind::TypeGuard(..) | Kind::RankCase(..) => {
@@ -356,7 +350,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
             }
             self.case_conditions.extend(default.map(|header| (header, Condition::all(conditions))));
         }
-        self.control.open_branches(self.last_statement(id));
+        self.control.open_branches(self.tree.last_statement(id));
     }
 
     fn case_condition(&mut self, selector: &Expression, range: &CaseRange) -> Option<Condition> {
@@ -396,7 +390,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     fn open_do(&mut self, id: StatementId, control: &'t DoControl, uses: &[VariableUse<'t>]) {
-        let statements = id..=self.last_statement(id);
+        let statements = id..=self.tree.last_statement(id);
         match control {
             DoControl::Concurrent(header) => self.open_concurrent(id, header, uses),
             DoControl::Counted { variable, lower, upper, step } => {
@@ -419,7 +413,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     fn open_concurrent(&mut self, id: StatementId, header: &'t ConcurrentHeader, uses: &[VariableUse<'t>]) {
-        let statements = id..=self.last_statement(id);
+        let statements = id..=self.tree.last_statement(id);
         let is_in_mask =
             |usage: &VariableUse<'t>| header.mask.as_ref().is_some_and(|mask| usage.span.start >= mask.span.start);
         let (bound_uses, mask_uses) = uses.split_at(uses.iter().position(is_in_mask).unwrap_or(uses.len()));
