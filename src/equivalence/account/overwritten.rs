@@ -80,9 +80,8 @@ impl Search<'_> {
     fn statement(&mut self, unit: ProgramUnit<'_>, id: StatementId) -> FirstAccess {
         let file = unit.file;
         let kind = &file.tree.statements[id].kind;
-        let access = direct_access(file, id, &self.subject.owner.entity(&self.subject.name));
-        let mut may_read = access == FirstAccess::Read || file.has_implicit_call(id);
-        let mut assigns = access == FirstAccess::Overwrite;
+        let mut first = direct_access(file, id, &self.subject.owner.entity(&self.subject.name));
+        let mut may_read = file.has_implicit_call(id);
         file.walk_entities(id, |entity, reference, access| {
             let symbol = entity.symbol();
             // Bindings and the operators of objects call procedures that the statement does not name.
@@ -98,15 +97,13 @@ impl Search<'_> {
         for name in &callees {
             let access =
                 self.program.procedure(file, unit.scope(), name).map_or(FirstAccess::Read, |body| self.procedure(body));
-            may_read |= access == FirstAccess::Read;
             // A generic name calls only one of its procedures, and a function reference need not be evaluated.
-            assigns |=
-                access == FirstAccess::Overwrite && callees.len() == 1 && matches!(kind, StatementKind::Call { .. });
+            let is_certain = callees.len() == 1 && matches!(kind, StatementKind::Call { .. });
+            if is_certain || access == FirstAccess::Read {
+                first = first.max(access);
+            }
         }
-        match (may_read, assigns) {
-            (true, _) => FirstAccess::Read,
-            (false, true) => FirstAccess::Overwrite,
-            (false, false) => FirstAccess::None,
-        }
+
+        if may_read { FirstAccess::Read } else { first }
     }
 }

@@ -48,8 +48,11 @@ pub fn is_plain(variable: Entity<'_>) -> bool {
 /// Returns the access of a statement to a variable, apart from the accesses in its callees.
 pub fn direct_access(file: &File, id: StatementId, variable: &EntityId) -> FirstAccess {
     let kind = &file.tree.statements[id].kind;
-    let mut may_read = matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_));
-    let mut assigns = false;
+    if matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) {
+        return FirstAccess::Read;
+    }
+
+    let mut first = FirstAccess::None;
     file.walk_entities(id, |entity, reference, access| {
         // A variable of a BLOCK or an associate name has the identity of the variable that it hides.
         if entity.identity() == *variable && access != Access::Initialized {
@@ -57,15 +60,10 @@ pub fn direct_access(file: &File, id: StatementId, variable: &EntityId) -> First
             // An implied DO in an I/O list may belong to an outer one without any iteration.
             let is_counter = access == Access::DoVariable && matches!(kind, StatementKind::Do { .. });
             let is_assigned = is_of_unit && (access == Access::Assigned || is_counter) && reference.as_name().is_some();
-            assigns |= is_assigned;
-            may_read |= !is_assigned;
+            first = first.max(if is_assigned { FirstAccess::Overwrite } else { FirstAccess::Read });
         }
     });
-    match (may_read, assigns) {
-        (true, _) => FirstAccess::Read,
-        (false, true) => FirstAccess::Overwrite,
-        (false, false) => FirstAccess::None,
-    }
+    first
 }
 
 /// Returns whether a unit may read a variable under another name, after an ENTRY, or in another configuration.

@@ -11,8 +11,8 @@ use fixedbitset::FixedBitSet;
 use oxc_index::{Idx, IndexVec, index_vec};
 use rustc_hash::FxHashSet;
 
-/// The first thing that some code does with a variable.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+/// The first thing that some code does with a variable. Of several accesses in one statement, the greatest counts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum FirstAccess {
     /// The code does not read the value, and may leave it in place.
     None,
