@@ -135,7 +135,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             _ => match self.order(left, right)? {
                 // Negating a comparison is a common step, and changes its outcome only for NaN.
                 None if W::IS_NAN_UNDEFINED => Data::Undefined(Type::Logical),
-                order => Data::Logical(holds(operator, order)),
+                order => Data::Logical(operator.holds(order)),
             },
         };
 
@@ -165,7 +165,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         // A run with `n = 9` does not tell `n > 3` from `n > 4`.
         if let (Data::Integer(first, _), Data::Integer(second, _)) = (&left.data, &right.data) {
             let outcomes =
-                [-1, 0, 1].map(|step| holds(operator, Some(first.value.saturating_add(step).cmp(&second.value))));
+                [-1, 0, 1].map(|step| operator.holds(Some(first.value.saturating_add(step).cmp(&second.value))));
             if outcomes == [outcomes[1]; 3] {
                 trace = self.traces.outweigh(trace);
             }
@@ -360,18 +360,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Some(result) => self.value_of(result),
             None => self.not_modelled(name),
         }
-    }
-}
-
-/// Returns the outcome of a relational operator, given the order of its operands.
-fn holds(operator: BinaryOperator, order: Option<Ordering>) -> bool {
-    match operator {
-        BinaryOperator::Equal => order == Some(Ordering::Equal),
-        BinaryOperator::NotEqual => order != Some(Ordering::Equal),
-        BinaryOperator::Less => order == Some(Ordering::Less),
-        BinaryOperator::LessEqual => order.is_some_and(Ordering::is_le),
-        BinaryOperator::Greater => order == Some(Ordering::Greater),
-        _ => order.is_some_and(Ordering::is_ge),
     }
 }
 

@@ -90,15 +90,7 @@ impl ConstantScope<'_> {
         }
         let integer = |operand| self.view.names().integer_constant_with_names(self.names, self.statement, operand);
         let order = integer(&operations.first)?.cmp(&integer(second)?);
-        match operator {
-            BinaryOperator::Equal => Some(order.is_eq()),
-            BinaryOperator::NotEqual => Some(order.is_ne()),
-            BinaryOperator::Less => Some(order.is_lt()),
-            BinaryOperator::LessEqual => Some(order.is_le()),
-            BinaryOperator::Greater => Some(order.is_gt()),
-            BinaryOperator::GreaterEqual => Some(order.is_ge()),
-            _ => None,
-        }
+        operator.is_relational().then(|| operator.holds(Some(order)))
     }
 
     fn evaluate_named_constant(self, name: Name) -> Option<bool> {

@@ -9,6 +9,8 @@
 //! Most nodes are references, so these are compact: a plain name needs no allocation, and a list that is usually empty
 //! takes one word.
 
+use std::cmp::Ordering;
+
 use camfort_source::Span;
 use smallvec::{SmallVec, smallvec};
 use thin_vec::ThinVec;
@@ -186,6 +188,16 @@ impl BinaryOperator {
                 | BinaryOperator::Greater
                 | BinaryOperator::GreaterEqual
         )
+    }
+
+    /// Returns whether a relational operator holds, given the order of its operands. A NaN has no order.
+    pub fn holds(self, order: Option<Ordering>) -> bool {
+        match order {
+            Some(Ordering::Less) => matches!(self, Self::Less | Self::LessEqual | Self::NotEqual),
+            Some(Ordering::Equal) => matches!(self, Self::Equal | Self::LessEqual | Self::GreaterEqual),
+            Some(Ordering::Greater) => matches!(self, Self::Greater | Self::GreaterEqual | Self::NotEqual),
+            None => self == Self::NotEqual,
+        }
     }
 }
 
