@@ -1,6 +1,6 @@
 //! Lowers assignments and allocations.
 
-use camfort_semantics::flow::{FlowPosition, is_statement_function};
+use camfort_semantics::flow::is_statement_function;
 use camfort_syntax::{ArgumentValue, Expression as Syntax, ExpressionKind, Reference, StatementId};
 
 use super::unit::UnitLowerer;
@@ -11,7 +11,7 @@ impl UnitLowerer<'_> {
     /// Lowers an assignment that has no call to inline.
     pub(super) fn assignment(
         &mut self,
-        (id, position): (StatementId, FlowPosition),
+        id: StatementId,
         target: &Reference,
         value: &Syntax,
         next: CodeNodeId,
@@ -22,17 +22,17 @@ impl UnitLowerer<'_> {
         let designator = self.expressions.reference(id, target);
         if self.expressions.structure_type(id, target).is_some() {
             let node = self.structure_assignment(id, target, value, next);
-            return node.unwrap_or_else(|| self.forget_changed(id, position, None, next));
+            return node.unwrap_or_else(|| self.forget_changed(id, None, next));
         }
         let (DataExpression::Variable(_) | DataExpression::Element(..) | DataExpression::Section(..)) = designator
         else {
-            return self.forget_changed(id, position, None, next);
+            return self.forget_changed(id, None, next);
         };
         let is_scalar = self.resolved().rank(self.tree(), id, value) == Some(0);
         let next = if is_scalar { next } else { self.forget_bounds(id, target, next) };
         let value = self.expressions.expression(id, value);
         let assignment = self.add_node(self.site(id), NodeKind::Assign(designator, value, next));
-        self.forget_changed(id, position, self.resolved().symbol_at(id, target.parts[0].name.name), assignment)
+        self.forget_changed(id, self.resolved().symbol_at(id, target.parts[0].name.name), assignment)
     }
 
     /// Lowers the intrinsic assignment of one structure to another as an assignment of each component.

@@ -111,7 +111,7 @@ impl<'t> UnitLowerer<'t> {
     }
 
     /// Lowers the call that `principal_call` finds in a statement.
-    pub(super) fn call(&mut self, position: FlowPosition, call: &'t CallSite<'t>, next: CodeNodeId) -> CodeNodeId {
+    pub(super) fn call(&mut self, call: &'t CallSite<'t>, next: CodeNodeId) -> CodeNodeId {
         let (id, site) = (call.statement, self.site(call.statement));
         let list = call.reference.and_then(|reference| reference.parts.last()?.lists.first());
         let arguments: &[SyntaxArgument] = list.map_or(&[], |list| &list.items);
@@ -130,12 +130,12 @@ impl<'t> UnitLowerer<'t> {
             Some(Some(fatal_argument)) => self.fatal_condition(call, fatal_argument),
             None => None,
         };
-        if let Some(node) = self.well_known_call(position, call, arguments, &message, next) {
+        if let Some(node) = self.well_known_call(call, arguments, &message, next) {
             return node;
         }
-        let changed = self.changed_symbols(position, position + 1);
+        let changed = self.changed_symbols(id);
         let node = match self.targets(call).as_slice() {
-            [] => self.forget_changed(id, position, None, next),
+            [] => self.forget_changed(id, None, next),
             [(callee, kind)] => self.invocation(&changed, call, (callee.clone(), *kind), &message, next),
             callees => callees.iter().fold(next, |next, (callee, kind)| {
                 self.invocation(&changed, call, (callee.clone(), kind.not_inlined()), &message, next)
@@ -158,7 +158,6 @@ impl<'t> UnitLowerer<'t> {
     /// procedures, and if the program defines its own procedure of that name.
     fn well_known_call(
         &mut self,
-        flow_position: FlowPosition,
         call: &CallSite<'t>,
         arguments: &[SyntaxArgument],
         message: &str,
@@ -184,7 +183,7 @@ impl<'t> UnitLowerer<'t> {
             }
             "mpi_dims_create" => self.dims_create(id, (expression(2)?, expression(3)), next)?,
             "move_alloc" => {
-                let next = self.forget_changed(id, flow_position, None, next);
+                let next = self.forget_changed(id, None, next);
                 let arrays = call.arguments.iter().filter_map(SiteArgument::reference);
                 arrays.fold(next, |next, reference| self.forget_bounds(id, reference, next))
             }

@@ -1,6 +1,5 @@
 //! Lowers a READ from an internal file.
 
-use camfort_semantics::flow::FlowPosition;
 use camfort_syntax::{Expression as Syntax, InputOutput, StatementId};
 
 use super::unit::UnitLowerer;
@@ -13,8 +12,9 @@ impl<'t> UnitLowerer<'t> {
     /// Lowers a READ from the internal file `unit`.
     pub(super) fn read_internal(
         &mut self,
-        (id, position): (StatementId, FlowPosition),
-        (transfer, unit): (&'t InputOutput, &'t Syntax),
+        id: StatementId,
+        transfer: &'t InputOutput,
+        unit: &'t Syntax,
         next: CodeNodeId,
     ) -> CodeNodeId {
         let site = self.site(id);
@@ -27,14 +27,14 @@ impl<'t> UnitLowerer<'t> {
             return self.add_node(site, NodeKind::Read(Box::new(read)));
         }
         let has_default_modes = ["decimal", "blank", "pad"].iter().all(|mode| self.specifier(transfer, mode).is_none());
-        let scalar_read = self.scalar_read(id, (transfer, unit), form);
+        let scalar_read = self.scalar_read(id, transfer, unit, form);
         let modelled_read = if has_default_modes { scalar_read } else { None };
         let Some((read, targets)) = modelled_read else {
             let handlers = ["end", "err"].map(|keyword| self.handler_node(transfer, keyword)).into_iter().flatten();
             let branch =
                 |successor, label| self.add_node(site, NodeKind::Branch(DataExpression::Unknown, label, successor));
             let successor = handlers.fold(next, branch);
-            return self.forget_changed(id, position, None, successor);
+            return self.forget_changed(id, None, successor);
         };
         let (mut success, end, error) = self.read_successors(id, transfer, next);
         for (index, target) in targets.into_iter().enumerate().rev() {
@@ -47,9 +47,8 @@ impl<'t> UnitLowerer<'t> {
             DataExpression::binary(DataOperator::Equal, actual_status, DataExpression::integer(status))
         };
         let failure_node = self.add_node(site, NodeKind::Fail(String::new()));
-        let [end, error] = [end, error].map(|handler| {
-            handler.map_or(failure_node, |handler_node| self.forget_changed(id, position, None, handler_node))
-        });
+        let [end, error] = [end, error]
+            .map(|handler| handler.map_or(failure_node, |handler_node| self.forget_changed(id, None, handler_node)));
         if end == error {
             return self.add_node(site, NodeKind::Branch(status_is(0), success, failure_node));
         }
@@ -62,7 +61,8 @@ impl<'t> UnitLowerer<'t> {
     fn scalar_read(
         &mut self,
         id: StatementId,
-        (transfer, unit): (&'t InputOutput, &'t Syntax),
+        transfer: &'t InputOutput,
+        unit: &'t Syntax,
         form: ReadForm,
     ) -> Option<(InternalRead, Vec<DataExpression>)> {
         let format = match form {

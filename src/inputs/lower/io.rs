@@ -1,6 +1,5 @@
 //! Lowers READ, OPEN, CLOSE and other I/O statements to nodes.
 
-use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{BaseType, SymbolId, SymbolKind};
 use camfort_semantics::procedures::format_text;
 use camfort_syntax::forms::as_label;
@@ -24,19 +23,13 @@ impl<'t> UnitLowerer<'t> {
         transfer.specifier(&self.tree().names, keyword)
     }
 
-    pub(super) fn input_output(
-        &mut self,
-        id: StatementId,
-        position: FlowPosition,
-        transfer: &'t InputOutput,
-        next: CodeNodeId,
-    ) -> CodeNodeId {
+    pub(super) fn input_output(&mut self, id: StatementId, transfer: &'t InputOutput, next: CodeNodeId) -> CodeNodeId {
         match transfer.operation {
-            IoOperation::Read | IoOperation::Accept => self.read(id, position, transfer, next),
-            IoOperation::Open => self.open(id, position, transfer, next),
+            IoOperation::Read | IoOperation::Accept => self.read(id, transfer, next),
+            IoOperation::Open => self.open(id, transfer, next),
             operation => {
                 let success = self.success_node(id, transfer, next);
-                let successor = self.forget_changed(id, position, None, success);
+                let successor = self.forget_changed(id, None, success);
                 let positioning = match operation {
                     IoOperation::Rewind => Positioning::Rewind,
                     IoOperation::Close => Positioning::Close,
@@ -120,16 +113,10 @@ impl<'t> UnitLowerer<'t> {
         self.literal_text(self.specifier(transfer, keyword)?).map(|text| text.trim().to_ascii_lowercase())
     }
 
-    fn read(
-        &mut self,
-        id: StatementId,
-        position: FlowPosition,
-        transfer: &'t InputOutput,
-        next: CodeNodeId,
-    ) -> CodeNodeId {
+    fn read(&mut self, id: StatementId, transfer: &'t InputOutput, next: CodeNodeId) -> CodeNodeId {
         let site = self.site(id);
         if let Some(unit) = self.specifier(transfer, "unit").filter(|unit| self.is_internal_file(id, unit)) {
-            return self.read_internal((id, position), (transfer, unit), next);
+            return self.read_internal(id, transfer, unit, next);
         }
         let unit = self.specifier(transfer, "unit").filter(|unit| !matches!(unit.kind, ExpressionKind::Star));
         let unit = unit.map(|unit| self.expressions.expression(id, unit));
@@ -161,9 +148,9 @@ impl<'t> UnitLowerer<'t> {
         let next = match form {
             UNKNOWN_GROUP => {
                 let success = self.add_reference(id, Default::default(), CallKind::Reference, success);
-                self.forget_changed(id, position, None, success)
+                self.forget_changed(id, None, success)
             }
-            ReadForm::Unmodelled(_) => self.forget_changed(id, position, None, success),
+            ReadForm::Unmodelled(_) => self.forget_changed(id, None, success),
             _ => self.forget_symbols(site, unknown_symbols, success),
         };
         let read =
@@ -282,13 +269,7 @@ impl<'t> UnitLowerer<'t> {
         text.split('&').map(str::trim).collect::<Vec<_>>().concat()
     }
 
-    fn open(
-        &mut self,
-        id: StatementId,
-        position: FlowPosition,
-        transfer: &'t InputOutput,
-        next: CodeNodeId,
-    ) -> CodeNodeId {
+    fn open(&mut self, id: StatementId, transfer: &'t InputOutput, next: CodeNodeId) -> CodeNodeId {
         let successor = self.success_node(id, transfer, next);
         let (mut unit_name, mut new_unit) = (None, None);
         if let Some(Syntax { kind: ExpressionKind::Reference(unit), .. }) = self.specifier(transfer, "newunit") {
@@ -297,7 +278,7 @@ impl<'t> UnitLowerer<'t> {
                 new_unit = Some(variable);
             }
         }
-        let successor = self.forget_changed(id, position, unit_name, successor);
+        let successor = self.forget_changed(id, unit_name, successor);
         let unit = self.specifier(transfer, "unit").map(|unit| self.expressions.expression(id, unit));
         let file = self.specifier(transfer, "file").or(self.specifier(transfer, "name"));
         let file_text = file.map(|file| self.source_text(file));

@@ -3,6 +3,7 @@
 //! The graph is built backward, so a statement's successor already exists. An empty node serves as a placeholder for a
 //! label or loop header that has not been lowered yet.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use camfort_project::program::calls::{FileCalls, ProgramCalls};
@@ -310,7 +311,7 @@ impl<'t> UnitLowerer<'t> {
                     construct.headers.iter().fold(node, |node, &header| self.add_referenced_procedures(header, node))
                 }
                 None => {
-                    let node = self.statement(id, FlowPosition::new(start), &self.tree().statements[id], next);
+                    let node = self.statement(id, &self.tree().statements[id], next);
                     self.add_referenced_procedures(id, node)
                 }
             };
@@ -340,9 +341,15 @@ impl<'t> UnitLowerer<'t> {
         self.statements.partition_point(|&statement| statement < id)
     }
 
-    /// Returns the symbols that may change between two positions.
-    pub(super) fn changed_symbols(&self, start: FlowPosition, end: FlowPosition) -> Vec<SymbolId> {
-        let changes = self.effects.changes.iter().filter(|(_, position)| (start..end).contains(position));
+    /// Returns the symbols that a statement may change.
+    pub(super) fn changed_symbols(&self, id: StatementId) -> Vec<SymbolId> {
+        let index = self.statement_index(id);
+        self.changed_in_range(index..index + 1)
+    }
+
+    /// Returns the symbols that the statements with some indices may change.
+    fn changed_in_range(&self, indices: Range<usize>) -> Vec<SymbolId> {
+        let changes = self.effects.changes.iter().filter(|(_, position)| indices.contains(&position.index()));
         changes.map(|&(symbol, _)| symbol).collect()
     }
 
@@ -357,7 +364,7 @@ impl<'t> UnitLowerer<'t> {
     }
 
     pub(super) fn forget_range(&mut self, start: usize, end: usize, next: CodeNodeId) -> CodeNodeId {
-        let symbols = self.changed_symbols(FlowPosition::new(start), FlowPosition::new(end));
+        let symbols = self.changed_in_range(start..end);
         self.forget_symbols(self.site(self.statements[start]), symbols, next)
     }
 
@@ -365,11 +372,10 @@ impl<'t> UnitLowerer<'t> {
     pub(super) fn forget_changed(
         &mut self,
         id: StatementId,
-        position: FlowPosition,
         exception: Option<SymbolId>,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        let mut symbols = self.changed_symbols(position, position + 1);
+        let mut symbols = self.changed_symbols(id);
         symbols.retain(|&symbol| Some(symbol) != exception);
         self.forget_symbols(self.site(id), symbols, next)
     }
@@ -378,20 +384,15 @@ impl<'t> UnitLowerer<'t> {
         clippy::wildcard_enum_match_arm,
         reason = "any other statement makes the variables that it may change unknown"
     )]
-    fn statement(
-        &mut self,
-        id: StatementId,
-        position: FlowPosition,
-        statement: &'t Statement,
-        next: CodeNodeId,
-    ) -> CodeNodeId {
+    fn statement(&mut self, id: StatementId, statement: &'t Statement, next: CodeNodeId) -> CodeNodeId {
         let site = self.site(id);
         match &statement.kind {
             StatementKind::If { condition, action } => {
-                let then_node = self.statement(id, position, action, next);
+                let then_node = self.statement(id, action, next);
                 let condition = self.expressions.expression(id, condition);
                 let branch = self.add_node(site, NodeKind::Branch(condition, then_node, next));
-                self.record_message(branch, true, position.index(), position.index() + 1);
+                let index = self.statement_index(id);
+                self.record_message(branch, true, index, index + 1);
                 branch
             }
             StatementKind::GoTo(label) => self.label_node(*label),
@@ -414,7 +415,7 @@ impl<'t> UnitLowerer<'t> {
                     self.add_node(site, NodeKind::Branch(compare(DataOperator::Equal, value.clone()), zero, positive));
                 self.add_node(site, NodeKind::Branch(compare(DataOperator::Less, value), negative, rest))
             }
-            StatementKind::Unparsed(_) if self.precedes_declaration(position) => next,
+            StatementKind::Unparsed(_) if self.precedes_declaration(id) => next,
             StatementKind::AssignedGoTo(..) | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => {
                 self.add_node(site, NodeKind::Unmodelled)
             }
@@ -425,26 +426,26 @@ impl<'t> UnitLowerer<'t> {
             StatementKind::Call { .. } | StatementKind::Assignment { .. }
                 if let Some(call) = self.principal_call(id) =>
             {
-                self.call(position, call, next)
+                self.call(call, next)
             }
-            StatementKind::Assignment { target, value } => self.assignment((id, position), target, value, next),
+            StatementKind::Assignment { target, value } => self.assignment(id, target, value, next),
             StatementKind::Allocate { objects, options, .. } => {
                 // The allocation is assumed to succeed.
                 let status = options.iter().find(|(name, _)| self.text(name.name) == "stat");
                 let next = self.set_status(id, status.map(|(_, status)| status), 0, next);
-                let next = self.forget_changed(id, position, None, next);
+                let next = self.forget_changed(id, None, next);
                 objects.iter().fold(next, |next, object| self.allocate(id, object, next))
             }
-            StatementKind::InputOutput(transfer) => self.input_output(id, position, transfer, next),
+            StatementKind::InputOutput(transfer) => self.input_output(id, transfer, next),
             StatementKind::End { .. } => next,
-            _ => self.forget_changed(id, position, None, next),
+            _ => self.forget_changed(id, None, next),
         }
     }
 
     /// Returns whether a statement is in the specification part of the unit, and is therefore not executable.
-    fn precedes_declaration(&self, position: FlowPosition) -> bool {
+    fn precedes_declaration(&self, statement: StatementId) -> bool {
         let is_parsed = |id: &&StatementId| !matches!(self.tree().statements[**id].kind, StatementKind::Unparsed(_));
-        let next = self.statements[position.index()..].iter().find(is_parsed);
+        let next = self.statements[self.statement_index(statement)..].iter().find(is_parsed);
         next.is_some_and(|&id| matches!(self.tree().statements[id].kind, StatementKind::TypeDeclaration(_)))
     }
 }
