@@ -14,18 +14,10 @@ use smallvec::{SmallVec, smallvec};
 
 use super::VariablePath;
 use crate::expression::{DataExpression, DataVariable, DataVariableId, LetterCase};
-use crate::plan::{PlanGroupVariable, PlanItem};
+use crate::plan::{PlanGroupVariable, PlanItem, PlanSite};
 
 /// The maximum size of a function that is inlined into a test. Larger ones would use up the limits of inlining.
 const MAX_FORMULA_NODES: usize = 12;
-
-/// A line of a source file.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-pub struct CodeLine {
-    /// The index of the file in the file list of the procedure or of the inlined program.
-    pub file: u32,
-    pub line: u32,
-}
 
 /// A node of the graph of a procedure, by its index.
 pub(crate) type CodeNodeId = usize;
@@ -199,11 +191,11 @@ impl ProcedureCode {
     }
 
     /// Returns the path of the source file or included file that contains a line.
-    pub(crate) fn path_of(&self, site: CodeLine) -> &str {
-        if site.file == 0 {
+    pub(crate) fn path_of(&self, site: PlanSite) -> &str {
+        if site.source == 0 {
             return &self.path;
         }
-        self.paths.get(site.file as usize).unwrap_or(&self.path)
+        self.paths.get(site.source as usize).unwrap_or(&self.path)
     }
 }
 
@@ -218,8 +210,8 @@ pub struct CaseConversion {
 /// A node of a control-flow graph: a statement and its successors.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CodeNode {
-    /// The statement's source line.
-    pub site: CodeLine,
+    /// The statement's source line. Its file is counted among those of the procedure, or of the inlined program.
+    pub site: PlanSite,
     pub kind: NodeKind,
 }
 

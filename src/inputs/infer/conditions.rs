@@ -18,32 +18,23 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::code::{
-    CodeLine, CodeNodeId, DoLoop, NodeKind, ReadStatement, changed_variables, defined_variables,
-    positions_and_predecessors, successors, topological_order, transitive_closure,
+    CodeNodeId, DoLoop, NodeKind, ReadStatement, changed_variables, defined_variables, positions_and_predecessors,
+    successors, topological_order, transitive_closure,
 };
 use crate::evaluate::{DataEvaluator, Store};
-use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, base_variable, converted, simplified};
+use crate::expression::{
+    DataExpression, DataOperator, DataVariableId, Value, base_variable, converted, expression_text, simplified,
+};
 use crate::inline::InlinedProgram;
+use crate::plan::{FailurePoint, PlanNeed, PlanSite};
 
 /// The maximum number of passes that propagate conditions around loops.
 const MAX_PASSES: usize = 3;
 /// The maximum number of nodes in a condition. Larger conditions are dropped.
 const MAX_SIZE: usize = 200;
 
-/// A condition that must hold after a READ, and the failure that occurs otherwise.
-#[derive(Clone, PartialEq, Debug)]
-pub(crate) struct DataCondition {
-    pub condition: DataExpression,
-    /// The line of the failure.
-    pub site: CodeLine,
-    /// The message of the failure.
-    pub message: String,
-    /// Whether unknown parts were dropped from the condition, so that the program may continue even if it is false.
-    pub is_approximate: bool,
-}
-
 /// The conditions that must hold after each READ.
-pub(super) type ConditionsByRead = FxHashMap<CodeNodeId, Vec<DataCondition>>;
+pub(super) type ConditionsByRead = FxHashMap<CodeNodeId, Vec<PlanNeed>>;
 
 /// An inlined program, with the control-flow information that is needed to compute the conditions on its input.
 pub(crate) struct ProgramFlow<'p> {
@@ -146,9 +137,9 @@ impl<'p> ProgramFlow<'p> {
     }
 
     /// Groups the failing nodes by their source line and message.
-    fn failures(&self) -> Vec<(CodeLine, &str, Vec<CodeNodeId>)> {
+    fn failures(&self) -> Vec<(PlanSite, &str, Vec<CodeNodeId>)> {
         let mut failures = Vec::new();
-        let mut failure_indices: FxHashMap<(CodeLine, &str), usize> = FxHashMap::default();
+        let mut failure_indices: FxHashMap<(PlanSite, &str), usize> = FxHashMap::default();
         for &node in &self.order {
             let NodeKind::Fail(message) = &self.program.nodes[node].kind else { continue };
             let site = self.program.nodes[node].site;
@@ -192,7 +183,9 @@ impl<'p> ProgramFlow<'p> {
                         .filter(|condition| !is_approximate || allows_approximate && may_evaluate_to(condition, false));
                     let condition = condition.map(|condition| simplified(&condition, &self.program.variables));
                     let Some(condition) = condition.filter(|condition| !always_holds(condition)) else { continue };
-                    let requirement = DataCondition { condition, site, message: message.to_owned(), is_approximate };
+                    let text = expression_text(&condition, &self.program.variables, false);
+                    let failure = FailurePoint { at: site, message: message.to_owned() };
+                    let requirement = PlanNeed { text, condition, failure, is_approximate };
                     if !requirements.contains(&requirement) {
                         requirements.push(requirement);
                     }
@@ -202,7 +195,7 @@ impl<'p> ProgramFlow<'p> {
         for requirements in by_read.values_mut() {
             // The simplest conditions come first, because a value that violates one becomes unknown for the others.
             requirements.sort_by_key(|requirement| {
-                (requirement.is_approximate, variable_count(&requirement.condition), requirement.site)
+                (requirement.is_approximate, variable_count(&requirement.condition), requirement.failure.at)
             });
         }
         by_read

@@ -3,9 +3,9 @@
 
 use super::constants::constant_value;
 use super::structure::PlanBuilder;
-use crate::code::{CodeLine, CodeNodeId, NodeKind, ReadForm, ReadStatement, defined_variables, successors};
+use crate::code::{CodeNodeId, NodeKind, ReadForm, ReadStatement, defined_variables, successors};
 use crate::data::FormatSpecification;
-use crate::expression::{DataExpression, Value, expression_text};
+use crate::expression::{DataExpression, Value};
 use crate::plan::*;
 
 impl PlanBuilder<'_, '_> {
@@ -37,22 +37,17 @@ impl PlanBuilder<'_, '_> {
                 && !disjunct.has_unknown()
                 && !disjunct.mentions(&|variable| targets.contains(&variable))
         };
-        let requirements = requirements
-            .iter()
-            .filter(|requirement| !matches!(&requirement.condition, DataExpression::Or(disjuncts) if disjuncts.iter().any(is_tested)))
-            .map(|requirement| PlanNeed {
-                text: expression_text(&requirement.condition, &self.program.variables, false),
-                condition: requirement.condition.clone(),
-                failure: FailurePoint { at: plan_site(requirement.site), message: requirement.message.clone() },
-                is_approximate: requirement.is_approximate,
-            });
+        let is_moot = |need: &PlanNeed| match &need.condition {
+            DataExpression::Or(disjuncts) => disjuncts.iter().any(is_tested),
+            _ => false,
+        };
         let mut step = ReadStep {
-            at: plan_site(self.program.nodes[node].site),
+            at: self.program.nodes[node].site,
             file,
             form,
             decimal_comma: read.decimal_comma,
             items: read.items.clone(),
-            needs: requirements.collect(),
+            needs: requirements.iter().filter(|need| !is_moot(need)).cloned().collect(),
             end,
             error,
             then: Vec::new(),
@@ -76,7 +71,7 @@ impl PlanBuilder<'_, '_> {
         {
             node = next;
         }
-        Step::Lost(plan_site(self.program.nodes[node].site))
+        Step::Lost(self.program.nodes[node].site)
     }
 
     /// Handles a READ from a file that is not a text file. Only the variables that the READ defines and the READ's
@@ -116,12 +111,12 @@ impl PlanBuilder<'_, '_> {
         let mut node = start;
         for _ in 0..self.program.nodes.len() {
             if let NodeKind::Fail(message) = &self.program.nodes[node].kind {
-                return FailurePoint { at: plan_site(self.program.nodes[node].site), message: message.clone() };
+                return FailurePoint { at: self.program.nodes[node].site, message: message.clone() };
             }
             let Some(&next) = successors(&self.program.nodes[node].kind).first() else { break };
             node = next;
         }
-        FailurePoint { at: plan_site(self.program.nodes[start].site), message: String::new() }
+        FailurePoint { at: self.program.nodes[start].site, message: String::new() }
     }
 
     /// Returns the value of a string at a node, without its blanks at both ends, if it is the same on all paths.
@@ -146,8 +141,4 @@ impl PlanBuilder<'_, '_> {
             ReadForm::Namelist(group, variables) => PlannedForm::Namelist(group.clone(), variables.clone()),
         }
     }
-}
-
-fn plan_site(site: CodeLine) -> PlanSite {
-    PlanSite { source: site.file, line: site.line }
 }

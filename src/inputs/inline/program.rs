@@ -14,11 +14,12 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::targets::{CallTarget, SideEffects, TargetKey, converted_argument};
 use crate::code::VariablePath;
 use crate::code::{
-    ActualArgument, BlockLayout, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, Invocation,
-    NodeKind, Owner, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables, has_same_layout, renamed,
-    renamed_item, topological_order,
+    ActualArgument, BlockLayout, CallKind, CodeNode, CodeNodeId, CodeVariable, FileCode, Invocation, NodeKind, Owner,
+    ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables, has_same_layout, renamed, renamed_item,
+    topological_order,
 };
 use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId, base_variable, type_of};
+use crate::plan::PlanSite;
 
 /// The maximum number of nodes of a program. Further calls are not inlined.
 const MAX_NODES: usize = 20_000;
@@ -68,7 +69,7 @@ pub(crate) fn inline_program(main: &ProcedureCode, sources: &dyn Sources) -> Inl
         common_layouts: FxHashMap::default(),
         common_variables: Vec::new(),
     };
-    let stop = inliner.add_node(CodeLine { file: 0, line: 0 }, NodeKind::Stop);
+    let stop = inliner.add_node(PlanSite { source: 0, line: 0 }, NodeKind::Stop);
     let entry = inliner.inline_procedure(main, &[], &[], stop, None);
     inliner.resolve_indirect_calls();
     inliner.program.entry = inliner.add_initial_values(entry);
@@ -96,7 +97,7 @@ pub(super) enum DummyBinding {
 /// that serves as the message.
 #[derive(Clone, Debug)]
 struct ReportingCall {
-    site: CodeLine,
+    site: PlanSite,
     message: String,
 }
 
@@ -136,7 +137,7 @@ impl Activation<'_> {
 /// A statement with a call that is not inlined.
 #[derive(Clone, Debug)]
 pub(super) struct NonInlinedCall {
-    pub(super) site: CodeLine,
+    pub(super) site: PlanSite,
     /// The variables that the call may change through its arguments.
     pub(super) changed_variables: Vec<DataVariableId>,
     pub(super) next: CodeNodeId,
@@ -197,7 +198,7 @@ impl Inliner<'_> {
         }
     }
 
-    pub(super) fn add_node(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
+    pub(super) fn add_node(&mut self, site: PlanSite, kind: NodeKind) -> CodeNodeId {
         self.program.nodes.push(CodeNode { site, kind });
         self.program.nodes.len() - 1
     }
@@ -211,10 +212,10 @@ impl Inliner<'_> {
         })
     }
 
-    /// Maps a line of a procedure's file, or of an included file, to the corresponding `CodeLine` of the inlined
+    /// Maps a line of a procedure's file, or of an included file, to the corresponding `PlanSite` of the inlined
     /// program.
-    fn map_site(&mut self, procedure: &ProcedureCode, site: CodeLine) -> CodeLine {
-        CodeLine { file: self.file_number(procedure.path_of(site)), ..site }
+    fn map_site(&mut self, procedure: &ProcedureCode, site: PlanSite) -> PlanSite {
+        PlanSite { source: self.file_number(procedure.path_of(site)), ..site }
     }
 
     /// Returns the prefix of the key that identifies a variable throughout the inlined program.
@@ -409,7 +410,7 @@ impl Inliner<'_> {
         }
     }
 
-    fn inline_call(&mut self, frame: Activation<'_>, call: &Invocation, site: CodeLine) -> NodeKind {
+    fn inline_call(&mut self, frame: Activation<'_>, call: &Invocation, site: PlanSite) -> NodeKind {
         let (variable_map, outer_call) = (frame.variable_map, frame.reporting_call);
         let next = frame.first_node + call.next;
         let site = self.map_site(frame.procedure, site);
@@ -496,7 +497,7 @@ impl Inliner<'_> {
         variable_map: &[DataVariableId],
         call: &Invocation,
         copy_outs: Vec<(DataExpression, DataExpression)>,
-        site: CodeLine,
+        site: PlanSite,
         mut next: CodeNodeId,
     ) -> CodeNodeId {
         let is_copied_back = |variable: DataVariableId| {

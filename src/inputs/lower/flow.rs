@@ -4,8 +4,9 @@ use camfort_source::limits;
 use camfort_syntax::{CaseRange, Construct, ConstructKind, DoControl, Name, StatementId, StatementKind};
 
 use super::unit::{EnclosingConstruct, UnitLowerer};
-use crate::code::{CodeLine, CodeNodeId, DoLoop, NodeKind, successors};
+use crate::code::{CodeNodeId, DoLoop, NodeKind, successors};
 use crate::expression::{DataExpression, DataOperator, DataType, DataVariableId, Value};
+use crate::plan::PlanSite;
 
 /// The maximum nesting depth of constructs that are modelled.
 const MAX_DEPTH: usize = 100;
@@ -20,7 +21,7 @@ impl<'t> UnitLowerer<'t> {
         next: CodeNodeId,
     ) -> CodeNodeId {
         if limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
-            return self.add_node(CodeLine::default(), NodeKind::Unmodelled);
+            return self.add_node(PlanSite::default(), NodeKind::Unmodelled);
         }
         self.depth += 1;
         let id = self.statements[start];

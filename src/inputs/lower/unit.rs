@@ -9,15 +9,16 @@ use std::sync::Arc;
 use camfort_project::program::calls::{FileCalls, ProgramCalls};
 use camfort_project::program::{FailureOptions, InitialValues};
 use camfort_project::workspace::FileView;
-use camfort_semantics::flow::{Effects, FlowPosition};
+use camfort_semantics::flow::Effects;
 use camfort_semantics::names::{Resolved, ScopeId, SymbolId, module_identifier};
 use camfort_semantics::procedures::{FileProcedures, KnownProcedures, ProcedureHeading, dummy_symbols};
 use camfort_syntax::{Intent, Name, Statement, StatementId, StatementKind, Tree, UnitId, UnitKind, declarative};
 use rustc_hash::FxHashMap;
 
 use super::expression::ExpressionLowerer;
-use crate::code::{CodeLine, CodeNode, CodeNodeId, FileCode, NodeKind, Owner, ProcedureCode};
+use crate::code::{CodeNode, CodeNodeId, FileCode, NodeKind, Owner, ProcedureCode};
 use crate::expression::{DataExpression, DataOperator};
+use crate::plan::PlanSite;
 
 /// Lowers a file. `failures` specifies which calls and statements count as failures.
 pub(crate) fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: &FailureOptions) -> FileCode {
@@ -163,19 +164,19 @@ impl<'t> UnitLowerer<'t> {
         self.tree().names.text(name)
     }
 
-    pub(super) fn add_node(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
+    pub(super) fn add_node(&mut self, site: PlanSite, kind: NodeKind) -> CodeNodeId {
         self.nodes.push(CodeNode { site, kind });
         self.nodes.len() - 1
     }
 
-    pub(super) fn site(&self, id: StatementId) -> CodeLine {
+    pub(super) fn site(&self, id: StatementId) -> PlanSite {
         let (texts, span) = (&self.tree().source.texts, self.tree().statements[id].span);
-        let file = u32::try_from(texts.index_at(span.start)).unwrap_or(0);
-        CodeLine { file, line: texts.locate(span).1.line }
+        let source = u32::try_from(texts.index_at(span.start)).unwrap_or(0);
+        PlanSite { source, line: texts.locate(span).1.line }
     }
 
     fn lower_body(&mut self) {
-        let end = self.statements.last().map_or(CodeLine::default(), |&last| self.site(last));
+        let end = self.statements.last().map_or(PlanSite::default(), |&last| self.site(last));
         let is_main = self.expressions.dummies.is_empty() && self.is_main();
         let exit_node = self.add_node(end, if is_main { NodeKind::Stop } else { NodeKind::Return });
         let first = self.sequence(0, self.statements.len(), exit_node);
@@ -274,7 +275,7 @@ impl<'t> UnitLowerer<'t> {
         if let Some(&node) = self.labels.get(&label) {
             return node;
         }
-        let node = self.add_node(CodeLine::default(), NodeKind::Unmodelled);
+        let node = self.add_node(PlanSite::default(), NodeKind::Unmodelled);
         self.labels.insert(label, node);
         node
     }
@@ -354,7 +355,7 @@ impl<'t> UnitLowerer<'t> {
     }
 
     /// Adds a node that makes the values of the symbols unknown.
-    pub(super) fn forget_symbols(&mut self, site: CodeLine, symbols: Vec<SymbolId>, next: CodeNodeId) -> CodeNodeId {
+    pub(super) fn forget_symbols(&mut self, site: PlanSite, symbols: Vec<SymbolId>, next: CodeNodeId) -> CodeNodeId {
         if symbols.is_empty() {
             return next;
         }

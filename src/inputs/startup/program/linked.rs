@@ -7,12 +7,10 @@ use camfort_semantics::expression::NamePath;
 use rustc_hash::FxHashMap;
 
 use super::branches::{BuildBranch, undecided_branches};
-use crate::code::{
-    CallKind, Callee, CodeLine, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, ProcedureCode, ReadForm,
-};
+use crate::code::{CallKind, Callee, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, ProcedureCode, ReadForm};
 use crate::expression::DataExpression;
 use crate::lower::lower_file;
-use crate::plan::PlanGroupVariable;
+use crate::plan::{PlanGroupVariable, PlanSite};
 
 /// A lowered file, with the additional facts that can be computed only from its syntax tree.
 #[derive(Debug)]
@@ -191,19 +189,19 @@ impl<'f> LinkedProgram<'f> {
     pub(crate) fn branch_directives(
         &self,
         procedure: ProcedureNumber,
-        site: CodeLine,
+        site: PlanSite,
     ) -> impl Iterator<Item = &'f str> + use<'f> {
         let (file, code) = self.procedures[procedure];
         // The first node is that of the END statement.
         let end = code.nodes.first().map_or(0, |node| node.site.line);
         let encloses_site = move |branch: &&BuildBranch| {
-            site.file == 0 && branch.lines.contains(&site.line) && !branch.lines.contains(&end)
+            site.source == 0 && branch.lines.contains(&site.line) && !branch.lines.contains(&end)
         };
         self.files[file].branches.iter().filter(encloses_site).map(|branch| branch.directives.as_str())
     }
 
     /// Formats a line of a procedure as `file:line`.
-    pub(crate) fn location_text(&self, procedure: ProcedureNumber, site: CodeLine) -> String {
+    pub(crate) fn location_text(&self, procedure: ProcedureNumber, site: PlanSite) -> String {
         format!("{}:{}", self.code(procedure).path_of(site), site.line)
     }
 }

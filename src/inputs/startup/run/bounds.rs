@@ -2,9 +2,9 @@
 
 use super::machine::SymbolicExecutor;
 use super::paths::{MergeContext, PathState};
-use crate::code::{CodeLine, NodeKind};
+use crate::code::NodeKind;
 use crate::expression::{DataExpression, DataOperator, DataVariableId};
-use crate::plan::PlanItem;
+use crate::plan::{PlanItem, PlanSite};
 use crate::startup::conditions::Consequence;
 use crate::startup::values::{SymbolicValue, ValueOperation};
 
@@ -14,7 +14,7 @@ const MAX_LOCATIONS: usize = 4;
 impl SymbolicExecutor<'_, '_> {
     /// Checks the array references of an assignment or a READ. References in conditions are not checked, because
     /// another operand often guards them.
-    pub(super) fn check_subscripts(&mut self, state: &PathState, kind: &NodeKind, site: CodeLine) {
+    pub(super) fn check_subscripts(&mut self, state: &PathState, kind: &NodeKind, site: PlanSite) {
         if let NodeKind::Assign(target, value, _) = kind {
             self.check_references(state, target, site);
             self.check_references(state, value, site);
@@ -35,7 +35,7 @@ impl SymbolicExecutor<'_, '_> {
     }
 
     /// Checks the array references in an expression.
-    pub(super) fn check_references(&mut self, state: &PathState, expression: &DataExpression, site: CodeLine) {
+    pub(super) fn check_references(&mut self, state: &PathState, expression: &DataExpression, site: PlanSite) {
         if self.trace.reads.is_empty() || self.frame().code.has_doubtful_bounds {
             return;
         }
@@ -54,7 +54,7 @@ impl SymbolicExecutor<'_, '_> {
         state: &PathState,
         array: DataVariableId,
         reference: &DataExpression,
-        site: CodeLine,
+        site: PlanSite,
     ) {
         let (ranges, operands) = self.selection_arguments(state, array, reference);
         let Some((ValueOperation::Array, bounds)) = self.trace.builder.graph.parts(operands[1]) else { return };
@@ -93,7 +93,7 @@ impl SymbolicExecutor<'_, '_> {
         state: &mut PathState,
         array: DataVariableId,
         bounds: &[[DataExpression; 2]],
-        site: CodeLine,
+        site: PlanSite,
     ) {
         let bounds: Vec<SymbolicValue> = bounds.iter().flatten().map(|bound| self.evaluate(state, bound)).collect();
         for dimension in bounds.chunks_exact(2) {

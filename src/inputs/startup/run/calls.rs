@@ -6,9 +6,11 @@ use camfort_source::limits;
 
 use super::machine::{CallFrame, ExecutionTrace, SymbolicExecutor};
 use super::paths::{MergeContext, PathState};
-use crate::code::VariablePath;
-use crate::code::{ActualArgument, CallKind, CodeLine, CodeNode, CodeNodeId, Invocation, NodeKind, Owner, Presence};
+use crate::code::{
+    ActualArgument, CallKind, CodeNode, CodeNodeId, Invocation, NodeKind, Owner, Presence, VariablePath,
+};
 use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId, base_variable};
+use crate::plan::PlanSite;
 use crate::startup::conditions::Consequence;
 use crate::startup::program::{ProcedureNumber, SlotNumber};
 use crate::startup::values::{SymbolicValue, ValueOperation};
@@ -33,7 +35,7 @@ struct CopiedArgument<'f> {
 impl<'f> SymbolicExecutor<'_, 'f> {
     /// Executes a main program, or a procedure with unknown arguments.
     pub(crate) fn run(mut self, entry: ProcedureNumber) -> ExecutionTrace<'f> {
-        self.enter(entry, Vec::new(), Vec::new(), (CodeLine::default(), ""));
+        self.enter(entry, Vec::new(), Vec::new(), (PlanSite::default(), ""));
         self.run_from(self.frame().code.entry, PathState::default());
         self.trace
     }
@@ -43,7 +45,7 @@ impl<'f> SymbolicExecutor<'_, 'f> {
         procedure: ProcedureNumber,
         aliases: Vec<Option<VariablePath>>,
         presence: Vec<Option<bool>>,
-        call: (CodeLine, &'f str),
+        call: (PlanSite, &'f str),
     ) {
         let (code, flow) = (self.program.code(procedure), self.flows.flow(self.program, procedure));
         let slots = vec![None; code.variables.len()];
@@ -89,7 +91,7 @@ impl<'f> SymbolicExecutor<'_, 'f> {
     }
 
     /// Records a test that leads to a failure, if it passes a namelist variable to a function that is not executed.
-    fn record_skipped_test(&mut self, state: &PathState, site: CodeLine, call: &Invocation) {
+    fn record_skipped_test(&mut self, state: &PathState, site: PlanSite, call: &Invocation) {
         if self.trace.reads.is_empty() || !matches!(call.kind, CallKind::Reference | CallKind::Test) {
             return;
         }

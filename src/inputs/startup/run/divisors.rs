@@ -2,8 +2,9 @@
 
 use super::machine::SymbolicExecutor;
 use super::paths::{MergeContext, PathState};
-use crate::code::{ActualArgument, CallKind, CodeLine, NodeKind};
+use crate::code::{ActualArgument, CallKind, NodeKind};
 use crate::expression::{DataExpression, DataOperator, DataType, type_of};
+use crate::plan::PlanSite;
 use crate::startup::conditions::Consequence;
 use crate::startup::values::SymbolicValue;
 
@@ -13,7 +14,7 @@ type Guards<'e> = Vec<(&'e DataExpression, bool)>;
 impl SymbolicExecutor<'_, '_> {
     /// Checks the integer divisions of a node.
     #[expect(clippy::wildcard_enum_match_arm, reason = "the other nodes compute no integers")]
-    pub(super) fn check_divisors(&mut self, state: &PathState, kind: &NodeKind, site: CodeLine) {
+    pub(super) fn check_divisors(&mut self, state: &PathState, kind: &NodeKind, site: PlanSite) {
         let expressions = match kind {
             _ if self.trace.reads.is_empty() => return,
             NodeKind::Assign(target, value, _) => vec![target, value],
@@ -34,7 +35,7 @@ impl SymbolicExecutor<'_, '_> {
         state: &PathState,
         expression: &'e DataExpression,
         guards: &mut Guards<'e>,
-        site: CodeLine,
+        site: PlanSite,
     ) {
         match expression {
             DataExpression::And(operands) | DataExpression::Or(operands) => {

@@ -6,9 +6,9 @@ use std::rc::Rc;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::paths::{LiteralRole, PathLiteral, PathState};
-use crate::code::VariablePath;
-use crate::code::{CodeLine, CodeVariable, Owner, ProcedureCode};
+use crate::code::{CodeVariable, Owner, ProcedureCode, VariablePath};
 use crate::expression::DataVariableId;
+use crate::plan::PlanSite;
 use crate::startup::conditions::{Consequence, ExecutedRead, InputVariable};
 use crate::startup::program::{
     ChangeSummary, EffectTable, FlowTable, LinkedProgram, ProcedureFlow, ProcedureNumber, SlotNumber, SlotTable,
@@ -72,7 +72,7 @@ pub(super) struct CallFrame<'f> {
     /// The storage slot of each variable of the procedure, or `None` if the variable has not been used yet.
     pub slots: Vec<Option<SlotNumber>>,
     /// The line of the call in the caller, and the string that the call passes as a message.
-    pub call: (CodeLine, &'f str),
+    pub call: (PlanSite, &'f str),
 }
 
 /// Executes a program symbolically.
@@ -261,7 +261,7 @@ impl<'p, 'f> SymbolicExecutor<'p, 'f> {
         &mut self,
         state: &PathState,
         condition: SymbolicValue,
-        (site, message): (CodeLine, &str),
+        (site, message): (PlanSite, &str),
         consequence: Consequence,
     ) {
         let mut path: Vec<PathLiteral> = self.outer_tests.iter().chain(&state.path).cloned().collect();
