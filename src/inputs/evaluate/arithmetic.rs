@@ -85,6 +85,10 @@ pub(super) fn rounded(value: f64, kind: u8) -> Value {
     Value::Real(round_to_kind(value, kind), kind)
 }
 
+pub(crate) fn logical_not(value: &Value) -> Option<Value> {
+    Some(Value::Logical(!value.as_logical()?))
+}
+
 pub(crate) fn negate(value: &Value) -> Option<Value> {
     Some(match value {
         Value::Integer(value) => Value::Integer(-value),

@@ -8,7 +8,7 @@ use camfort_source::limits;
 use camfort_syntax::intrinsics::wrap_to_kind;
 use smallvec::SmallVec;
 
-use super::arithmetic::{Data, apply_operator, connective, elements, map_elements, negate, zip_elements};
+use super::arithmetic::{Data, apply_operator, connective, elements, logical_not, map_elements, negate, zip_elements};
 use super::cells::{ReadOrigin, Store, element_index};
 use super::functions::{self, substring};
 use super::internal::read_from_text;
@@ -62,10 +62,7 @@ impl DataEvaluator<'_> {
                     |value| self.with_counter(*variable, value, |evaluator| evaluator.evaluate_condition(condition));
                 connective(self.counter_values(lower, upper, *step)?.map(holds_for), false)
             }
-            _ => match self.evaluate_scalar(condition)? {
-                Value::Logical(value) => Some(value),
-                _ => None,
-            },
+            _ => self.evaluate_scalar(condition)?.as_logical(),
         }
     }
 
@@ -173,10 +170,7 @@ impl DataEvaluator<'_> {
             DataExpression::And(_) | DataExpression::Or(_) | DataExpression::All { .. } => {
                 Data::Scalar(self.evaluate_condition(expression).map(Value::Logical))
             }
-            DataExpression::Not(operand) => map_elements(self.evaluate(operand), &|value| match value {
-                Value::Logical(value) => Some(Value::Logical(!value)),
-                _ => None,
-            }),
+            DataExpression::Not(operand) => map_elements(self.evaluate(operand), &logical_not),
             DataExpression::Negate(operand) => map_elements(self.evaluate(operand), &negate),
             DataExpression::Binary(operator, left, right) => {
                 let kind = match type_of(expression, self.variables) {

@@ -6,7 +6,9 @@ mod evaluator;
 mod functions;
 mod internal;
 
-pub(super) use arithmetic::{Data, apply_operator, connective, elements, map_elements, negate, zip_elements};
+pub(super) use arithmetic::{
+    Data, apply_operator, connective, elements, logical_not, map_elements, negate, zip_elements,
+};
 pub(super) use cells::{Cell, ReadOrigin, Store};
 pub(super) use evaluator::{DataEvaluator, section_indices, trip_count};
 pub(super) use functions::{assigned_value, evaluate_intrinsic as call_intrinsic, substring};

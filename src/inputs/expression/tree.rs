@@ -8,6 +8,7 @@ use camfort_semantics::sums::{Arithmetic, Operation};
 use serde::{Deserialize, Serialize};
 
 use super::value::{DataType, Value};
+use crate::evaluate::apply_operator;
 
 /// A variable of a program: an index into its table of variables.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
@@ -218,11 +219,12 @@ impl DataExpression {
         *self == DataExpression::Constant(Value::Logical(value))
     }
 
-    /// Builds a binary operation, folding it if both operands are small integers.
+    /// Builds a binary operation. A sum, a difference or a comparison of small integer constants is folded.
     pub fn binary(operator: DataOperator, left: DataExpression, right: DataExpression) -> Self {
-        if let DataExpression::Constant(Value::Integer(left)) = left
-            && let DataExpression::Constant(Value::Integer(right)) = right
-            && let Some(value) = fold_integers(operator, left, right)
+        if let DataExpression::Constant(left @ Value::Integer(_)) = &left
+            && let DataExpression::Constant(right @ Value::Integer(_)) = &right
+            && !matches!(operator, DataOperator::Multiply | DataOperator::Divide | DataOperator::Power)
+            && let Some(value) = apply_operator(operator, left, right)
         {
             return DataExpression::Constant(value);
         }
@@ -462,26 +464,6 @@ impl DataExpression {
         self.replaced(&|node| {
             node.root_variable().filter(|&variable| is_reference(node) && predicate(variable)).map(|_| Self::Unknown)
         })
-    }
-}
-
-/// Evaluates a sum, difference or comparison of two integer constants, if they are within the default integer range.
-fn fold_integers(operator: DataOperator, left: i128, right: i128) -> Option<Value> {
-    let number = |value: i128| i32::try_from(value).ok().map(|value| Value::Integer(value.into()));
-    match operator {
-        DataOperator::Add => number(left.checked_add(right)?),
-        DataOperator::Subtract => number(left.checked_sub(right)?),
-        DataOperator::Equal => Some(Value::Logical(left == right)),
-        DataOperator::NotEqual => Some(Value::Logical(left != right)),
-        DataOperator::Less => Some(Value::Logical(left < right)),
-        DataOperator::LessEqual => Some(Value::Logical(left <= right)),
-        DataOperator::Greater => Some(Value::Logical(left > right)),
-        DataOperator::GreaterEqual => Some(Value::Logical(left >= right)),
-        DataOperator::Multiply
-        | DataOperator::Divide
-        | DataOperator::Power
-        | DataOperator::Equivalent
-        | DataOperator::NotEquivalent => None,
     }
 }
 

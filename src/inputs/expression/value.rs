@@ -64,6 +64,11 @@ impl Value {
     pub fn from_text(bytes: &[u8]) -> Value {
         Value::Character(trimmed(bytes).into())
     }
+
+    /// Returns the truth of a logical value, or `None` for a value of another type.
+    pub(crate) fn as_logical(&self) -> Option<bool> {
+        if let Value::Logical(truth) = self { Some(*truth) } else { None }
+    }
 }
 
 impl fmt::Display for Value {

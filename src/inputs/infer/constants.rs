@@ -273,12 +273,11 @@ fn tracked_variables(flow: &ProgramFlow<'_>, with_values: bool) -> Vec<bool> {
 
 /// Evaluates an expression with the known values. Only the expression's own variables are copied into the evaluator,
 /// because a program has thousands of variables.
-pub(super) fn evaluate_with<R>(
+pub(super) fn evaluate_with(
     program: &InlinedProgram,
     expression: &DataExpression,
     known_values: &ConstantValues,
-    evaluate: impl Fn(&DataEvaluator<'_>, &DataExpression) -> R,
-) -> R {
+) -> Option<Value> {
     let mut used_variables = Vec::new();
     expression.for_each_variable(&mut |variable| used_variables.push(variable));
     let number = |variable| {
@@ -293,7 +292,7 @@ pub(super) fn evaluate_with<R>(
         }
     }
     let evaluator = DataEvaluator { variables: &variables, store: &store, uses_violating_values: true, counter: None };
-    evaluate(&evaluator, &renamed_by(expression, &number))
+    evaluator.evaluate_scalar(&renamed_by(expression, &number))
 }
 
 /// Returns the value of an expression, if it is constant.
@@ -310,5 +309,5 @@ pub(super) fn constant_value(
     if !is_known || expression.has_unknown() {
         return None;
     }
-    evaluate_with(program, expression, known_values, |evaluator, expression| evaluator.evaluate_scalar(expression))
+    evaluate_with(program, expression, known_values)
 }

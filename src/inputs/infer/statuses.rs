@@ -91,7 +91,7 @@ fn evaluate_condition(
     if !condition.mentions(&|variable| known_values.contains_key(&variable)) {
         return None;
     }
-    evaluate_with(program, condition, known_values, |evaluator, expression| evaluator.evaluate_condition(expression))
+    evaluate_with(program, condition, known_values)?.as_logical()
 }
 
 /// Applies the effect of a node to the known values.

@@ -2,8 +2,8 @@
 
 use super::graph::{ValueGraph, ValueOperation};
 use crate::evaluate::{
-    Data, apply_operator, assigned_value, call_intrinsic, elements, map_elements, negate, section_indices, substring,
-    zip_elements,
+    Data, apply_operator, assigned_value, call_intrinsic, elements, logical_not, map_elements, negate, section_indices,
+    substring, zip_elements,
 };
 use crate::expression::Value;
 
@@ -24,9 +24,7 @@ pub(crate) fn apply(graph: &ValueGraph, operation: ValueOperation, operands: &[&
                 (left == right).then(|| left.clone())
             }),
         },
-        (ValueOperation::Not, &[operand]) => {
-            map_elements(operand.clone(), &|value| Some(Value::Logical(!logical(value)?)))
-        }
+        (ValueOperation::Not, &[operand]) => map_elements(operand.clone(), &logical_not),
         (ValueOperation::And, &[left, right]) => evaluate_connective(left, right, false),
         (ValueOperation::Or, &[left, right]) => evaluate_connective(left, right, true),
         (ValueOperation::Negate, &[operand]) => map_elements(operand.clone(), &negate),
@@ -58,11 +56,7 @@ pub(crate) fn apply(graph: &ValueGraph, operation: ValueOperation, operands: &[&
 
 /// Returns the value of a logical scalar, if it is known.
 pub(crate) fn truth(operand: &Data) -> Option<bool> {
-    if let Data::Scalar(Some(value)) = operand { logical(value) } else { None }
-}
-
-fn logical(value: &Value) -> Option<bool> {
-    if let Value::Logical(value) = value { Some(*value) } else { None }
+    if let Data::Scalar(Some(value)) = operand { value.as_logical() } else { None }
 }
 
 fn integer(operand: &Data) -> Option<i128> {
