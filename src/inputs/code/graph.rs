@@ -332,12 +332,13 @@ pub struct OpenStatement {
 }
 
 /// The way in which a statement refers to a procedure.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum CallKind {
     /// A call that may be inlined.
     Call,
     /// A call that is never inlined: a function reference inside an expression, a call of an ENTRY, or a call with
     /// several possible callees.
+    #[default]
     Reference,
     /// A function reference in a test. It is inlined only if the function is a formula.
     Test,
@@ -393,7 +394,7 @@ impl Callee {
 }
 
 /// A call of a procedure, or another reference to it.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct Invocation {
     pub callee: Callee,
     /// The callee's name as written in the call, unless that is the name of an intrinsic procedure.
@@ -429,12 +430,13 @@ impl Invocation {
 }
 
 /// Whether an argument is present.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Presence {
     Present,
     Absent,
     /// The argument is present exactly if the caller's dummy argument at this position is present.
     SameAsDummy(usize),
+    #[default]
     Unknown,
 }
 

@@ -2,7 +2,7 @@
 
 use camfort_project::program::calls::{CallForm, CallSite, SiteArgument};
 use camfort_project::program::{FatalArgument, FatalValue, Termination};
-use camfort_semantics::flow::{FlowPosition, may_jump};
+use camfort_semantics::flow::may_jump;
 use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_source::Span;
@@ -224,13 +224,13 @@ impl<'t> UnitLowerer<'t> {
             arguments,
             presence,
             keywords: keywords.map(|keyword| self.text(keyword.name).to_owned()).collect(),
-            changed_variables: Vec::new(),
-            partly_passed_variables: Vec::new(),
+
             message: message.to_owned(),
             error_message: if call.is_function { None } else { self.ending(id).into_error_message() },
             may_be_library: is_doubtful && !call.arguments.is_empty(),
             kind,
             next,
+            ..Invocation::default()
         };
         let node = self.add_node(self.site(id), NodeKind::Call(Box::new(invocation)));
         self.forgotten_symbols.push((node, changed_symbols.to_vec()));

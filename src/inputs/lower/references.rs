@@ -6,7 +6,7 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Reference, StatementId};
 
 use super::unit::{UnitLowerer, unit_scope};
-use crate::code::{CallKind, Callee, CalleeKey, CodeNodeId, Invocation, NodeKind, Presence};
+use crate::code::{CallKind, Callee, CalleeKey, CodeNodeId, Invocation, NodeKind};
 
 /// A procedure, and the way in which a statement refers to it.
 pub(super) type ProcedureUse = (Callee, CallKind);
@@ -80,21 +80,7 @@ impl<'t> UnitLowerer<'t> {
         kind: CallKind,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        let call = Invocation {
-            callee,
-            written_name: String::new(),
-            arguments: Vec::new(),
-            presence: (Vec::new(), Presence::Unknown),
-            keywords: Vec::new(),
-            changed_variables: Vec::new(),
-            partly_passed_variables: Vec::new(),
-            result: None,
-            message: String::new(),
-            error_message: None,
-            may_be_library: false,
-            kind,
-            next,
-        };
+        let call = Invocation { callee, kind, next, ..Invocation::default() };
         self.add_node(self.site(id), NodeKind::Call(Box::new(call)))
     }
 
