@@ -73,7 +73,7 @@ impl PathArguments {
 }
 
 /// The arguments that control how source is read.
-#[derive(Args, Debug)]
+#[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Source")]
 pub(super) struct SourceArguments {
     /// Set the source form; `auto` detects it from the extension and the contents [default: auto]

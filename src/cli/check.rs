@@ -370,7 +370,7 @@ pub(super) fn run_checker<C: FindingCommand>(
 ) -> anyhow::Result<Exit> {
     let CheckArguments { paths, source, output_options, require, narrowing, .. } = arguments;
     let flags = Flags { require: *require, ..run::common_flags(paths, source, output_options) };
-    let settings = narrowing.load_settings(&paths.named_paths(), flags, &source.config)?;
+    let settings = narrowing.load_settings(&paths.named_paths(), flags)?;
     let task = CheckTask::new(build_checker(&settings), arguments, &settings)?;
     run::run(&task, settings, paths, output_options, false, terminal)
 }

@@ -20,6 +20,7 @@ use camfort_syntax::print::{tree_text, unparse};
 
 use super::Exit;
 use super::arguments::{DebugArguments, Phase};
+use super::flags::Flags;
 use super::settings::Settings;
 use super::terminal::Terminal;
 
@@ -28,7 +29,7 @@ pub(super) fn run(arguments: &DebugArguments, terminal: &mut Terminal) -> anyhow
     let phase = arguments.phase;
     let path = arguments.file.as_path();
     let named_paths = [path.to_path_buf()];
-    let settings = Settings::load(&named_paths, arguments.source.flags(), &arguments.source.config)?;
+    let settings = Settings::load(&named_paths, Flags { source: arguments.source.clone(), ..Flags::default() })?;
     let bytes = read(path).with_context(|| format!("cannot read '{}'", path.display()))?;
     settings.report_warnings(terminal);
     let driver = Driver::new(Some(1))?;

@@ -331,8 +331,8 @@ pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyho
     // Plans follow the primary configuration, but a namelist group may be read in any branch.
     let needs_groups = namelists.is_some() || files.iter().any(InputFile::has_groups);
     let mut flags: Flags = run::common_flags(paths, source, output_options);
-    flags.primary_only |= !needs_groups;
-    let mut settings: Settings = run::load_settings(flags, paths, source)?;
+    flags.source.primary_only |= !needs_groups;
+    let mut settings: Settings = Settings::load(&paths.named_paths(), flags)?;
     let is_json = settings.format == Format::Json;
     if check.is_empty() {
         // A plan or a table is printed as it is, with nothing around it.

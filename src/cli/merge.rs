@@ -252,8 +252,9 @@ impl SettingsMerge<'_> {
     ) -> anyhow::Result<(BuildDescription, SourceRoots)> {
         let roots = self.source_roots(named_paths, flags, directory, Vec::new());
         let configured_database = config.compile_commands.as_ref();
-        let database = self.path("compile-commands", flags.compile_commands.clone(), configured_database, &roots)?;
-        let is_chosen = flags.compile_commands.is_some()
+        let database =
+            self.path("compile-commands", flags.source.compile_commands.clone(), configured_database, &roots)?;
+        let is_chosen = flags.source.compile_commands.is_some()
             || configured_database.zip(self.file).is_some_and(|(setting, file)| file.is_from_user(&setting.span));
         let directories = searched_directories(named_paths, &roots, false);
         let build = build::read_build_description(&directories, database.as_deref(), &roots, revision)?;
@@ -282,7 +283,7 @@ impl SettingsMerge<'_> {
             setting.into_iter().flat_map(|setting| setting.value.iter().map(|path| directory.join(path)));
         SourceRoots::new(
             named_paths,
-            flags.include.iter().cloned().chain(configured_directories).chain(build_directories),
+            flags.source.include.iter().cloned().chain(configured_directories).chain(build_directories),
         )
     }
 

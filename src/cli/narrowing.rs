@@ -42,12 +42,7 @@ pub(super) struct NarrowingArguments {
 impl NarrowingArguments {
     /// Loads the settings of a run as [`Settings::load`] does, and reads the baseline and the revisions. With
     /// `--staged`, the settings and the baseline are the staged ones.
-    pub(super) fn load_settings(
-        &self,
-        named_paths: &[PathBuf],
-        flags: Flags,
-        config: &[String],
-    ) -> anyhow::Result<Settings> {
+    pub(super) fn load_settings(&self, named_paths: &[PathBuf], flags: Flags) -> anyhow::Result<Settings> {
         let flags = self.baseline.with_flags(flags);
         let first = named_paths.first().map_or(Path::new("."), PathBuf::as_path);
         let current = match (self.staged, &self.since) {
@@ -55,12 +50,12 @@ impl NarrowingArguments {
             (false, Some(_)) => revision::read_sparse_work_tree(first)?,
             (false, None) => None,
         };
-        let mut settings = Settings::load_from(current.as_ref(), named_paths, flags.clone(), config)?;
+        let mut settings = Settings::load_from(current.as_ref(), named_paths, flags.clone())?;
         let baseline = self.baseline.open(&settings, current.as_ref())?;
         let read_base = |name| -> anyhow::Result<BaseVersion> {
             let revision = revision::read_base(name, first, current.as_ref())
                 .with_context(|| format!("cannot compare with '{name}'"))?;
-            let base_settings = settings.for_base(&revision, named_paths, flags, config);
+            let base_settings = settings.for_base(&revision, named_paths, flags);
             Ok(BaseVersion { source: revision.source_options(&base_settings.source), revision })
         };
         let base = self.since.as_deref().or(self.staged.then_some("HEAD")).map(read_base).transpose()?;

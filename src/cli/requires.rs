@@ -139,8 +139,8 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     let RequiresArguments { paths, entry, all: lists_all, schema, narrowing, source, output_options } = arguments;
     // Requirements follow the primary configuration, but any branch may add variables to a namelist group.
     let mut flags: Flags = run::common_flags(paths, source, output_options);
-    flags.primary_only |= !*schema;
-    let settings: Settings = narrowing.load_settings(&paths.named_paths(), flags, &source.config)?;
+    flags.source.primary_only |= !*schema;
+    let settings: Settings = narrowing.load_settings(&paths.named_paths(), flags)?;
     let contents = Contents::Entries(RequirementsEntry::NAME);
     let destination = if *schema { Destination::StandardOutput } else { Destination::Nowhere };
     let mut output_settings = OutputSettings::new(output_options, &settings, contents, destination)?;

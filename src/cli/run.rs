@@ -192,6 +192,7 @@ pub(super) fn unselected_rules(rules: &[&'static Rule], options: &OutputArgument
 /// Collects the options that all commands share and that determine settings.
 pub(super) fn common_flags(paths: &PathArguments, source: &SourceArguments, options: &OutputArguments) -> Flags {
     Flags {
+        source: source.clone(),
         exclude: paths.exclude.globs.clone(),
         isolated: paths.isolated,
         format: options.format,
@@ -199,13 +200,8 @@ pub(super) fn common_flags(paths: &PathArguments, source: &SourceArguments, opti
         exit_zero: options.exit_zero,
         select: options.select.clone(),
         ignore: options.ignore.clone(),
-        ..source.flags()
+        ..Flags::default()
     }
-}
-
-/// Combines the command-line flags with the configuration file that applies to the paths.
-pub(super) fn load_settings(flags: Flags, paths: &PathArguments, source: &SourceArguments) -> anyhow::Result<Settings> {
-    Settings::load(&paths.named_paths(), flags, &source.config)
 }
 
 /// Runs a task over the named files. `always_table` prints the table of `--statistics` even without that option.

@@ -43,8 +43,9 @@ pub(super) fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
 fn load_settings(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Result<ServerSettings> {
     let working_directory = [PathBuf::from(".")];
     let named_paths = if roots.is_empty() { &working_directory[..] } else { roots };
-    let flags = Flags { exclude: arguments.exclude.globs.clone(), ..arguments.source.flags() };
-    let settings = Settings::load(named_paths, flags, &arguments.source.config)?;
+    let flags =
+        Flags { source: arguments.source.clone(), exclude: arguments.exclude.globs.clone(), ..Flags::default() };
+    let settings = Settings::load(named_paths, flags)?;
     let exclusions = settings.exclusions(None)?;
     // Without a folder, only open documents are analysed.
     let paths = discovery::find(roots, &exclusions).files;

@@ -85,26 +85,19 @@ pub(super) struct ExitSettings {
 }
 
 impl Settings {
-    /// Finds the configuration of a run over these paths, and combines it with the command line. `config_arguments`
-    /// holds the values of `--config`.
+    /// Finds the configuration of a run over these paths, and combines it with the command line.
     ///
     /// # Errors
     ///
     /// When the configuration has a fault, or a symbolic link redirects a path on the command line.
-    pub(super) fn load(named_paths: &[PathBuf], flags: Flags, config_arguments: &[String]) -> anyhow::Result<Settings> {
-        Settings::load_from(None, named_paths, flags, config_arguments)
+    pub(super) fn load(named_paths: &[PathBuf], flags: Flags) -> anyhow::Result<Settings> {
+        Settings::load_from(None, named_paths, flags)
     }
 
     /// Returns the settings that an older revision has. If its configuration has a fault, which this change may repair,
     /// they are the current ones.
-    pub(super) fn for_base(
-        &self,
-        revision: &Revision,
-        named_paths: &[PathBuf],
-        flags: Flags,
-        config_arguments: &[String],
-    ) -> Settings {
-        match Settings::load_from(Some(revision), named_paths, flags, config_arguments) {
+    pub(super) fn for_base(&self, revision: &Revision, named_paths: &[PathBuf], flags: Flags) -> Settings {
+        match Settings::load_from(Some(revision), named_paths, flags) {
             Ok(settings) => Settings { source: settings.source.with_new_search(self.source.files.clone()), ..settings },
             Err(_) => self.clone(),
         }
@@ -115,26 +108,25 @@ impl Settings {
         revision: Option<&Revision>,
         named_paths: &[PathBuf],
         flags: Flags,
-        config_arguments: &[String],
     ) -> anyhow::Result<Settings> {
         // These paths decide which files the run may read, so they are checked first.
-        let database = flags.compile_commands.iter().filter(|path| path.as_os_str() != NO_FILE);
-        for path in named_paths.iter().chain(&flags.include).chain(database) {
+        let database = flags.source.compile_commands.iter().filter(|path| path.as_os_str() != NO_FILE);
+        for path in named_paths.iter().chain(&flags.source.include).chain(database) {
             refuse_escaping_links(path).with_context(|| format!("cannot read '{}'", path.display()))?;
         }
-        let file = config::find_config(named_paths, config_arguments, revision)?;
+        let file = config::find_config(named_paths, &flags.source.config, revision)?;
         let file = file.as_ref();
         let default_config = Config::default();
         let config = file.map_or(&default_config, |file| &file.config);
         let directory = file.map(|file| file.directory.clone()).unwrap_or_default();
         let mut merge = SettingsMerge { file, lines: Vec::new(), warnings: Vec::new() };
 
-        let form = merge.choice("form", flags.form, &config.form, FormArgument::Auto);
-        let fixed_line_length = merge.fixed_line_length(flags.fixed_line_length, config);
+        let form = merge.choice("form", flags.source.form, &config.form, FormArgument::Auto);
+        let fixed_line_length = merge.fixed_line_length(flags.source.fixed_line_length, config);
         let (build, roots) = merge.build_and_roots(named_paths, &flags, config, &directory, revision)?;
-        let include_directories = merge.include_directories(flags.include, config, &directory);
-        let defines = merge.list("defines", flags.define, config.defines.clone(), |text| toml_string(text));
-        let max_configurations = merge.max_configurations(flags.primary_only, config);
+        let include_directories = merge.include_directories(flags.source.include, config, &directory);
+        let defines = merge.list("defines", flags.source.define, config.defines.clone(), |text| toml_string(text));
+        let max_configurations = merge.max_configurations(flags.source.primary_only, config);
         let configured_exclusions = (directory.clone(), merge.exclusion_globs(&flags.exclude, config)?);
         let exclusions = Arc::new(Exclusions::new(&flags.exclude, &configured_exclusions, None, roots.clone())?);
         let files = Files::default();
@@ -142,7 +134,7 @@ impl Settings {
             HeaderSearch::new(&searched_directories(named_paths, &roots, flags.isolated), exclusions, files.clone());
         let baseline = merge.path("baseline", flags.baseline, config.baseline.as_ref(), &roots)?;
         let baseline = baseline.or_else(|| baseline::default_file(named_paths, &roots));
-        let paper = merge.switch("paper", flags.paper, &config.paper);
+        let paper = merge.switch("paper", flags.source.paper, &config.paper);
         let require = merge.switch("require", flags.require, &config.require);
         let regions = merge.switch("regions", flags.regions, &config.regions);
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
@@ -153,7 +145,7 @@ impl Settings {
         let data_files = merge.data_files(config, &directory);
         let mut levels = merge.levels(config, &directory)?;
         apply_rule_selection(&mut levels, &flags.select, &flags.ignore)?;
-        let per_file = merge.per_file_settings(directory.clone(), &config.files, flags.allow_commands)?;
+        let per_file = merge.per_file_settings(directory.clone(), &config.files, flags.source.allow_commands)?;
 
         let source = SourceOptions {
             form: form.form_choice(),
@@ -161,7 +153,7 @@ impl Settings {
             per_file,
             include_directories,
             defines,
-            undefines: flags.undefine,
+            undefines: flags.source.undefine,
             build: Arc::new(build),
             headers,
             max_configurations,
@@ -178,7 +170,7 @@ impl Settings {
                 regions,
                 lists_reads,
                 finds_hints: true,
-                solver: flags.solver.unwrap_or_default(),
+                solver: flags.source.solver.unwrap_or_default(),
                 rules: RULES,
                 levels,
             },

@@ -86,7 +86,7 @@ impl Task for ShapesTask {
 pub(super) fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let ShapesArguments { paths, possible, narrowing, source, output_options } = arguments;
     let flags = run::common_flags(paths, source, output_options);
-    let settings = narrowing.load_settings(&paths.named_paths(), flags, &source.config)?;
+    let settings = narrowing.load_settings(&paths.named_paths(), flags)?;
     let options = ShapeOptions { report_possible: *possible, ..settings.shape_options() };
     let mut output_settings = OutputSettings::new(output_options, &settings, Contents::Findings, Destination::Nowhere)?;
     output_settings.output.gaps.summarised_rules.extend(run::unselected_rules(rules::SYNTAX, output_options));

@@ -17,6 +17,7 @@ use self::terms::{term_names, term_page};
 use super::Exit;
 use super::arguments::{ExplainArguments, SourceArguments};
 use super::config_values::nearest_word;
+use super::flags::Flags;
 use super::settings::Settings;
 use super::terminal::Terminal;
 use crate::RULES;
@@ -45,7 +46,7 @@ fn place(topic: &str) -> Option<(&Path, u32)> {
 /// Returns the page on the statement in a line of a file, or below the specification in that line.
 fn statement_page(path: &Path, line: u32, source: &SourceArguments, terminal: &mut Terminal) -> anyhow::Result<String> {
     let named_paths = [path.to_path_buf()];
-    let settings = Settings::load(&named_paths, source.flags(), &source.config)?;
+    let settings = Settings::load(&named_paths, Flags { source: source.clone(), ..Flags::default() })?;
     let bytes = files::read(path).with_context(|| format!("cannot read '{}'", path.display()))?;
     settings.report_warnings(terminal);
     let driver = Driver::new(None)?;

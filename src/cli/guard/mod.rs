@@ -133,14 +133,13 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     let options = &arguments.output_options;
     let flags = arguments.baseline.with_flags(run::common_flags(&paths, &arguments.source, options));
     let named_paths = paths.named_paths();
-    let config = &arguments.source.config;
     let base = Path::new(&arguments.base);
     let current = match (arguments.staged, base.is_dir()) {
         (true, _) => Some(revision::read_staged(&paths.paths[0])?),
         (false, true) => None,
         (false, false) => revision::read_sparse_work_tree(&paths.paths[0])?,
     };
-    let mut settings = Settings::load_from(current.as_ref(), &named_paths, flags.clone(), config)?;
+    let mut settings = Settings::load_from(current.as_ref(), &named_paths, flags.clone())?;
     let cache = if paths.no_cache { RunCache::default() } else { RunCache::open(&settings) };
     if base.is_dir() {
         refuse_escaping_links(base).with_context(|| format!("cannot read '{}'", base.display()))?;
@@ -172,7 +171,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     }
 
     let progress = Progress::new("finding the changes", !options.quiet);
-    let old_options = |base: &Revision| settings.for_base(base, &named_paths, flags.clone(), config).source;
+    let old_options = |base: &Revision| settings.for_base(base, &named_paths, flags.clone()).source;
     let source_options = (&settings.source, &old_options as &dyn Fn(&Revision) -> SourceOptions);
     let mut named =
         camfort_guard::open_base(&arguments.base, &paths.paths, discovery.files, current, source_options, &exclusions)?;

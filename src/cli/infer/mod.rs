@@ -345,7 +345,7 @@ pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow
         regions: arguments.regions,
         ..run::common_flags(paths, source, output_options)
     };
-    let settings = run::load_settings(flags, paths, source)?;
+    let settings = Settings::load(&paths.named_paths(), flags)?;
     let task = InferTask::new(arguments, &settings)?;
     run::run(&task, settings, paths, output_options, arguments.why, terminal)
 }

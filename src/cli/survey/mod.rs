@@ -40,8 +40,9 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     if let Some(SurveyCommand::Merge(arguments)) = &arguments.command {
         return merge(arguments, terminal);
     }
-    let flags = Flags { exclude: arguments.exclude.globs.clone(), ..arguments.source.flags() };
-    let settings = Settings::load(&arguments.paths, flags, &arguments.source.config)?;
+    let flags =
+        Flags { source: arguments.source.clone(), exclude: arguments.exclude.globs.clone(), ..Flags::default() };
+    let settings = Settings::load(&arguments.paths, flags)?;
     settings.report_warnings(terminal);
     let exclusions = settings.exclusions(None)?;
     let mut discovery = packages::find_packages(&arguments.paths, &exclusions);
