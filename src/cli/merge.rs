@@ -56,6 +56,10 @@ pub(super) fn setting_lines_text(lines: &[SettingLine]) -> String {
 /// A merge of settings in progress.
 pub(super) struct SettingsMerge<'f> {
     pub file: Option<&'f ConfigFile>,
+    /// The contents of `file`, which are empty if there is no file.
+    pub config: &'f Config,
+    /// The directory to which the paths in `config` are relative.
+    pub directory: &'f Path,
     pub lines: Vec<SettingLine>,
     /// Warnings about parts of the configuration that are not used.
     pub warnings: Vec<String>,
@@ -68,6 +72,10 @@ impl SettingsMerge<'_> {
 
     fn location_text<T>(&self, setting: &Located<T>) -> String {
         self.file.map_or_else(String::new, |file| file.location_text(&setting.span))
+    }
+
+    fn is_from_user<T>(&self, setting: &Located<T>) -> bool {
+        self.file.is_some_and(|file| file.is_from_user(&setting.span))
     }
 
     fn error<T>(&self, setting: &Located<T>, message: &str) -> anyhow::Error {
@@ -115,9 +123,9 @@ impl SettingsMerge<'_> {
 
     /// Merges the settings that define which statements count as failures. `--show-settings` lists them only if the
     /// configuration file sets them.
-    pub(super) fn failure_options(&mut self, config: &Config) -> anyhow::Result<FailureOptions> {
+    pub(super) fn failure_options(&mut self) -> anyhow::Result<FailureOptions> {
         let mut options = FailureOptions::default();
-        if let Some(procedures) = &config.requires.fatal {
+        if let Some(procedures) = &self.config.requires.fatal {
             for procedure in &procedures.value {
                 let result = FatalProcedure::parse(&procedure.value);
                 options.fatal_procedures.push(result.map_err(|message| self.error(procedure, &message))?);
@@ -129,8 +137,8 @@ impl SettingsMerge<'_> {
 
     /// Parses the facts about sizes in the configuration's `[facts]` table. `--show-settings` lists them only if there
     /// are any.
-    pub(super) fn facts(&mut self, config: &Config) -> anyhow::Result<Vec<StatedFact>> {
-        let Some(facts) = &config.facts.assume else { return Ok(Vec::new()) };
+    pub(super) fn facts(&mut self) -> anyhow::Result<Vec<StatedFact>> {
+        let Some(facts) = &self.config.facts.assume else { return Ok(Vec::new()) };
         self.record("facts.assume", toml_array(&facts.value), self.location_text(facts));
         let parse = |fact: &Located<String>| {
             StatedFact::parse(&fact.value, self.location_text(fact)).map_err(|message| self.error(fact, &message))
@@ -139,21 +147,21 @@ impl SettingsMerge<'_> {
     }
 
     /// Returns the assumptions about the inputs of `guard --same-results`, which include the facts about sizes.
-    pub(super) fn assumptions(&mut self, config: &Config) -> Vec<StatedAssumption> {
-        if let Some(assumptions) = &config.guard.assume {
+    pub(super) fn assumptions(&mut self) -> Vec<StatedAssumption> {
+        if let Some(assumptions) = &self.config.guard.assume {
             self.record("guard.assume", toml_array(&assumptions.value), self.location_text(assumptions));
         }
-        let texts = config.guard.assume.iter().chain(&config.facts.assume).flat_map(|list| &list.value);
+        let texts = self.config.guard.assume.iter().chain(&self.config.facts.assume).flat_map(|list| &list.value);
         texts.map(|text| StatedAssumption { text: text.value.clone(), location: self.location_text(text) }).collect()
     }
 
     /// Returns the configured data files, each with the program that reads it. `--show-settings` lists the data files
     /// only if the configuration file has any.
-    pub(super) fn data_files(&mut self, config: &Config, directory: &Path) -> Vec<DataSettings> {
+    pub(super) fn data_files(&mut self) -> Vec<DataSettings> {
         let mut data_files = Vec::new();
-        for (argument, sources) in &config.inputs {
+        for (argument, sources) in &self.config.inputs {
             let (name, path) = split_argument(&argument.value);
-            let resolve = |path: &Path| paths::normalised(&directory.join(path));
+            let resolve = |path: &Path| paths::normalised(&self.directory.join(path));
             let name = name.map(str::to_owned);
             data_files.push(DataSettings { name, path: resolve(Path::new(path)), sources: resolve(&sources.value) });
             let key = format!("inputs.{}", toml_string(&argument.value));
@@ -184,31 +192,26 @@ impl SettingsMerge<'_> {
         items
     }
 
-    pub(super) fn fixed_line_length(&mut self, flag: Option<FixedLineLength>, config: &Config) -> FixedLineLength {
-        let file = config.fixed_line_length.as_ref().map(|length| length.as_ref().map(|length| length.0));
+    pub(super) fn fixed_line_length(&mut self, flag: Option<FixedLineLength>) -> FixedLineLength {
+        let file = self.config.fixed_line_length.as_ref().map(|length| length.as_ref().map(|length| length.0));
         self.single_value("fixed-line-length", flag, file, FixedLineLength::Auto, line_length_text)
     }
 
     /// Merges the include directories. The directories in the configuration file are relative to that file, but are
     /// shown relative to the working directory.
-    pub(super) fn include_directories(
-        &mut self,
-        flags: Vec<PathBuf>,
-        config: &Config,
-        directory: &Path,
-    ) -> Vec<PathBuf> {
+    pub(super) fn include_directories(&mut self, flags: Vec<PathBuf>) -> Vec<PathBuf> {
         let working_directory = std::env::current_dir().unwrap_or_default();
-        let relative_path = |path: &PathBuf| paths::strip_root(&working_directory, &directory.join(path));
-        let setting = config.include_paths.as_ref();
+        let relative_path = |path: &PathBuf| paths::strip_root(&working_directory, &self.directory.join(path));
+        let setting = self.config.include_paths.as_ref();
         let file =
             setting.map(|setting| setting.as_ref().map(|directories| directories.iter().map(relative_path).collect()));
         self.list("include-paths", flags, file, |path| toml_string(&paths::text(path)))
     }
 
-    pub(super) fn max_configurations(&mut self, is_primary_only: bool, config: &Config) -> usize {
+    pub(super) fn max_configurations(&mut self, is_primary_only: bool) -> usize {
         let flag = is_primary_only.then_some(AnalysedBranches::Primary);
-        let branches = self.choice("branches", flag, &config.branches, AnalysedBranches::All);
-        let file = config.max_configurations.as_ref().map(|count| count.as_ref().map(|count| count.get()));
+        let branches = self.choice("branches", flag, &self.config.branches, AnalysedBranches::All);
+        let file = self.config.max_configurations.as_ref().map(|count| count.as_ref().map(|count| count.get()));
         let count = self.single_value("max-configurations", None, file, DEFAULT_MAX_CONFIGURATIONS, usize::to_string);
         if branches == AnalysedBranches::All { count } else { 0 }
     }
@@ -222,17 +225,17 @@ impl SettingsMerge<'_> {
         setting: Option<&Located<PathBuf>>,
         roots: &SourceRoots,
     ) -> anyhow::Result<Option<PathBuf>> {
-        let (path, origin) = match (flag, setting.zip(self.file)) {
+        let (path, origin) = match (flag, setting) {
             (None, None) => return Ok(None),
             (Some(path), _) => (path, "command line".to_owned()),
-            (None, Some((setting, _))) if setting.value == Path::new(NO_FILE) => {
+            (None, Some(setting)) if setting.value == Path::new(NO_FILE) => {
                 (NO_FILE.into(), self.location_text(setting))
             }
-            (None, Some((setting, file))) => {
+            (None, Some(setting)) => {
                 let working_directory = std::env::current_dir().unwrap_or_default();
-                let path = paths::strip_root(&working_directory, &file.directory.join(&setting.value));
+                let path = paths::strip_root(&working_directory, &self.directory.join(&setting.value));
                 let refusal = format!("this file is hidden or lies outside of the project: pass it to --{key}");
-                ensure!(file.is_from_user(&setting.span) || roots.contains(&path), self.error(setting, &refusal));
+                ensure!(self.is_from_user(setting) || roots.contains(&path), self.error(setting, &refusal));
                 (path, self.location_text(setting))
             }
         };
@@ -246,16 +249,14 @@ impl SettingsMerge<'_> {
         &mut self,
         named_paths: &[PathBuf],
         flags: &Flags,
-        config: &Config,
-        directory: &Path,
         revision: Option<&Revision>,
     ) -> anyhow::Result<(BuildDescription, SourceRoots)> {
-        let roots = self.source_roots(named_paths, flags, directory, Vec::new());
-        let configured_database = config.compile_commands.as_ref();
+        let roots = self.source_roots(named_paths, flags, Vec::new());
+        let configured_database = self.config.compile_commands.as_ref();
         let database =
             self.path("compile-commands", flags.source.compile_commands.clone(), configured_database, &roots)?;
         let is_chosen = flags.source.compile_commands.is_some()
-            || configured_database.zip(self.file).is_some_and(|(setting, file)| file.is_from_user(&setting.span));
+            || configured_database.is_some_and(|setting| self.is_from_user(setting));
         let directories = searched_directories(named_paths, &roots, false);
         let build = build::read_build_description(&directories, database.as_deref(), &roots, revision)?;
         self.warnings.extend(build.warnings.iter().cloned());
@@ -263,24 +264,16 @@ impl SettingsMerge<'_> {
             self.record("compile-commands", toml_string(&paths::text(path)), "found".to_owned());
         }
         let trusted_directories = if is_chosen { build.include_directories() } else { Vec::new() };
-        Ok((build, self.source_roots(named_paths, flags, directory, trusted_directories)))
+        Ok((build, self.source_roots(named_paths, flags, trusted_directories)))
     }
 
     /// Returns the directories from which sources may be read. The command line and an explicitly named configuration
     /// file are trusted. A configuration file that was found by searching is not trusted, because it may have come with
     /// the sources.
-    fn source_roots(
-        &self,
-        named_paths: &[PathBuf],
-        flags: &Flags,
-        directory: &Path,
-        build_directories: Vec<PathBuf>,
-    ) -> SourceRoots {
-        let setting = self
-            .file
-            .and_then(|file| file.config.include_paths.as_ref().filter(|setting| file.is_from_user(&setting.span)));
+    fn source_roots(&self, named_paths: &[PathBuf], flags: &Flags, build_directories: Vec<PathBuf>) -> SourceRoots {
+        let setting = self.config.include_paths.as_ref().filter(|setting| self.is_from_user(setting));
         let configured_directories =
-            setting.into_iter().flat_map(|setting| setting.value.iter().map(|path| directory.join(path)));
+            setting.into_iter().flat_map(|setting| setting.value.iter().map(|path| self.directory.join(path)));
         SourceRoots::new(
             named_paths,
             flags.source.include.iter().cloned().chain(configured_directories).chain(build_directories),
@@ -288,30 +281,30 @@ impl SettingsMerge<'_> {
     }
 
     /// Returns the exclusion globs of the configuration file.
-    pub(super) fn exclusion_globs(&mut self, flags: &[String], config: &Config) -> anyhow::Result<Vec<String>> {
-        let globs = config.exclude.iter().flat_map(|setting| &setting.value);
+    pub(super) fn exclusion_globs(&mut self, flags: &[String]) -> anyhow::Result<Vec<String>> {
+        let globs = self.config.exclude.iter().flat_map(|setting| &setting.value);
         globs.clone().try_for_each(|glob| self.check_glob(glob))?;
         let patterns: Vec<String> = globs.map(|glob| glob.value.clone()).collect();
-        let file = config.exclude.as_ref().map(|setting| setting.as_ref().map(|_| patterns.clone()));
+        let file = self.config.exclude.as_ref().map(|setting| setting.as_ref().map(|_| patterns.clone()));
         self.list("exclude", flags.to_vec(), file, |text| toml_string(text));
         Ok(patterns)
     }
 
     /// Returns the severities that the configuration file sets.
-    pub(super) fn levels(&mut self, config: &Config, directory: &Path) -> anyhow::Result<Levels> {
+    pub(super) fn levels(&mut self) -> anyhow::Result<Levels> {
         let mut levels = Levels::default();
-        self.rule_levels(&config.rules)?.into_iter().for_each(|(rule, level)| levels.set(rule, level));
-        for table in config.files.iter().filter(|table| !table.rules.is_empty()) {
+        self.rule_levels(&self.config.rules)?.into_iter().for_each(|(rule, level)| levels.set(rule, level));
+        for table in self.config.files.iter().filter(|table| !table.rules.is_empty()) {
             self.check_glob(&table.glob)?;
             let rules = self.rule_levels(&table.rules)?;
             levels
-                .set_for_glob(directory, &table.glob.value, rules)
+                .set_for_glob(self.directory, &table.glob.value, rules)
                 .map_err(|error| self.error(&table.glob, &error.to_string()))?;
         }
-        if !config.rules.is_empty() {
+        if !self.config.rules.is_empty() {
             self.record("\n[rules]", String::new(), String::new());
         }
-        for (rule_name, level) in &config.rules {
+        for (rule_name, level) in &self.config.rules {
             let value = toml_string(&value_name(&level.value.0));
             self.record(&toml_string(&rule_name.value), value, self.location_text(rule_name));
         }
@@ -333,14 +326,9 @@ impl SettingsMerge<'_> {
     }
 
     /// Returns the per-file overrides.
-    pub(super) fn per_file_settings(
-        &mut self,
-        directory: PathBuf,
-        tables: &[FilesTable],
-        allows_commands: bool,
-    ) -> anyhow::Result<PerFileSettings> {
+    pub(super) fn per_file_settings(&mut self, allows_commands: bool) -> anyhow::Result<PerFileSettings> {
         let mut overrides = Vec::new();
-        for table in tables {
+        for table in &self.config.files {
             let FilesTable { glob, form, fixed_line_length, types, define, rules, preprocess } = table;
             self.check_glob(glob)?;
             let says_form = form.is_some() || fixed_line_length.is_some();
@@ -387,8 +375,8 @@ impl SettingsMerge<'_> {
                 fixed_line_length: fixed_line_length.as_ref().map(|length| length.value.0),
             });
         }
-        PerFileSettings::new(directory, overrides)
-            .map_err(|(number, error)| self.error(&tables[number].glob, &error.to_string()))
+        PerFileSettings::new(self.directory.to_path_buf(), overrides)
+            .map_err(|(number, error)| self.error(&self.config.files[number].glob, &error.to_string()))
     }
 
     /// Returns the external command that preprocesses files, if running it is allowed.
@@ -397,7 +385,7 @@ impl SettingsMerge<'_> {
         text: &Located<String>,
         allows_commands: bool,
     ) -> anyhow::Result<Option<ExpansionCommand>> {
-        let may_run = allows_commands || self.file.is_some_and(|file| file.is_from_user(&text.span));
+        let may_run = allows_commands || self.is_from_user(text);
         let Some(command) = ExpansionCommand::new(&text.value) else {
             return Err(self.error(text, "the command is empty"));
         };

@@ -119,15 +119,15 @@ impl Settings {
         let default_config = Config::default();
         let config = file.map_or(&default_config, |file| &file.config);
         let directory = file.map(|file| file.directory.clone()).unwrap_or_default();
-        let mut merge = SettingsMerge { file, lines: Vec::new(), warnings: Vec::new() };
+        let mut merge = SettingsMerge { file, config, directory: &directory, lines: Vec::new(), warnings: Vec::new() };
 
         let form = merge.choice("form", flags.source.form, &config.form, FormArgument::Auto);
-        let fixed_line_length = merge.fixed_line_length(flags.source.fixed_line_length, config);
-        let (build, roots) = merge.build_and_roots(named_paths, &flags, config, &directory, revision)?;
-        let include_directories = merge.include_directories(flags.source.include, config, &directory);
+        let fixed_line_length = merge.fixed_line_length(flags.source.fixed_line_length);
+        let (build, roots) = merge.build_and_roots(named_paths, &flags, revision)?;
+        let include_directories = merge.include_directories(flags.source.include);
         let defines = merge.list("defines", flags.source.define, config.defines.clone(), |text| toml_string(text));
-        let max_configurations = merge.max_configurations(flags.source.primary_only, config);
-        let configured_exclusions = (directory.clone(), merge.exclusion_globs(&flags.exclude, config)?);
+        let max_configurations = merge.max_configurations(flags.source.primary_only);
+        let configured_exclusions = (directory.clone(), merge.exclusion_globs(&flags.exclude)?);
         let exclusions = Arc::new(Exclusions::new(&flags.exclude, &configured_exclusions, None, roots.clone())?);
         let files = Files::default();
         let headers =
@@ -139,13 +139,13 @@ impl Settings {
         let regions = merge.switch("regions", flags.regions, &config.regions);
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
-        let failure_options = merge.failure_options(config)?;
-        let facts = merge.facts(config)?;
-        let assumptions = merge.assumptions(config);
-        let data_files = merge.data_files(config, &directory);
-        let mut levels = merge.levels(config, &directory)?;
+        let failure_options = merge.failure_options()?;
+        let facts = merge.facts()?;
+        let assumptions = merge.assumptions();
+        let data_files = merge.data_files();
+        let mut levels = merge.levels()?;
         apply_rule_selection(&mut levels, &flags.select, &flags.ignore)?;
-        let per_file = merge.per_file_settings(directory.clone(), &config.files, flags.source.allow_commands)?;
+        let per_file = merge.per_file_settings(flags.source.allow_commands)?;
 
         let source = SourceOptions {
             form: form.form_choice(),
