@@ -77,8 +77,8 @@ impl PathArguments {
 #[command(next_help_heading = "Source")]
 pub(super) struct SourceArguments {
     /// Set the source form; `auto` detects it from the extension and the contents [default: auto]
-    #[arg(long, value_enum)]
-    pub form: Option<FormArgument>,
+    #[arg(long, value_parser = FormChoice::parser())]
+    pub form: Option<FormChoice>,
     /// Set the length of fixed-form lines (72, 80, 132, or `none` for no limit); `auto` uses 72, or 132 if the file
     /// does not parse with 72 [default: auto]
     #[arg(long, value_name = "N|none|auto", value_parser = parse_line_length)]
@@ -155,27 +155,8 @@ pub(super) struct OutputArguments {
     pub show_settings: bool,
 }
 
-/// Values of `--form`.
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum FormArgument {
-    Auto,
-    Fixed,
-    Free,
-}
-
-impl FormArgument {
-    /// Converts this value of `--form` to the source form option of the prescanner.
-    pub(super) fn form_choice(self) -> FormChoice {
-        match self {
-            FormArgument::Auto => FormChoice::Auto,
-            FormArgument::Fixed => FormChoice::Fixed,
-            FormArgument::Free => FormChoice::Free,
-        }
-    }
-}
-
 /// The preprocessor branches that are analysed.
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum AnalysedBranches {
     All,
     Primary,

@@ -2,11 +2,11 @@
 
 use camfort_diagnostics::{Format, Level};
 use camfort_solve::DecisionProcedure;
+use camfort_source::FormChoice;
 use camfort_survey::render::SurveyFormat;
-use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
-use super::arguments::{AnalysedBranches, FormArgument};
+use super::arguments::AnalysedBranches;
 
 /// A type whose values are chosen by name, on the command line or in the configuration. Unlike clap's `ValueEnum`, this
 /// trait can be implemented here for the types of other crates.
@@ -27,31 +27,20 @@ pub(super) trait Choice: Copy + PartialEq + Send + Sync + 'static {
     }
 }
 
-/// Implements [`Choice`] for types that derive `ValueEnum`.
-macro_rules! derived_choices {
-    ($($type:ident),*) => {$(
-        impl Choice for $type {
-            fn choices() -> Vec<(Self, PossibleValue)> {
-                Self::value_variants().iter().filter_map(|value| Some((*value, value.to_possible_value()?))).collect()
-            }
-        }
-    )*};
-}
-
-derived_choices!(AnalysedBranches, FormArgument);
-
-/// Implements [`Choice`] for library types, given the name and the help text of each value.
+/// Implements [`Choice`] for some types, given the name of each value and perhaps its help text.
 macro_rules! choices {
-    ($($type:ident { $($value:ident = $name:literal: $help:literal,)* })*) => {$(
+    ($($type:ident { $($value:ident = $name:literal $(: $help:literal)?,)* })*) => {$(
         impl Choice for $type {
             fn choices() -> Vec<(Self, PossibleValue)> {
-                vec![$(($type::$value, PossibleValue::new($name).help($help))),*]
+                vec![$(($type::$value, PossibleValue::new($name)$(.help($help))?)),*]
             }
         }
     )*};
 }
 
 choices! {
+    FormChoice { Auto = "auto", Fixed = "fixed", Free = "free", }
+    AnalysedBranches { All = "all", Primary = "primary", }
     Format {
         Full = "full": "Human-readable, with source lines",
         Concise = "concise": "One line per finding, for people and editors",

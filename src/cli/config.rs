@@ -14,11 +14,11 @@ use anyhow::{anyhow, bail};
 use camfort_diagnostics::{Format, Level, paths};
 use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{discovery, files};
-use camfort_source::SourceTexts;
+use camfort_source::{FormChoice, SourceTexts};
 use serde::Deserialize;
 use toml::de::DeTable;
 
-use super::arguments::{AnalysedBranches, FormArgument};
+use super::arguments::AnalysedBranches;
 use super::config_keys::{UnknownKey, unknown_keys};
 use super::config_values::{EnumValue, LineLength, Located, list};
 use crate::RULES;
@@ -39,7 +39,7 @@ pub(super) type RuleTable = BTreeMap<Located<String>, Located<EnumValue<Level>>>
 #[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema), schemars(title = "camfort.toml"))]
 pub(super) struct Config {
     /// The source form; `auto` detects it from the extension and the contents.
-    pub form: Option<Located<EnumValue<FormArgument>>>,
+    pub form: Option<Located<EnumValue<FormChoice>>>,
     /// The length of fixed-form lines; `auto` uses 72, or 132 if the file does not parse with 72.
     pub fixed_line_length: Option<Located<LineLength>>,
     /// Settings for particular files. If several tables match a file, the last one wins.
@@ -126,7 +126,7 @@ pub(super) struct FilesTable {
     /// The files to match: a file name at any depth, or a path if the glob contains a slash.
     pub glob: Located<String>,
     /// The source form of these files.
-    pub form: Option<Located<EnumValue<FormArgument>>>,
+    pub form: Option<Located<EnumValue<FormChoice>>>,
     /// The length of fixed-form lines in these files.
     pub fixed_line_length: Option<Located<LineLength>>,
     /// Undefined macros that these files use as type names.

@@ -3,10 +3,8 @@
 use std::path::PathBuf;
 
 use camfort_diagnostics::Format;
-use camfort_project::workspace::FixedLineLength;
-use camfort_solve::DecisionProcedure;
 
-use super::arguments::{FormArgument, SourceArguments};
+use super::arguments::SourceArguments;
 
 /// The command-line options that determine settings. A command omits the options that it does not have.
 #[derive(Clone, Debug, Default)]

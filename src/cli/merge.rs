@@ -371,7 +371,7 @@ impl SettingsMerge<'_> {
                 defines: values_of(define),
                 expansion,
                 glob: glob.value.clone(),
-                form: form.as_ref().map(|form| form.value.0.form_choice()),
+                form: form.as_ref().map(|form| form.value.0),
                 fixed_line_length: fixed_line_length.as_ref().map(|length| length.value.0),
             });
         }

@@ -18,10 +18,10 @@ use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{Files, HeaderSearch, SourceOptions};
 use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions};
 use camfort_shapes::ShapeOptions;
+use camfort_source::FormChoice;
 use camfort_stencil::infer::describe_reads;
 use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 
-use super::arguments::FormArgument;
 use super::baseline;
 use super::config::{self, Config, NO_FILE};
 use super::flags::Flags;
@@ -121,7 +121,7 @@ impl Settings {
         let directory = file.map(|file| file.directory.clone()).unwrap_or_default();
         let mut merge = SettingsMerge { file, config, directory: &directory, lines: Vec::new(), warnings: Vec::new() };
 
-        let form = merge.choice("form", flags.source.form, &config.form, FormArgument::Auto);
+        let form = merge.choice("form", flags.source.form, &config.form, FormChoice::Auto);
         let fixed_line_length = merge.fixed_line_length(flags.source.fixed_line_length);
         let (build, roots) = merge.build_and_roots(named_paths, &flags, revision)?;
         let include_directories = merge.include_directories(flags.source.include);
@@ -148,7 +148,7 @@ impl Settings {
         let per_file = merge.per_file_settings(flags.source.allow_commands)?;
 
         let source = SourceOptions {
-            form: form.form_choice(),
+            form,
             fixed_line_length,
             per_file,
             include_directories,
