@@ -60,11 +60,10 @@ impl BaselineArguments {
 /// Returns the path of the baseline that needs no configuration. It lies in the root of the first path's project, or
 /// else beside that path. Returns `None` if it is a link that leads out of the `roots`.
 pub(super) fn default_file(named_paths: &[PathBuf], roots: &SourceRoots) -> Option<PathBuf> {
-    let first = paths::normalised(named_paths.first().map_or(Path::new("."), PathBuf::as_path));
-    let directory = if first.is_dir() { &first } else { first.parent()? };
-    let file = paths::project_root(directory).unwrap_or(directory).join(DEFAULT_FILE);
+    let directory = paths::directory_of(named_paths.first().map_or(Path::new("."), PathBuf::as_path));
+    let file = paths::project_root(&directory).unwrap_or(&directory).join(DEFAULT_FILE);
     let is_trusted = !file.is_symlink() || file.exists() && roots.contains(&file);
-    is_trusted.then(|| paths::strip_root(&paths::normalised(Path::new(".")), &file))
+    is_trusted.then(|| paths::shortened(&file))
 }
 
 /// A baseline, and the findings that a run compares with it.

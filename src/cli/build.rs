@@ -21,8 +21,7 @@ pub(super) fn read_build_description(
     roots: &SourceRoots,
     revision: Option<&Revision>,
 ) -> anyhow::Result<BuildDescription> {
-    let working_directory = std::env::current_dir().unwrap_or_default();
-    let readable_path = |path: PathBuf| roots.contains(&path).then(|| paths::strip_root(&working_directory, &path));
+    let readable_path = |path: PathBuf| roots.contains(&path).then(|| paths::shortened(&path));
     let old_contents = |path: &Path| revision?.different_contents(path);
     let read_manifest = |path: &Path| match old_contents(path) {
         Some(contents) => String::from_utf8(contents.ok()?).ok(),

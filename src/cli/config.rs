@@ -306,7 +306,7 @@ fn find_file(
         };
         return Ok(Some(ConfigFile { is_named: true, ..file }));
     }
-    let starts: BTreeSet<PathBuf> = paths.iter().map(|path| search_start(path)).collect();
+    let starts: BTreeSet<PathBuf> = paths.iter().map(|path| paths::directory_of(path)).collect();
     let mut first_config: Option<(PathBuf, ConfigFile)> = None;
     for start in starts {
         match (nearest_config(&start, revision)?, &first_config) {
@@ -323,15 +323,6 @@ fn find_file(
         }
     }
     Ok(first_config.map(|(_, file)| file))
-}
-
-/// Returns the directory at which the search for a path's configuration starts.
-fn search_start(path: &Path) -> PathBuf {
-    let path = paths::normalised(path);
-    match path.parent() {
-        Some(parent) if !path.is_dir() => parent.to_path_buf(),
-        _ => path,
-    }
 }
 
 /// Returns the nearest configuration in a directory or above it.
@@ -375,7 +366,7 @@ fn is_escaping_link(file: &Path) -> bool {
 
 /// Returns the path as messages show it.
 fn display_path(path: &Path) -> PathBuf {
-    match paths::strip_root(&std::env::current_dir().unwrap_or_default(), path) {
+    match paths::shortened(path) {
         relative_path if relative_path.as_os_str().is_empty() => PathBuf::from("."),
         path => path,
     }

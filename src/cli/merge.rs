@@ -200,8 +200,7 @@ impl SettingsMerge<'_> {
     /// Merges the include directories. The directories in the configuration file are relative to that file, but are
     /// shown relative to the working directory.
     pub(super) fn include_directories(&mut self, flags: Vec<PathBuf>) -> Vec<PathBuf> {
-        let working_directory = std::env::current_dir().unwrap_or_default();
-        let relative_path = |path: &PathBuf| paths::strip_root(&working_directory, &self.directory.join(path));
+        let relative_path = |path: &PathBuf| paths::shortened(&self.directory.join(path));
         let setting = self.config.include_paths.as_ref();
         let file =
             setting.map(|setting| setting.as_ref().map(|directories| directories.iter().map(relative_path).collect()));
@@ -232,8 +231,7 @@ impl SettingsMerge<'_> {
                 (NO_FILE.into(), self.location_text(setting))
             }
             (None, Some(setting)) => {
-                let working_directory = std::env::current_dir().unwrap_or_default();
-                let path = paths::strip_root(&working_directory, &self.directory.join(&setting.value));
+                let path = paths::shortened(&self.directory.join(&setting.value));
                 let refusal = format!("this file is hidden or lies outside of the project: pass it to --{key}");
                 ensure!(self.is_from_user(setting) || roots.contains(&path), self.error(setting, &refusal));
                 (path, self.location_text(setting))

@@ -16,6 +16,20 @@ pub fn strip_root(root: &Path, path: &Path) -> PathBuf {
     }
 }
 
+/// Returns a path relative to the working directory, if it lies below that directory.
+pub fn shortened(path: &Path) -> PathBuf {
+    strip_root(&std::env::current_dir().unwrap_or_default(), path)
+}
+
+/// Returns the [normalised] path of a directory, or of the directory that contains any other file.
+pub fn directory_of(path: &Path) -> PathBuf {
+    let mut directory = normalised(path);
+    if !directory.is_dir() {
+        directory.pop();
+    }
+    directory
+}
+
 /// Returns the relative path from a directory to `path`, with `..` where necessary. Both must be absolute and without
 /// symbolic links. A path on another drive is returned unchanged.
 pub fn relative(directory: &Path, path: &Path) -> PathBuf {

@@ -64,9 +64,7 @@ pub fn unified_diff(path: &Path, old: &[u8], new: &[u8]) -> Vec<u8> {
 /// Returns the two header lines. A name with special bytes is quoted as git does.
 fn header(path: &Path) -> Vec<u8> {
     let leads_up = path.components().any(|component| component == Component::ParentDir);
-    let working_directory = std::env::current_dir().unwrap_or_default();
-    let path =
-        if leads_up { paths::strip_root(&working_directory, &paths::normalised(path)) } else { path.to_path_buf() };
+    let path = if leads_up { paths::shortened(&paths::normalised(path)) } else { path.to_path_buf() };
     let name = path.as_os_str().as_encoded_bytes();
     let relative_name: &[u8] = &name[name.iter().take_while(|&&byte| byte == b'/').count()..];
     let relative_name = relative_name.strip_prefix(b"./").unwrap_or(relative_name);

@@ -126,9 +126,7 @@ impl SourceOptions {
     pub(super) fn include_path(&self, source: &Path) -> Vec<PathBuf> {
         let mut directories = self.include_directories.clone();
         if let Some(build) = self.build.options(source) {
-            let working_directory = std::env::current_dir().unwrap_or_default();
-            let shorten = |directory: &PathBuf| paths::strip_root(&working_directory, directory);
-            directories.extend(build.include_directories.iter().map(shorten));
+            directories.extend(build.include_directories.iter().map(|directory| paths::shortened(directory)));
         }
         directories
     }

@@ -38,10 +38,7 @@ impl SourceRoots {
             if path.is_symlink() || path.file_name().is_some_and(paths::is_hidden) {
                 roots.push(canonical(&path));
             }
-            let directory = match path.parent() {
-                Some(parent) if !path.is_dir() => parent.to_path_buf(),
-                _ => path,
-            };
+            let directory = paths::directory_of(&path);
             let real_directory = canonical(&directory);
             projects.extend(project_root(&directory).map(paths::canonical));
             projects.extend(project_root(&real_directory).map(Path::to_path_buf));
