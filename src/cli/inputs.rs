@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
+use camfort_diagnostics::counts::abridged_list;
 use camfort_diagnostics::{Contents, FindingCounts, Format, Report};
 use camfort_inputs::namelists::{Catalogue, reference_markdown, reference_schema, reference_text};
 use camfort_inputs::{
@@ -231,12 +232,8 @@ impl DataCoverage {
                 result.unchecked_from.map(|line| format!("; text outside the groups is skipped from line {line} on"));
             self.lines += &format!("{path}: {groups}{}\n", rest.unwrap_or_default());
             if !groups.unset_variables.is_empty() {
-                let (listed_names, omitted_names) =
-                    groups.unset_variables.split_at(groups.unset_variables.len().min(MAX_UNSET_NAMES));
-                let suffix =
-                    if omitted_names.is_empty() { String::new() } else { format!(" and {} more", omitted_names.len()) };
-                self.lines +=
-                    &format!("{path}: not set, and no default is known: {}{suffix}\n", listed_names.join(", "));
+                let names = abridged_list(&groups.unset_variables, MAX_UNSET_NAMES);
+                self.lines += &format!("{path}: not set, and no default is known: {names}\n");
             }
         }
         match (&result.namelists, result.unchecked_from) {

@@ -87,6 +87,16 @@ pub fn counted(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
+/// Lists at most `limit` items, and counts the others: `a, b and 3 more`.
+pub fn abridged_list(items: impl IntoIterator<Item: ToString>, limit: usize) -> String {
+    let mut items = items.into_iter();
+    let listed = Vec::from_iter(items.by_ref().take(limit).map(|item| item.to_string())).join(", ");
+    match items.count() {
+        0 => listed,
+        omitted_count => format!("{listed} and {omitted_count} more"),
+    }
+}
+
 /// Formats a number with thousands separators, for a table: 1,234,567. Messages have plain digits.
 pub fn with_thousands_separators(number: u64) -> String {
     let digits = number.to_string();

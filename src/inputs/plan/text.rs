@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use camfort_diagnostics::counts::abridged_list;
 use rustc_hash::FxHashSet;
 
 use super::steps::*;
@@ -36,24 +37,16 @@ pub fn plan_text(plan: &Plan) -> String {
             Some(site) => format!("the input is unknown: cannot analyse {}\n", site_text(plan, site)),
             None => "nothing is read\n".to_owned(),
         };
-        write_missing_procedures(plan, &mut output);
+        if !plan.not_given.is_empty() {
+            let names = abridged_list(&plan.not_given, MAX_LISTED_PROCEDURES);
+            let _ = writeln!(output, "  procedures without source: {names}");
+        }
     }
     output
 }
 
 /// The maximum number of missing procedures that the text lists by name.
 const MAX_LISTED_PROCEDURES: usize = 8;
-
-/// Lists the called procedures whose source is not among the analysed files.
-fn write_missing_procedures(plan: &Plan, output: &mut String) {
-    let (names, count) = (&plan.not_given, plan.not_given.len());
-    if count == 0 {
-        return;
-    }
-    let listed_count = count.min(MAX_LISTED_PROCEDURES);
-    let suffix = if count > listed_count { format!(" and {} more", count - listed_count) } else { String::new() };
-    let _ = writeln!(output, "  procedures without source: {}{suffix}", names[..listed_count].join(", "));
-}
 
 /// The maximum number of consecutive conditional exits that are printed individually. The limit applies to exits that
 /// do not depend on the file's content. For a longer sequence, only the number of exits is printed.

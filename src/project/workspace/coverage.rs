@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use camfort_diagnostics::counts::Additive;
+use camfort_diagnostics::counts::{Additive, abridged_list};
 use camfort_diagnostics::render::quotation::printable;
 use camfort_semantics::names::external::is_library_header;
 use camfort_semantics::names::missing_modules;
@@ -164,12 +164,8 @@ impl Coverage {
 
 /// Returns the clause that names some missing things and the remedy. It is empty if nothing is missing.
 fn missing_clause(noun: &str, names: &BTreeSet<String>, remedy: &str) -> String {
-    let listed = Vec::from_iter(names.iter().take(MAX_MISSING_NAMES).map(|name| printable(name))).join(", ");
-    match names.len() {
-        0 => String::new(),
-        1..=MAX_MISSING_NAMES => format!("; missing {noun}: {listed} ({remedy})"),
-        count => format!("; missing {noun}: {listed} and {} more ({remedy})", count - MAX_MISSING_NAMES),
-    }
+    let listed = abridged_list(names.iter().map(|name| printable(name)), MAX_MISSING_NAMES);
+    if names.is_empty() { String::new() } else { format!("; missing {noun}: {listed} ({remedy})") }
 }
 
 impl Additive for Coverage {

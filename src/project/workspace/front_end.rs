@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::counts::abridged_list;
 use camfort_diagnostics::{Finding, Location, Rule, paths, rules};
 use camfort_semantics::names::{NameNote, Resolved};
 use camfort_source::{SourceForm, SourceNote, Span};
@@ -101,11 +102,9 @@ fn ambiguous_include(name: &str, chosen_file: &Path, alternatives: &[PathBuf], s
         let help = Some(format!("make '{name}' from the template, or pass its directory to -I"));
         return UnlocatedFinding { help, ..UnlocatedFinding::new(&rules::AMBIGUOUS_INCLUDE, span, message) };
     }
-    let quoted_paths = alternatives.iter().take(MAX_LISTED_ALTERNATIVES).map(|path| format!("'{}'", paths::text(path)));
-    let omitted_count = alternatives.len() - quoted_paths.len();
-    let suffix = if omitted_count > 0 { format!(" and {omitted_count} more") } else { String::new() };
-    let listing = Vec::from_iter(quoted_paths).join(", ");
-    let message = format!("The nearest '{name}' is used, but the project has other versions: {listing}{suffix}");
+    let quoted_paths = alternatives.iter().map(|path| format!("'{}'", paths::text(path)));
+    let listing = abridged_list(quoted_paths, MAX_LISTED_ALTERNATIVES);
+    let message = format!("The nearest '{name}' is used, but the project has other versions: {listing}");
     let depth = Path::new(name).iter().filter(|component| *component != ".").count();
     let directory = chosen_file.ancestors().nth(depth).map(paths::text).filter(|text| !text.is_empty());
     let directory = directory.as_deref().unwrap_or(".");
