@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use super::digest::digest;
 use super::openings::{MODULE, QuickScan};
 use super::options::SourceOptions;
-use super::reading::{branch_model, first_prescan, parse_declarations, parse_declarations_in};
+use super::reading::{PendingFile, branch_model};
 use super::sharing::{Memo, OnceMap};
 
 /// The module dependencies of a file.
@@ -122,7 +122,8 @@ impl<'o> ModuleSearch<'o> {
     /// Returns a file's module summaries in the primary configuration, followed by the summaries merged over all
     /// configurations if these differ.
     fn summaries(&self, path: &Path, bytes: &FileBytes, scan: &QuickScan) -> Vec<ModuleSummary> {
-        let tree = parse_declarations(path, bytes, self.options);
+        let parse = |configuration: &_| PendingFile::new(path, bytes, self.options, configuration).parse_declarations();
+        let tree = parse(&Configuration::default());
         let mut summaries = names::summarise(&tree);
         // Other files know only the names of external functions, and headers do not change these.
         let scope = if scan.may_have_function && !scan.may_have_module {
@@ -139,8 +140,7 @@ impl<'o> ModuleSearch<'o> {
         for configuration in
             self.further_configurations(path, bytes, &tree.source, scope).into_iter().chain(without_defaults)
         {
-            let tree = parse_declarations_in(path, bytes, self.options, &configuration);
-            let variant = names::summarise(&tree);
+            let variant = names::summarise(&parse(&configuration));
             if variant != summaries {
                 variants.extend(variant);
             }
@@ -225,7 +225,7 @@ impl<'o> ModuleSearch<'o> {
         if !(may_define() || scan.uses_token_pasting || may_include()) {
             return false;
         }
-        let prescan = |configuration: &Configuration| first_prescan(path, bytes, self.options, configuration);
+        let prescan = |configuration: &_| PendingFile::new(path, bytes, self.options, configuration).first_prescan();
         let has_module = |source: &Prescanned| memmem::find(&source.cooked, MODULE).is_some();
         let primary = prescan(&Configuration::default());
         let further_configurations = || self.further_configurations(path, bytes, &primary, BranchScope::Code);

@@ -1,15 +1,14 @@
 //! The files that are analysed together, with their modules.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
-use std::hash::Hasher;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use camfort_semantics::names::{BuildTarget, BuildTargets, ModuleIndex, ModuleSummary};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind, TracedCell};
 use camfort_source::form::guess_form;
-use camfort_source::{Configuration, FileBytes, HeaderCache, Prescanned, SourceForm};
-use rustc_hash::{FxHashSet, FxHasher};
+use camfort_source::{Configuration, FileBytes, HeaderCache};
+use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
 use super::build_description::BuildDescription;
@@ -20,7 +19,7 @@ use super::layout::ProgramLayout;
 use super::mentions::{Mention, WordSearch};
 use super::module_search::ModuleSearch;
 use super::options::SourceOptions;
-use super::reading::{self, prescan_like};
+use super::reading;
 use super::summaries::PerFile;
 use super::view_data::ParsedFiles;
 
@@ -263,24 +262,6 @@ impl Project {
         self.real_paths.contains(&self.options.files.real_path(path))
     }
 
-    /// Hashes the statements of one version of a file, ignoring comments. `bytes` is read with the source form and line
-    /// length of `first`, and `line` overrides the value of `__LINE__` and makes `__FILE__` empty.
-    pub(super) fn fingerprint(
-        &self,
-        first: &Prescanned,
-        configuration: &Configuration,
-        path: &Path,
-        bytes: &FileBytes,
-        line: Option<u32>,
-    ) -> u64 {
-        let Some(line) = line else {
-            return fingerprint(&prescan_like(first, configuration, path, bytes, &self.options));
-        };
-        let mut options = self.options.clone();
-        options.fix_position_macros(line);
-        fingerprint(&prescan_like(first, configuration, path, bytes, &options))
-    }
-
     /// Returns the project for a later snapshot. The modules are not indexed again and the search for included files
     /// does not start again, so names resolve correctly only if no declaration has changed.
     #[must_use]
@@ -332,15 +313,4 @@ fn fragments_key() -> FactKey {
 
 fn varying_files_key() -> FactKey {
     FactKey::new(FactKind::Files, "varying")
-}
-
-pub(super) fn fingerprint(source: &Prescanned) -> u64 {
-    let mut hasher = FxHasher::default();
-    hasher.write_u8(u8::from(source.form == SourceForm::Fixed));
-    for statement in &source.statements {
-        hasher.write_u32(statement.label.unwrap_or(u32::MAX));
-        hasher.write_u32(statement.end);
-    }
-    hasher.write(&source.cooked);
-    hasher.finish()
 }

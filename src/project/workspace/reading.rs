@@ -32,61 +32,7 @@ struct LineLayout {
 
 /// Parses a file in its primary configuration.
 pub fn parse(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
-    parse_in(path, &Arc::new(bytes.to_vec()), options, &Configuration::default())
-}
-
-/// Parses a file in a configuration.
-pub(super) fn parse_in(path: &Path, bytes: &FileBytes, options: &SourceOptions, configuration: &Configuration) -> Tree {
-    let file = PendingFile::new(path, bytes, options, configuration);
-    file.parse_from(file.first_prescan())
-}
-
-/// Parses the declarations of a file. Executable statements are omitted if the source form and line length can be
-/// determined without them.
-pub(super) fn parse_declarations(path: &Path, bytes: &FileBytes, options: &SourceOptions) -> Tree {
-    parse_declarations_in(path, bytes, options, &Configuration::default())
-}
-
-/// Like [`parse_declarations`], but in the given preprocessor configuration.
-pub(super) fn parse_declarations_in(
-    path: &Path,
-    bytes: &FileBytes,
-    options: &SourceOptions,
-    configuration: &Configuration,
-) -> Tree {
-    let file = PendingFile::new(path, bytes, options, configuration);
-    let source = file.first_prescan();
-    let may_be_wide = source.form == SourceForm::Fixed && !file.tails().is_empty();
-    if may_be_wide && file.line_length == FixedLineLength::Auto {
-        return file.parse_from(source);
-    }
-    let tree = nesting::parse_declarations(source);
-    if may_be_in_other_form(&tree) { file.parse_from(tree.source) } else { tree }
-}
-
-/// Prescans a file with the first guess at its source form and line length.
-pub(super) fn first_prescan(
-    path: &Path,
-    bytes: &FileBytes,
-    options: &SourceOptions,
-    configuration: &Configuration,
-) -> Prescanned {
-    PendingFile::new(path, bytes, options, configuration).first_prescan()
-}
-
-/// Prescans another version of a file with the source form and line length of the first version.
-pub(super) fn prescan_like(
-    first: &Prescanned,
-    configuration: &Configuration,
-    path: &Path,
-    bytes: &FileBytes,
-    options: &SourceOptions,
-) -> Prescanned {
-    let form = match first.form {
-        SourceForm::Fixed => FormChoice::Fixed,
-        SourceForm::Free => FormChoice::Free,
-    };
-    PendingFile::new(path, bytes, options, configuration).prescan(LineLayout { form, columns: first.columns })
+    PendingFile::new(path, &Arc::new(bytes.to_vec()), options, &Configuration::default()).parse()
 }
 
 /// Returns the conditions of a file's preprocessor branches. The file is read in the source form `form`.
@@ -96,8 +42,8 @@ pub(super) fn branch_model(path: &Path, bytes: &FileBytes, form: SourceForm, opt
     BranchModel::new(path, file.text(), form, &file.prescan_options(file.first_layout()))
 }
 
-/// A file that is about to be read.
-struct PendingFile<'f> {
+/// A file that is about to be read in one configuration.
+pub(super) struct PendingFile<'f> {
     path: &'f Path,
     bytes: &'f FileBytes,
     options: &'f SourceOptions,
@@ -114,7 +60,12 @@ struct PendingFile<'f> {
 }
 
 impl<'f> PendingFile<'f> {
-    fn new(path: &'f Path, bytes: &'f FileBytes, options: &'f SourceOptions, configuration: &'f Configuration) -> Self {
+    pub(super) fn new(
+        path: &'f Path,
+        bytes: &'f FileBytes,
+        options: &'f SourceOptions,
+        configuration: &'f Configuration,
+    ) -> Self {
         let overrides = options.per_file.overrides_for(path);
         let expansion = overrides.expansion.map(|command| command.expand(path, bytes));
         let build = options.build.options(path);
@@ -139,6 +90,37 @@ impl<'f> PendingFile<'f> {
         }
     }
 
+    /// Parses the file in the layout that fits it best.
+    pub(super) fn parse(&self) -> Tree {
+        self.parse_from(self.first_prescan())
+    }
+
+    /// Parses the declarations. Executable statements are omitted if the source form and line length can be determined
+    /// without them.
+    pub(super) fn parse_declarations(&self) -> Tree {
+        let source = self.first_prescan();
+        let may_be_wide = source.form == SourceForm::Fixed && !self.tails().is_empty();
+        if may_be_wide && self.line_length == FixedLineLength::Auto {
+            return self.parse_from(source);
+        }
+        let tree = nesting::parse_declarations(source);
+        if may_be_in_other_form(&tree) { self.parse_from(tree.source) } else { tree }
+    }
+
+    /// Prescans the file with the first guess at its source form and line length.
+    pub(super) fn first_prescan(&self) -> Prescanned {
+        self.prescan(self.first_layout())
+    }
+
+    /// Prescans the file with the source form and line length of another version of it.
+    pub(super) fn prescan_like(&self, other: &Prescanned) -> Prescanned {
+        let form = match other.form {
+            SourceForm::Fixed => FormChoice::Fixed,
+            SourceForm::Free => FormChoice::Free,
+        };
+        self.prescan(LineLayout { form, columns: other.columns })
+    }
+
     /// Returns the text to parse: the output of the user's preprocessor command if there is any, or else the file's
     /// contents.
     fn text(&self) -> &FileBytes {
@@ -161,10 +143,6 @@ impl<'f> PendingFile<'f> {
             FixedLineLength::Unlimited => None,
         };
         LineLayout { form: self.form, columns }
-    }
-
-    fn first_prescan(&self) -> Prescanned {
-        self.prescan(self.first_layout())
     }
 
     fn prescan_options(&self, layout: LineLayout) -> PrescanOptions {
@@ -201,7 +179,7 @@ impl<'f> PendingFile<'f> {
         }
     }
 
-    fn parse(&self, source: Prescanned) -> Tree {
+    fn parse_prescanned(&self, source: Prescanned) -> Tree {
         nesting::parse_omitting(self.options.omission, source, &self.options.declaration_cache)
     }
 
@@ -214,7 +192,7 @@ impl<'f> PendingFile<'f> {
             && tree.source.form == SourceForm::Fixed
             && tree.source.texts.all().iter().any(|text| has_marks(&text.bytes));
         let layout = is_needed.then_some(LineLayout { form: FormChoice::Free, ..self.first_layout() })?;
-        let free_tree = self.parse(self.prescan(layout));
+        let free_tree = self.parse_prescanned(self.prescan(layout));
         let is_better = fault_count(&free_tree) < fault_count(tree) && failure_count(&free_tree) <= failure_count(tree);
         is_better.then(|| self.with_form_note(free_tree))
     }
@@ -222,7 +200,7 @@ impl<'f> PendingFile<'f> {
     /// Parses a file that was prescanned with the first guess at its source form and line length. Tries other guesses
     /// if necessary.
     fn parse_from(&self, source: Prescanned) -> Tree {
-        let mut tree = self.with_best_layout(self.parse(source));
+        let mut tree = self.with_best_layout(self.parse_prescanned(source));
         let is_guessed = tree.source.form == SourceForm::Fixed && self.line_length == FixedLineLength::Auto;
         if let Some(columns) = tree.source.columns.filter(|&columns| is_guessed && columns > STANDARD_COLUMNS)
             && !self.tails().is_empty()
@@ -249,7 +227,8 @@ impl<'f> PendingFile<'f> {
             // The other form must be clearly better, because a misread file rarely has only one bad statement.
             !is_parsed && failure_count(alternative) * 4 < failures && may_change_form(self.text(), alternative, &tree)
         };
-        let alternatives = self.alternative_layouts(&tree).into_iter().map(|layout| self.parse(self.prescan(layout)));
+        let alternatives =
+            self.alternative_layouts(&tree).into_iter().map(|layout| self.parse_prescanned(self.prescan(layout)));
         alternatives.filter(is_better).min_by_key(failure_count).map_or(tree, |best| self.with_form_note(best))
     }
 
@@ -350,6 +329,10 @@ fn fault_count(tree: &Tree) -> usize {
 mod tests {
     use super::*;
     use camfort_semantics::names::summarise;
+
+    fn parse_declarations(path: &Path, bytes: &FileBytes, options: &SourceOptions) -> Tree {
+        PendingFile::new(path, bytes, options, &Configuration::default()).parse_declarations()
+    }
 
     #[test]
     fn the_exports_of_a_file_do_not_depend_on_its_executable_statements() {

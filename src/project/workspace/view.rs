@@ -1,5 +1,7 @@
 //! One file in one configuration of the preprocessor, as an analysis sees it.
 
+use std::borrow::Cow;
+use std::hash::Hasher;
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
@@ -7,18 +9,19 @@ use std::sync::Arc;
 use camfort_diagnostics::Finding;
 use camfort_semantics::names::{self, ModuleIndex, Resolved};
 use camfort_source::{
-    BranchModel, BranchScope, Configuration, FileBytes, MacroOverride, MacroSetting, SourceText, SourceTexts,
-    is_conditional_line,
+    BranchModel, BranchScope, Configuration, FileBytes, MacroOverride, MacroSetting, Prescanned, SourceForm,
+    SourceText, SourceTexts, is_conditional_line,
 };
 use camfort_syntax::{StatementId, Tree, UnitId};
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashSet, FxHasher};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::digest::digest;
 use super::outline::FileOutline;
 use super::procedure_texts::ProcedureTexts;
-use super::project::{Project, fingerprint};
+use super::project::Project;
+use super::reading::PendingFile;
 use super::view_data::{FileBuilds, Reading};
 use super::{front_end, reading};
 
@@ -90,7 +93,7 @@ impl<'p> FileView<'p> {
 
     pub(super) fn parse(&self, configuration: &Configuration) -> Tree {
         let _span = tracing::debug_span!("parse", path = ?self.path(), macros = configuration.description()).entered();
-        let tree = reading::parse_in(self.path(), self.shared_bytes(), self.project.options(), configuration);
+        let tree = PendingFile::new(self.path(), self.shared_bytes(), self.project.options(), configuration).parse();
         self.builds.file.add_size_of_tree(&tree);
         tree
     }
@@ -380,9 +383,8 @@ impl<'p> FileView<'p> {
     /// values of `__LINE__` and `__FILE__` may differ.
     pub fn is_same_program_as(&self, other: &FileView<'_>) -> bool {
         // `__LINE__` is fixed here, because the project of the language server gives it its real value.
-        let hash = |view: &FileView<'_>, configuration: &Configuration| {
-            view.project.fingerprint(&view.tree().source, configuration, view.path(), view.shared_bytes(), Some(0))
-        };
+        let hash =
+            |view: &FileView<'_>, configuration: &_| view.fingerprint(&view.tree().source, configuration, Some(0));
         let is_same = |configuration: &Configuration| {
             hash(self, configuration) == hash(other, &other.branch_model().equivalent_configuration(configuration))
         };
@@ -397,13 +399,32 @@ impl<'p> FileView<'p> {
     pub fn has_same_statements(&self, edited: &FileView<'_>) -> bool {
         self.configurations().iter().all(|view| {
             let source = &view.tree().source;
-            let hash = |reader: &FileView<'_>, configuration: &Configuration, line| {
-                reader.project.fingerprint(source, configuration, self.path(), reader.shared_bytes(), line)
-            };
             // The comments may also have moved an `#undef` of an included file that the configuration skips.
             let equivalent = || edited.branch_model().equivalent_configuration(view.configuration());
-            hash(edited, view.configuration(), None) == fingerprint(source)
-                || hash(edited, &equivalent(), Some(0)) == hash(self, view.configuration(), Some(0))
+            edited.fingerprint(source, view.configuration(), None) == fingerprint(source)
+                || edited.fingerprint(source, &equivalent(), Some(0))
+                    == self.fingerprint(source, view.configuration(), Some(0))
         })
     }
+
+    /// Hashes the statements of this text, ignoring comments. It is read with the source form and line length of
+    /// `first`, and `line` overrides the value of `__LINE__` and makes `__FILE__` empty.
+    fn fingerprint(&self, first: &Prescanned, configuration: &Configuration, line: Option<u32>) -> u64 {
+        let mut options = Cow::Borrowed(self.project.options());
+        if let Some(line) = line {
+            options.to_mut().fix_position_macros(line);
+        }
+        fingerprint(&PendingFile::new(self.path(), self.shared_bytes(), &options, configuration).prescan_like(first))
+    }
+}
+
+fn fingerprint(source: &Prescanned) -> u64 {
+    let mut hasher = FxHasher::default();
+    hasher.write_u8(u8::from(source.form == SourceForm::Fixed));
+    for statement in &source.statements {
+        hasher.write_u32(statement.label.unwrap_or(u32::MAX));
+        hasher.write_u32(statement.end);
+    }
+    hasher.write(&source.cooked);
+    hasher.finish()
 }
