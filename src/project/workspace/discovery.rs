@@ -113,7 +113,7 @@ fn is_submodule(directory: &Path) -> bool {
 }
 
 /// The entries to skip in directories, in addition to the defaults.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Exclusions {
     /// Globs without a slash: they match the name of a file or directory at any depth.
     names: GlobSet,

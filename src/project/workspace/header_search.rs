@@ -22,14 +22,14 @@ use super::sharing::Memo;
 /// assumed to keep variants of its include files deliberately.
 const MAX_CHANCE_NAMESAKES: usize = 10;
 
-/// The search for included files in some directory trees. The default finds nothing.
+/// The search for included files in some directory trees. The default has no directories.
 #[derive(Clone, Debug, Default)]
-pub struct HeaderSearch(Option<Arc<HeaderIndex>>);
+pub struct HeaderSearch(Arc<HeaderIndex>);
 
 /// The files that share one name, sorted by path, each with a hash of its contents.
 type HeaderCandidates = Arc<Vec<(PathBuf, u128)>>;
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct HeaderIndex {
     /// The directories to search, as absolute paths without symbolic links.
     directories: Vec<PathBuf>,
@@ -59,8 +59,7 @@ impl HeaderSearch {
 
     /// Returns the same search in another version of the files, which also has `removed_files`.
     pub(super) fn in_version(&self, contents: Files, removed_files: Vec<PathBuf>) -> Self {
-        let Some(index) = &self.0 else { return HeaderSearch::default() };
-        HeaderSearch::with_contents(&index.directories, Arc::clone(&index.exclusions), contents, removed_files)
+        HeaderSearch::with_contents(&self.0.directories, Arc::clone(&self.0.exclusions), contents, removed_files)
     }
 
     fn with_contents(
@@ -72,41 +71,30 @@ impl HeaderSearch {
         let mut directories: Vec<PathBuf> = directories.iter().map(|directory| paths::canonical(directory)).collect();
         directories.sort();
         directories.dedup();
-        HeaderSearch(Some(Arc::new(HeaderIndex {
+        HeaderSearch(Arc::new(HeaderIndex {
             directories,
             exclusions,
             working_directory: std::env::current_dir().unwrap_or_default(),
             contents,
             removed_files,
-            files: OnceLock::new(),
-            generated_files: OnceLock::new(),
-            has_variants: OnceLock::new(),
-            layout: OnceLock::new(),
-            candidates: Memo::default(),
-        })))
+            ..HeaderIndex::default()
+        }))
     }
 
     pub fn directories(&self) -> &[PathBuf] {
-        self.0.as_ref().map_or(&[], |index| &index.directories)
+        &self.0.directories
     }
 
     /// Returns a search with the same exclusions below other directories.
     #[must_use]
     pub fn with_directories(&self, directories: &[PathBuf]) -> Self {
-        let relocate = |index: &Arc<HeaderIndex>| {
-            HeaderSearch::with_contents(
-                directories,
-                Arc::clone(&index.exclusions),
-                index.contents.clone(),
-                index.removed_files.clone(),
-            )
-        };
-        self.0.as_ref().map(relocate).unwrap_or_default()
+        let HeaderIndex { exclusions, contents, removed_files, .. } = &*self.0;
+        HeaderSearch::with_contents(directories, Arc::clone(exclusions), contents.clone(), removed_files.clone())
     }
 
     /// Returns the files of any kind that git ignores or that lie in a build directory, as absolute paths.
     pub fn generated_files(&self) -> &[PathBuf] {
-        let Some(index) = &self.0 else { return &[] };
+        let index = &self.0;
         index.generated_files.get_or_init(|| {
             let files = index.directories.iter().flat_map(|root| discovery::generated_files(root, &index.exclusions));
             BTreeSet::from_iter(files).into_iter().collect()
@@ -115,40 +103,35 @@ impl HeaderSearch {
 
     /// Returns the programs in the searched directories.
     pub(crate) fn layout(&self) -> Arc<ProgramLayout> {
-        let Some(index) = &self.0 else { return Arc::default() };
         // The hash of every search covers the layout, so a search for no file makes it an input of the computation.
-        index.candidates("");
-        Arc::clone(&index.layout().0)
+        self.0.candidates("");
+        Arc::clone(&self.0.layout().0)
     }
 
     /// Returns whether the project has files of this name with different contents.
     pub(super) fn has_versions(&self, name: &str) -> bool {
-        self.0
-            .as_ref()
-            .is_some_and(|index| index.candidates(name).windows(2).any(|neighbours| neighbours[0].1 != neighbours[1].1))
+        self.0.candidates(name).windows(2).any(|neighbours| neighbours[0].1 != neighbours[1].1)
     }
 
     /// Returns a hash of the paths and contents of all files that the include file name `name` may refer to, and
     /// of the facts that decide between them.
     pub(super) fn digest_of_candidates(&self, name: &str) -> u128 {
-        digest(&(self.0.as_ref().map(|index| (index.candidates(name), index.layout().1)), self.has_variants()))
+        digest(&(self.0.candidates(name), self.0.layout().1, self.has_variants()))
     }
 
     /// Returns whether the project keeps several versions of many include files, such as one for each experiment.
     pub(super) fn has_variants(&self) -> bool {
         let is_header = |name: &OsString| discovery::is_header(Path::new(name));
-        self.0.as_ref().is_some_and(|index| {
-            let namesake_count =
-                || index.files().iter().filter(|(name, paths)| paths.len() > 1 && is_header(name)).count();
-            *index.has_variants.get_or_init(|| namesake_count() > MAX_CHANCE_NAMESAKES)
-        })
+        let namesake_count =
+            || self.0.files().iter().filter(|(name, paths)| paths.len() > 1 && is_header(name)).count();
+        *self.0.has_variants.get_or_init(|| namesake_count() > MAX_CHANCE_NAMESAKES)
     }
 
     /// Returns the file that the include file name `name` refers to when `source` is compiled. The file nearest to
     /// `source` in the directory tree wins, and ties are broken by path. The returned path is relative if it is below
     /// the working directory. The files of other programs do not count, and a template is the last resort.
     pub(super) fn find(&self, source: &Path, name: &str) -> Option<HeaderChoice> {
-        let index = self.0.as_ref()?;
+        let index = &self.0;
         let (all_candidates, layout) = (index.candidates(name), &index.layout().0);
         let candidates = Vec::from_iter(all_candidates.iter().filter(|(path, _)| !layout.is_foreign(path, source)));
         let display_path = |path: &Path| paths::strip_root(&index.working_directory, path);
