@@ -25,7 +25,7 @@ pub struct SourceFile {
 }
 
 /// A program: its files, and how they are read.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Program {
     pub files: Vec<SourceFile>,
     /// The source files that are compared only through the `files` that include them.
@@ -40,13 +40,7 @@ pub struct Program {
 impl Program {
     /// Creates a program whose files are named relative to a directory.
     fn relative_to_directory(files: Vec<PathBuf>, options: &SourceOptions, directory: &Path) -> Self {
-        let mut program = Program {
-            files: Vec::new(),
-            fragments: Vec::new(),
-            options: options.clone(),
-            revision: None,
-            roots: Vec::new(),
-        };
+        let mut program = Program { options: options.clone(), ..Program::default() };
         program.add_files(files, directory);
         program
     }
@@ -289,7 +283,7 @@ pub fn versions_from_directory(
             *directory = base_directory;
         }
     }
-    let program = |files, options, roots| Program { files, fragments: Vec::new(), options, revision: None, roots };
+    let program = |files, options, roots| Program { files, options, roots, ..Program::default() };
     Ok(Versions { old: program(programs.0, base_options, roots.0), new: program(programs.1, options.clone(), roots.1) })
 }
 
@@ -321,11 +315,5 @@ fn revision_program(
     let name = |path: &Path| paths::text(path.strip_prefix(&revision.root).unwrap_or(path));
     let sources = revision.sources(named_paths, exclusions);
     let files = sources.into_iter().map(|path| SourceFile { name: name(&path), path }).collect();
-    Program {
-        files,
-        fragments: Vec::new(),
-        options: revision.source_options(options),
-        revision: Some(revision),
-        roots: Vec::new(),
-    }
+    Program { files, options: revision.source_options(options), revision: Some(revision), ..Program::default() }
 }
