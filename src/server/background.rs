@@ -7,7 +7,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use camfort_diagnostics::baseline::Baseline;
 use camfort_diagnostics::{Finding, paths};
@@ -18,7 +18,7 @@ use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
 use camfort_project::workspace::{Project, files, findings_in_all_branches};
 use camfort_source::SourceTexts;
-use crossbeam_channel::Sender;
+use crossbeam_channel::{Receiver, RecvTimeoutError, Sender};
 use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
 use lsp_server::{Message, Notification};
 
@@ -30,59 +30,6 @@ use super::namelist::NamelistIndex;
 use super::queue::{IDLE_DELAY, Job, JobQueue};
 use super::settings::DataSettings;
 use camfort_linter::{Lint, LintOptions};
-
-/// The documents that are waiting for background analysis.
-#[derive(Debug, Default)]
-pub(super) struct WaitingDocuments {
-    state: Mutex<BackgroundState>,
-    changed: Condvar,
-}
-
-#[derive(Debug, Default)]
-struct BackgroundState {
-    documents: BTreeSet<PathBuf>,
-    is_closed: bool,
-}
-
-impl WaitingDocuments {
-    fn lock(&self) -> MutexGuard<'_, BackgroundState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    pub(super) fn add(&self, path: PathBuf) {
-        self.lock().documents.insert(path);
-        self.changed.notify_one();
-    }
-
-    /// Signals that no more documents will be added.
-    pub(super) fn close(&self) {
-        self.lock().is_closed = true;
-        self.changed.notify_one();
-    }
-
-    /// Waits until no document has been added for a while, and returns the next waiting document. Returns `None` after
-    /// `close`.
-    fn next(&self) -> Option<PathBuf> {
-        let mut state = self.lock();
-        loop {
-            if state.is_closed {
-                return None;
-            }
-            if state.documents.is_empty() {
-                state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
-                continue;
-            }
-            let timeout;
-            (state, timeout) = self.changed.wait_timeout(state, IDLE_DELAY).unwrap_or_else(PoisonError::into_inner);
-            if timeout.timed_out()
-                && !state.is_closed
-                && let Some(path) = state.documents.pop_first()
-            {
-                return Some(path);
-            }
-        }
-    }
-}
 
 /// The published diagnostics of each document, and the other results that the background thread shares.
 #[derive(Debug)]
@@ -211,9 +158,10 @@ pub(super) struct BackgroundAnalysis<'l> {
 }
 
 impl BackgroundAnalysis<'_> {
-    /// Analyses the waiting documents until the queue is closed.
-    pub(super) fn run(&self, backlog: &WaitingDocuments) {
-        while let Some(path) = backlog.next() {
+    /// Analyses the documents that arrive in `backlog` until its sender is dropped.
+    pub(super) fn run(&self, backlog: &Receiver<PathBuf>) {
+        let mut waiting = BTreeSet::new();
+        while let Some(path) = next_when_idle(backlog, &mut waiting) {
             let documents = self.documents.snapshot();
             let Some(document) = documents.get(&path) else { continue };
             let analysis = BackgroundAnalysis { project: &self.project.with_files(documents.files()), ..*self };
@@ -280,5 +228,20 @@ impl BackgroundAnalysis<'_> {
         }
         self.lint.shapes.levels.apply(&mut findings);
         findings
+    }
+}
+
+/// Adds the documents that arrive to `waiting` until none has arrived for a while, and then takes out the first.
+/// Returns `None` once the sender is dropped.
+fn next_when_idle(backlog: &Receiver<PathBuf>, waiting: &mut BTreeSet<PathBuf>) -> Option<PathBuf> {
+    if waiting.is_empty() {
+        waiting.insert(backlog.recv().ok()?);
+    }
+    loop {
+        match backlog.recv_timeout(IDLE_DELAY) {
+            Ok(path) => _ = waiting.insert(path),
+            Err(RecvTimeoutError::Timeout) => return waiting.pop_first(),
+            Err(RecvTimeoutError::Disconnected) => return None,
+        }
     }
 }

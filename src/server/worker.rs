@@ -21,7 +21,7 @@ use gen_lsp_types::{LogMessageParams, MessageType};
 use lsp_server::{ErrorCode, Message, Notification, Response};
 
 use super::answers;
-use super::background::{BackgroundAnalysis, DiagnosticBoard, WaitingDocuments};
+use super::background::{BackgroundAnalysis, DiagnosticBoard};
 use super::comparison::ProjectComparison;
 use super::documents::{DocumentAnalysis, DocumentSnapshot, Documents, OpenDocument};
 use super::queue::{Job, JobQueue};
@@ -130,7 +130,7 @@ impl Worker<'_> {
         (lint, inputs, data_settings, guard): (&LintOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
         state: &mut WorkerState,
     ) -> NextStep {
-        let (backlog, paths) = (WaitingDocuments::default(), state.paths.clone());
+        let ((backlog, arrivals), paths) = (crossbeam_channel::unbounded(), state.paths.clone());
         let comparison = self.guard_base.as_deref().zip(guard).map(|(base, settings)| ProjectComparison {
             base,
             roots: &self.roots,
@@ -144,7 +144,7 @@ impl Worker<'_> {
             BackgroundAnalysis { project, lint, inputs, data: data_settings, comparison, documents, board, queue, log };
         std::thread::scope(|scope| {
             let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
-            if let Err(error) = builder.spawn_scoped(scope, || background.run(&backlog)) {
+            if let Err(error) = builder.spawn_scoped(scope, || background.run(&arrivals)) {
                 self.log(MessageType::Error, format!("no thread could be started: {error}"));
             }
             let mut next = NextStep::NewSession;
@@ -157,7 +157,7 @@ impl Worker<'_> {
                 let project = project.with_files(documents.files());
                 next = self.serve(&Session::new(&project, assist.clone()), &documents, state, &backlog);
             }
-            backlog.close();
+            drop(backlog);
             next
         })
     }
@@ -173,7 +173,7 @@ impl Worker<'_> {
         session: &Session<'_, Assist>,
         snapshot: &DocumentSnapshot,
         state: &mut WorkerState,
-        backlog: &WaitingDocuments,
+        backlog: &Sender<PathBuf>,
     ) -> NextStep {
         let search = ModuleSearch::new(session.project().options());
         for _ in 0..MAX_SESSION_LENGTH {
@@ -210,7 +210,7 @@ impl Worker<'_> {
                 }
                 let outcome = self.analyse(session, &path, &document);
                 self.board.publish(&path, &document, &outcome.findings);
-                backlog.add(path.clone());
+                let _ = backlog.send(path.clone());
                 state.analyses.insert(path.clone(), DocumentAnalysis { document, outcome });
             }
             if let (Job::Answer(request, _), Some(analysis)) = (job, state.analyses.get(&path)) {
