@@ -12,7 +12,7 @@ use gen_lsp_types::{
     CodeActionParams, CodeActionResponse, CompletionList, CompletionParams, DefinitionParams, DocumentSymbolResponse,
     HoverParams, InlayHintParams, PrepareRenameParams, PrepareRenameResult, RenameParams,
 };
-use lsp_server::{ErrorCode, ExtractError, Request, Response};
+use lsp_server::{ErrorCode, Request, Response};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -123,17 +123,9 @@ fn respond<P: DeserializeOwned, R: Serialize>(
     request: Request,
     handler: impl FnOnce(P) -> Result<R, String>,
 ) -> Response {
-    let (id, method) = (request.id.clone(), request.method.clone());
-    match request.extract::<P>(&method) {
-        Ok((id, parameters)) => match handler(parameters) {
-            Ok(result) => Response::new_ok(id, result),
-            Err(message) => Response::new_err(id, ErrorCode::RequestFailed as i32, message),
-        },
-        Err(ExtractError::JsonError { error, .. }) => {
-            Response::new_err(id, ErrorCode::InvalidParams as i32, error.to_string())
-        }
-        Err(ExtractError::MethodMismatch(_)) => {
-            Response::new_err(id, ErrorCode::InternalError as i32, "another method".to_owned())
-        }
+    match serde_json::from_value(request.params).map(handler) {
+        Ok(Ok(result)) => Response::new_ok(request.id, result),
+        Ok(Err(message)) => Response::new_err(request.id, ErrorCode::RequestFailed as i32, message),
+        Err(error) => Response::new_err(request.id, ErrorCode::InvalidParams as i32, error.to_string()),
     }
 }

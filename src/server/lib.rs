@@ -238,8 +238,7 @@ impl Listener<'_> {
 
 /// Passes the parameters of a notification to `handler`, if they are valid.
 fn with_parameters<P: DeserializeOwned>(notification: Notification, handler: impl FnOnce(P)) {
-    let method = notification.method.clone();
-    if let Ok(parameters) = notification.extract(&method) {
+    if let Ok(parameters) = serde_json::from_value(notification.params) {
         handler(parameters);
     }
 }
