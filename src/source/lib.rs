@@ -50,6 +50,6 @@ pub use preprocess::{
 pub use prescan::{FormChoice, HeaderChoice, PrescanOptions, prescan};
 pub use prescanned::{
     Comment, Directive, IncludeObstacle, LogicalStatement, MacroUse, Prescanned, SourceForm, SourceNote, contains_word,
-    is_name_byte, words,
+    group_length, is_name_byte, words,
 };
 pub use span::{FileBytes, LineColumn, SourceText, SourceTexts, Span, line_end};

@@ -42,6 +42,17 @@ pub fn words(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     text.split(|&byte| !is_name_byte(byte)).filter(|word| !word.is_empty())
 }
 
+/// Returns the length of the parenthesised group with which raw text starts, or `None` if the group is not closed.
+/// Parentheses in character constants count too.
+pub fn group_length(text: &[u8]) -> Option<usize> {
+    let mut depth = 0_i64;
+    let closes = |&byte: &u8| {
+        depth += i64::from(byte == b'(') - i64::from(byte == b')');
+        depth == 0
+    };
+    text.iter().position(closes).map(|end| end + 1)
+}
+
 /// Returns whether a text contains a lower-case word, in any letter case, and perhaps as part of a longer word.
 pub fn contains_word(text: &[u8], word: &[u8]) -> bool {
     let begins_with_word =

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use camfort_source::dependencies::{WordKey, record_word, untraced};
-use camfort_source::is_name_byte;
+use camfort_source::{group_length, is_name_byte};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::{ModuleSearch, SourceOptions, digest};
@@ -171,10 +171,5 @@ fn after_subscripts(text: &[u8]) -> &[u8] {
     if !text.starts_with(b"(") {
         return text;
     }
-    let mut depth = 0;
-    let closes = |&byte: &u8| {
-        depth += i32::from(byte == b'(') - i32::from(byte == b')');
-        depth == 0
-    };
-    text.iter().position(closes).map_or(&[], |end| text[end + 1..].trim_ascii_start())
+    group_length(text).map_or(&[], |length| text[length..].trim_ascii_start())
 }

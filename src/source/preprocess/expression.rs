@@ -3,6 +3,7 @@
 use super::identifier::{is_word_byte, split_word};
 use super::macros::MacroTable;
 use crate::classes::first_nonblank;
+use crate::group_length;
 
 /// The maximum nesting depth of parentheses and unary operators.
 const MAX_DEPTH: u32 = 100;
@@ -168,25 +169,11 @@ impl ConditionParser<'_> {
         let is_call = !word[0].is_ascii_digit() && tail.first() == Some(&b'(');
         self.position += length;
         if is_call {
-            self.skip_arguments();
+            // The arguments of an undefined function-like macro are skipped.
+            let arguments = &self.text[self.position..];
+            self.position += group_length(arguments).unwrap_or(arguments.len());
         }
         Ok(value)
-    }
-
-    /// Skips the arguments of an undefined function-like macro.
-    fn skip_arguments(&mut self) {
-        let mut depth = 0;
-        while let Some(&byte) = self.text.get(self.position) {
-            self.position += 1;
-            match byte {
-                b'(' => depth += 1,
-                b')' => depth -= 1,
-                _ => {}
-            }
-            if depth == 0 {
-                break;
-            }
-        }
     }
 }
 

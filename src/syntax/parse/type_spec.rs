@@ -104,16 +104,7 @@ fn intrinsic_keyword<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Inp
 
 /// Returns whether the parenthesised group that starts here is followed by a second group.
 fn has_second_group(input: Input<'_>) -> bool {
-    let mut depth = 0usize;
-    for (offset, byte) in input.iter().enumerate() {
-        match byte {
-            b'(' => depth += 1,
-            b')' if depth <= 1 => return input.get(offset + 1) == Some(&b'('),
-            b')' => depth -= 1,
-            _ => {}
-        }
-    }
-    false
+    after_parentheses(input, 0).is_some_and(|end| input.get(end) == Some(&b'('))
 }
 
 /// Parses R704 intrinsic-type-spec after its keyword.

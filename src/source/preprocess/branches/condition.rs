@@ -1,5 +1,6 @@
 //! The Boolean structure of the condition in a preprocessor `#if`.
 
+use crate::group_length;
 use crate::preprocess::identifier::{is_word_byte, split_word};
 
 /// The maximum depth to which a condition is split into Boolean operations. A deeper part is evaluated as one integer
@@ -87,12 +88,7 @@ fn parse_operand(text: &[u8], depth: u32) -> Option<BranchCondition> {
 /// Returns the text between the parentheses, if one pair of parentheses encloses all of `text`.
 fn inside_parentheses(text: &[u8]) -> Option<&[u8]> {
     let inner_text = text.strip_prefix(b"(")?.strip_suffix(b")")?;
-    let mut depth = 0_i64;
-    let stays_inside = inner_text.iter().all(|&byte| {
-        depth += i64::from(byte == b'(') - i64::from(byte == b')');
-        depth >= 0
-    });
-    stays_inside.then_some(inner_text)
+    group_length(text).is_none_or(|length| length == text.len()).then_some(inner_text)
 }
 
 fn split_outside_parentheses<'t>(text: &'t [u8], operator: &[u8]) -> Vec<&'t [u8]> {
