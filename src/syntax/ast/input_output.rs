@@ -129,29 +129,4 @@ impl IoOperation {
             IoOperation::BufferOut => "buffer out",
         }
     }
-
-    /// Returns whether the statement assigns to the variables in its item list, as READ does.
-    pub fn is_input(self) -> bool {
-        match self {
-            IoOperation::Read | IoOperation::Accept | IoOperation::Decode | IoOperation::BufferIn => true,
-            IoOperation::Write
-            | IoOperation::Print
-            | IoOperation::Open
-            | IoOperation::Close
-            | IoOperation::Inquire
-            | IoOperation::Rewind
-            | IoOperation::Backspace
-            | IoOperation::EndFile
-            | IoOperation::Flush
-            | IoOperation::Wait
-            | IoOperation::Type
-            | IoOperation::Encode
-            | IoOperation::Rewrite
-            | IoOperation::Delete
-            | IoOperation::Find
-            | IoOperation::DefineFile
-            | IoOperation::UnlockFile
-            | IoOperation::BufferOut => false,
-        }
-    }
 }

@@ -91,6 +91,13 @@ pub(super) fn walk_input_output<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &
     }
 }
 
+impl IoOperation {
+    /// Returns whether the statement assigns to the variables in its item list, as READ does.
+    pub fn is_input(self) -> bool {
+        item_access(self) == Access::Input
+    }
+}
+
 /// Returns the access mode of the items of an I/O statement.
 fn item_access(operation: IoOperation) -> Access {
     match operation {
