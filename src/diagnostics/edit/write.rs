@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use super::attributes::{LostMetadata, copy_metadata};
 use super::links::refuse_escaping_links;
-use super::temporary::{FlushedTemporary, Temporary, rename_all};
+use super::temporary::{Temporary, rename_all};
 
 /// The reason why a file was not written.
 #[derive(Debug, thiserror::Error)]
@@ -42,7 +42,7 @@ pub struct StagedFile<'t> {
     path: &'t Path,
     real_path: PathBuf,
     old: &'t [u8],
-    temporary: FlushedTemporary,
+    temporary: Temporary,
 }
 
 impl<'t> StagedFile<'t> {
@@ -63,17 +63,17 @@ impl<'t> StagedFile<'t> {
             return Err(WriteError::NotARegularFile(path.to_path_buf()));
         }
         refuse_read_only(path, &real_path, &metadata)?;
-        let mut temporary =
+        let (temporary, mut file) =
             Temporary::new_in(real_path.parent().unwrap_or(Path::new(".")), None).map_err(system_error)?;
-        temporary.write_all(new).map_err(system_error)?;
-        match copy_metadata(&real_path, &metadata, temporary.as_file()).map_err(system_error)? {
+        file.write_all(new).map_err(system_error)?;
+        match copy_metadata(&real_path, &metadata, &file).map_err(system_error)? {
             None => {}
             Some(LostMetadata::Owner) => return Err(WriteError::OwnerLost(path.to_path_buf())),
             Some(LostMetadata::Attribute(attribute)) => {
                 return Err(WriteError::AttributeLost { path: path.to_path_buf(), attribute });
             }
         }
-        let temporary = temporary.close().map_err(system_error)?;
+        close(file).map_err(system_error)?;
         // This comparison comes last, so that another program has little time to write before the renaming.
         if fs::read(&real_path).map_err(system_error)? != old {
             return Err(WriteError::ChangedMeanwhile(path.to_path_buf()));
@@ -87,8 +87,8 @@ impl<'t> StagedFile<'t> {
 /// # Errors
 ///
 /// If the system refuses a renaming. The files before that one then get their old contents again.
-pub fn replace_files(mut files: Vec<StagedFile<'_>>) -> Result<(), WriteError> {
-    let renamings = files.iter_mut().map(|file| (&mut file.temporary, file.real_path.as_path()));
+pub fn replace_files(files: Vec<StagedFile<'_>>) -> Result<(), WriteError> {
+    let renamings = files.iter().map(|file| (&file.temporary, file.real_path.as_path()));
     if let Err((position, source)) = rename_all(renamings) {
         for file in &files[..position] {
             fs::write(&file.real_path, file.old)
@@ -109,22 +109,9 @@ pub fn replace_files(mut files: Vec<StagedFile<'_>>) -> Result<(), WriteError> {
 pub struct NewFile {
     /// The destination. If it is an existing regular file, symbolic links are resolved.
     path: PathBuf,
-    output: BufWriter<Sink>,
-}
-
-#[derive(Debug)]
-enum Sink {
-    Temporary(Temporary),
-    Direct(File),
-}
-
-impl Sink {
-    fn file(&self) -> &File {
-        match self {
-            Sink::Temporary(temporary) => temporary.as_file(),
-            Sink::Direct(file) => file,
-        }
-    }
+    output: BufWriter<File>,
+    /// The file that `output` writes to, unless it writes to the destination directly.
+    temporary: Option<Temporary>,
 }
 
 impl NewFile {
@@ -138,13 +125,13 @@ impl NewFile {
         let metadata = fs::metadata(path).ok();
         if metadata.as_ref().is_some_and(|metadata| !metadata.is_file()) {
             let file = OpenOptions::new().write(true).open(path)?;
-            return Ok(NewFile { path: path.to_path_buf(), output: BufWriter::new(Sink::Direct(file)) });
+            return Ok(NewFile { path: path.to_path_buf(), output: BufWriter::new(file), temporary: None });
         }
         let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
         let folder = path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
         let permissions = metadata.map(|metadata| metadata.permissions()).or_else(default_permissions);
-        let temporary = Temporary::new_in(folder, permissions)?;
-        Ok(NewFile { path, output: BufWriter::new(Sink::Temporary(temporary)) })
+        let (temporary, file) = Temporary::new_in(folder, permissions)?;
+        Ok(NewFile { path, output: BufWriter::new(file), temporary: Some(temporary) })
     }
 
     /// Returns another handle to the file, for a writer that needs to own one.
@@ -153,7 +140,7 @@ impl NewFile {
     ///
     /// If the system has no more handles.
     pub fn handle(&self) -> io::Result<File> {
-        self.output.get_ref().file().try_clone()
+        self.output.get_ref().try_clone()
     }
 
     /// Moves the file to its destination.
@@ -162,12 +149,10 @@ impl NewFile {
     ///
     /// If the system refuses. Any previous file is then unchanged.
     pub fn finish(self) -> io::Result<()> {
-        match self.output.into_inner().map_err(|error| error.into_error())? {
-            Sink::Temporary(temporary) => {
-                rename_all([(&mut temporary.close()?, self.path.as_path())]).map_err(|(_, error)| error)
-            }
-            Sink::Direct(_) => Ok(()),
-        }
+        let file = self.output.into_inner().map_err(|error| error.into_error())?;
+        let Some(temporary) = self.temporary else { return Ok(()) };
+        close(file)?;
+        rename_all([(&temporary, self.path.as_path())]).map_err(|(_, error)| error)
     }
 }
 
@@ -192,14 +177,9 @@ impl Write for NewFile {
     }
 }
 
-impl Write for Sink {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.file().write(bytes)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        self.file().flush()
-    }
+/// Flushes a file to disk and closes it, because a process may have only a few files open.
+fn close(file: File) -> io::Result<()> {
+    file.sync_all()
 }
 
 /// Returns the default permissions of a new file, to which the umask applies. A temporary file would otherwise be
