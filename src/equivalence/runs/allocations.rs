@@ -22,7 +22,7 @@ pub(super) fn replaces_declaration(variant: &Variant<'_>, side: Side, site: Site
     let StatementKind::Allocate { objects, .. } = &unit.file.tree.statements[id].kind else { return false };
     let arrays = Vec::from_iter(objects.iter().filter_map(|object| unit.file.entity_at(id, object)));
     // An array of records may have become a record of allocatable arrays, whose statuses must match its own.
-    arrays.iter().all(|array| array.symbol().type_.is_some_and(|type_| type_.intrinsic().is_some()))
+    arrays.iter().all(|array| array.symbol().has_intrinsic_type())
         && (side == Old || precedes_all_uses(variant.pair, unit, id, &arrays))
 }
 

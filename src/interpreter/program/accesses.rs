@@ -42,7 +42,7 @@ fn may_have_submodules(file: &File) -> bool {
 /// Returns whether all reads of a variable name it. Others could be through an alias, or in a defined assignment.
 pub fn is_plain(variable: Entity<'_>) -> bool {
     let symbol = variable.symbol();
-    !symbol.may_have_aliases() && !symbol.is_volatile && symbol.type_.is_some_and(|type_| type_.intrinsic().is_some())
+    !symbol.may_have_aliases() && !symbol.is_volatile && symbol.has_intrinsic_type()
 }
 
 /// Returns the access of a statement to a variable, apart from the accesses in its callees.

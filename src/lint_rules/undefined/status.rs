@@ -13,7 +13,7 @@ use camfort_syntax::{Intent, Part, Reference, StatementKind};
 use super::allocation::is_protected;
 use super::callers::{actual_argument, receiving_dummy};
 use super::tracker::Tracker;
-use super::variable::{TrackedVariable, has_intrinsic_type};
+use super::variable::TrackedVariable;
 
 /// The maximum depth of the calls that are followed.
 const MAX_CALL_DEPTH: usize = 4;
@@ -107,7 +107,7 @@ fn direct_effect<'a>(
         }
         // If either side may be a structure, a defined assignment may associate the pointer.
         (AccessKind::Write, StatementKind::Assignment { value, .. })
-            if has_intrinsic_type(&variable.symbol) && context.type_of(value).is_some() =>
+            if variable.symbol.has_intrinsic_type() && context.type_of(value).is_some() =>
         {
             StatusEffect::Uses
         }

@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_math::symbolic::Condition;
-use camfort_semantics::names::{BaseType, Resolved, Symbol, SymbolKind};
+use camfort_semantics::names::{Resolved, Symbol, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 use camfort_source::Span;
@@ -45,14 +45,8 @@ pub(super) fn is_plain_data(symbol: &Symbol) -> bool {
     let is_empty = bounds.any(|bounds| bounds.lower.zip(bounds.upper).is_some_and(|(lower, upper)| upper < lower));
     let is_shared = symbol.may_have_aliases() || symbol.in_common;
     matches!(symbol.kind, SymbolKind::Variable)
-        && has_intrinsic_type(symbol)
+        && symbol.has_intrinsic_type()
         && !(is_empty || is_shared || symbol.is_volatile)
-}
-
-pub(super) fn has_intrinsic_type(symbol: &Symbol) -> bool {
-    symbol.type_.is_some_and(|type_| {
-        type_.derived().is_none() && !matches!(type_.base, BaseType::Unknown | BaseType::Unlimited)
-    })
 }
 
 impl<'a> TrackedVariable<'a> {

@@ -106,6 +106,11 @@ impl Symbol {
         matches!(self.kind, SymbolKind::Variable) && self.shape.is_none()
     }
 
+    /// Returns whether the symbol is known to have an intrinsic type.
+    pub fn has_intrinsic_type(&self) -> bool {
+        self.type_.and_then(SymbolType::intrinsic).is_some()
+    }
+
     /// Returns the number of bytes that a variable takes in a COMMON block, if its type and bounds are known.
     pub fn byte_size(&self) -> Option<i64> {
         let type_ = self.type_?;

@@ -16,7 +16,7 @@ use super::model::UnitAccesses;
 use super::summary::{AccessSummary, DummySections, SummarisedDummy, entry_values};
 use super::values::OuterConstants;
 use super::{uses, walk};
-use crate::names::{BaseType, Resolved, SymbolId};
+use crate::names::{Resolved, SymbolId};
 use crate::procedures::{Dependencies, FileProcedures, HiddenText, Summaries};
 
 /// The maximum nesting depth of constructs in a unit that is analysed. The work grows with the square of the depth.
@@ -126,10 +126,7 @@ impl<'t> FileAccesses<'t> {
         let summarise = |Identifier { name, .. }| {
             let symbol = resolved.symbol_at(last, name)?;
             let dummy = resolved.symbol(symbol);
-            let is_intrinsic_type = dummy.type_.is_some_and(|type_| {
-                type_.derived().is_none() && !matches!(type_.base, BaseType::Unknown | BaseType::Unlimited)
-            });
-            let is_visible = is_intrinsic_type
+            let is_visible = dummy.has_intrinsic_type()
                 && !(dummy.is_pointer || dummy.is_target || dummy.is_allocatable || dummy.is_volatile)
                 && dummy.shape.as_ref().is_none_or(|shape| shape.rank > 0)
                 && !(unit.has_entry || unit.escaped.contains(&symbol) || used_inside.contains(&symbol))
