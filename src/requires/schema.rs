@@ -148,15 +148,7 @@ impl PropertyNames<'_> {
             Kind::Value(_) | Kind::Input(_) | Kind::Component(..) | Kind::Element(..) => {
                 self.value_schema(condition, json!({ "const": true }), is_alternative, |value| value.is_logical(true))
             }
-            Kind::Integer(_)
-            | Kind::Real(_)
-            | Kind::Text(_)
-            | Kind::Unknown(_)
-            | Kind::BoundVariable(_)
-            | Kind::Substring(..)
-            | Kind::Array(_)
-            | Kind::Arithmetic(..)
-            | Kind::Negative(_) => None,
+            _ => None,
         }
     }
 

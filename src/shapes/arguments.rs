@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use camfort_math::symbolic::{Condition, Term, constant, sum};
+use camfort_semantics::procedures::literal_text;
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{
-    ArgumentValue, DoControl, Expression, ExpressionKind, LiteralKind, Reference, Section, StatementId, StatementKind,
+    ArgumentValue, DoControl, Expression, ExpressionKind, Reference, Section, StatementId, StatementKind,
 };
 
 use super::collect::ObligationCollector;
@@ -248,36 +249,17 @@ fn is_reshaped(actual: &[Term], dummy: &[Term]) -> bool {
 /// arguments are excluded because the string that is passed may be longer than declared.
 fn string_length(point: &Point<'_, '_>, string: &Expression) -> Option<i64> {
     let tree = point.unit.code.tree;
-    match &string.kind {
-        ExpressionKind::Literal(literal) if literal.kind == LiteralKind::Character => {
-            let text = tree.names.text(literal.text);
-            let quote = text.chars().next().filter(|first| matches!(first, '\'' | '"'))?;
-            let content = text.strip_prefix(quote)?.strip_suffix(quote)?;
-            // A literal that is continued in fixed form includes the blanks up to the end of the line.
-            let (_, start, end) = tree.source.texts.locate(string.span);
-            if start.line != end.line {
-                return None;
-            }
-            i64::try_from(content.len() - content.matches(quote).count() / 2).ok()
-        }
-        ExpressionKind::Reference(reference) => {
-            reference.as_name()?;
-            let variable = point.variable(reference)?;
-            let is_exact = variable.shape.is_none() && !variable.is_dummy && !variable.is_equivalenced;
-            variable.type_.filter(|type_| is_exact && type_.is_character())?.length
-        }
-        ExpressionKind::Literal(_)
-        | ExpressionKind::Complex(_)
-        | ExpressionKind::Substring(..)
-        | ExpressionKind::Parenthesised(_)
-        | ExpressionKind::Unary(..)
-        | ExpressionKind::Binary(_)
-        | ExpressionKind::ArrayConstructor { .. }
-        | ExpressionKind::ImpliedDo(_)
-        | ExpressionKind::Conditional(..)
-        | ExpressionKind::PercentFunction(..)
-        | ExpressionKind::Nil
-        | ExpressionKind::Star
-        | ExpressionKind::Repeat(..) => None,
+    if let ExpressionKind::Literal(literal) = &string.kind {
+        let text = literal_text(tree, string)?;
+        let has_kind_prefix = !tree.names.text(literal.text).starts_with(['\'', '"']);
+        // A literal that is continued in fixed form includes the blanks up to the end of the line.
+        let (_, start, end) = tree.source.texts.locate(string.span);
+        return if has_kind_prefix || start.line != end.line { None } else { i64::try_from(text.len()).ok() };
     }
+
+    let ExpressionKind::Reference(reference) = &string.kind else { return None };
+    reference.as_name()?;
+    let variable = point.variable(reference)?;
+    let is_exact = variable.shape.is_none() && !variable.is_dummy && !variable.is_equivalenced;
+    variable.type_.filter(|type_| is_exact && type_.is_character())?.length
 }

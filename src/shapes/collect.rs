@@ -179,35 +179,20 @@ impl ObligationCollector {
         let mut shape_span = operations.first.span;
         for (operator, operand) in &operations.rest {
             // A logical operation need not evaluate the operands after the one that decides it.
-            let shape = match operator {
-                BinaryOperator::And | BinaryOperator::Or => {
-                    let condition = point.condition(last);
-                    guards.push(if *operator == BinaryOperator::And { condition } else { condition.not() });
-                    if limits::exceeds!(guards.len(), MAX_OPERAND_GUARDS) {
-                        let region = point.region();
-                        guards = vec![point.unit.store.named_if_long(Condition::all(guards), region)];
-                    }
-                    let guard = Condition::all(guards.iter().cloned());
-                    let first = self.obligations.obligations.len();
-                    let shape = self.under_condition(guard, |collector| collector.shape(point, operand));
-                    self.check_short_circuit(point, first, &guards);
-                    shape
+            let shape = if matches!(operator, BinaryOperator::And | BinaryOperator::Or) {
+                let condition = point.condition(last);
+                guards.push(if *operator == BinaryOperator::And { condition } else { condition.not() });
+                if limits::exceeds!(guards.len(), MAX_OPERAND_GUARDS) {
+                    let region = point.region();
+                    guards = vec![point.unit.store.named_if_long(Condition::all(guards), region)];
                 }
-                BinaryOperator::Power
-                | BinaryOperator::Multiply
-                | BinaryOperator::Divide
-                | BinaryOperator::Add
-                | BinaryOperator::Subtract
-                | BinaryOperator::Concatenate
-                | BinaryOperator::Equal
-                | BinaryOperator::NotEqual
-                | BinaryOperator::Less
-                | BinaryOperator::LessEqual
-                | BinaryOperator::Greater
-                | BinaryOperator::GreaterEqual
-                | BinaryOperator::Equivalent
-                | BinaryOperator::NotEquivalent
-                | BinaryOperator::Defined(_) => self.shape(point, operand),
+                let guard = Condition::all(guards.iter().cloned());
+                let first = self.obligations.obligations.len();
+                let shape = self.under_condition(guard, |collector| collector.shape(point, operand));
+                self.check_short_circuit(point, first, &guards);
+                shape
+            } else {
+                self.shape(point, operand)
             };
             self.defined_operation(point, operand);
             if !is_defined {

@@ -166,41 +166,7 @@ impl ObligationCollector {
     }
 
     fn reshape(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
-        let shape_argument = arguments.expression("shape")?;
-        let extents = match &shape_argument.kind {
-            ExpressionKind::ArrayConstructor { values, .. } => {
-                let code = point.unit.code;
-                let is_scalar_integer = |value: &Expression| {
-                    !matches!(value.kind, ExpressionKind::ImpliedDo(_))
-                        && point.is_integer(value)
-                        && code.resolved.rank(code.tree, point.statement, value).is_none_or(|rank| rank == 0)
-                };
-                if !values.iter().all(is_scalar_integer) {
-                    return None;
-                }
-                values.iter().map(|value| point.integer(value)).collect::<Vec<Term>>()
-            }
-            ExpressionKind::Reference(reference) => {
-                let (function, list) = point.context().intrinsic(reference)?;
-                if function.name != "shape" {
-                    return None;
-                }
-                let argument = list.items.first()?.expression()?;
-                point.shape(argument)?
-            }
-            ExpressionKind::Literal(_)
-            | ExpressionKind::Complex(_)
-            | ExpressionKind::Substring(..)
-            | ExpressionKind::Parenthesised(_)
-            | ExpressionKind::Unary(..)
-            | ExpressionKind::Binary(_)
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => return None,
-        };
+        let extents = listed_extents(point, arguments.expression("shape")?)?;
         for extent in &extents {
             let Some(not_negative) = Condition::at_most(&constant(0), extent) else { continue };
             let message =
@@ -326,6 +292,22 @@ impl<'a> IntrinsicArguments<'a> {
             pair => pair,
         }
     }
+}
+
+/// Returns the values in the SHAPE argument of RESHAPE, if it has the form `[n, m]` or `shape(a)`.
+fn listed_extents(point: &mut Point<'_, '_>, shape: &Expression) -> Extents {
+    if let ExpressionKind::Reference(reference) = &shape.kind {
+        let (_, list) = point.context().intrinsic(reference).filter(|(function, _)| function.name == "shape")?;
+        return point.shape(list.items.first()?.expression()?);
+    }
+
+    let ExpressionKind::ArrayConstructor { values, .. } = &shape.kind else { return None };
+    let is_scalar_integer = |value: &Expression| {
+        !matches!(value.kind, ExpressionKind::ImpliedDo(_))
+            && point.is_integer(value)
+            && !point.context().is_array(value)
+    };
+    values.iter().all(is_scalar_integer).then(|| values.iter().map(|value| point.integer(value)).collect())
 }
 
 /// Returns the extents of a vector that has one index for each dimension of an array. An argument without extents is an

@@ -50,20 +50,15 @@ pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, statement: &CheckedStateme
             return reason;
         }
     }
-    match &statement.verdict {
-        Verdict::Fails(number, None) => untracked_test(unit, statement, &statement.obligations[*number]),
-        Verdict::OnlyIf(equality) if may_be_one_by_design(unit, statement, equality) => Some(Mitigation::DeliberateOne),
-        Verdict::OnlyIf(equality) if may_be_equal_by_design(unit, statement, equality) => {
-            Some(Mitigation::DeliberatelyEqual)
-        }
-        Verdict::Fails(..)
-        | Verdict::OnlyIf(_)
-        | Verdict::Contradicts(_)
-        | Verdict::Holds
-        | Verdict::Assumed
-        | Verdict::Unreachable
-        | Verdict::Undecided(_) => None,
+    if let Verdict::Fails(number, None) = statement.verdict {
+        return untracked_test(unit, statement, &statement.obligations[number]);
     }
+
+    let Verdict::OnlyIf(equality) = &statement.verdict else { return None };
+    if may_be_one_by_design(unit, statement, equality) {
+        return Some(Mitigation::DeliberateOne);
+    }
+    may_be_equal_by_design(unit, statement, equality).then_some(Mitigation::DeliberatelyEqual)
 }
 
 fn tolerance_mitigation(

@@ -302,26 +302,12 @@ fn reallocates_target(point: &Point<'_, '_>, target: &Reference) -> bool {
 
 /// Collects the names of the whole variables that an item of a READ statement defines.
 fn collect_defined_names(item: &Expression, defined_names: &mut Vec<Name>) {
-    match &item.kind {
-        ExpressionKind::Reference(reference) if may_be_scalar(reference) => {
-            defined_names.push(reference.parts[0].name.name)
-        }
-        ExpressionKind::ImpliedDo(implied_do) => {
-            implied_do.items.iter().for_each(|nested_item| collect_defined_names(nested_item, defined_names))
-        }
-        ExpressionKind::Literal(_)
-        | ExpressionKind::Complex(_)
-        | ExpressionKind::Reference(_)
-        | ExpressionKind::Substring(..)
-        | ExpressionKind::Parenthesised(_)
-        | ExpressionKind::Unary(..)
-        | ExpressionKind::Binary(_)
-        | ExpressionKind::ArrayConstructor { .. }
-        | ExpressionKind::Conditional(..)
-        | ExpressionKind::PercentFunction(..)
-        | ExpressionKind::Nil
-        | ExpressionKind::Star
-        | ExpressionKind::Repeat(..) => {}
+    if let ExpressionKind::ImpliedDo(implied_do) = &item.kind {
+        implied_do.items.iter().for_each(|nested_item| collect_defined_names(nested_item, defined_names));
+    } else if let ExpressionKind::Reference(reference) = &item.kind
+        && may_be_scalar(reference)
+    {
+        defined_names.push(reference.parts[0].name.name);
     }
 }
 
@@ -333,27 +319,13 @@ fn uses_any_name(item: &Expression, names: &[Name]) -> bool {
             uses_name |= reference.parts.first().is_some_and(|part| names.contains(&part.name.name));
         }
     };
-    match &item.kind {
-        ExpressionKind::Reference(reference) => walk_indices(reference, &mut visit),
-        ExpressionKind::ImpliedDo(implied_do) => {
-            let bounds = [Some(&implied_do.lower), Some(&implied_do.upper), implied_do.step.as_ref()];
-            bounds.into_iter().flatten().for_each(|bound| walk_subexpressions(bound, &mut visit));
-            let outer_names: Vec<Name> =
-                names.iter().copied().filter(|name| *name != implied_do.variable.name).collect();
-            return uses_name || implied_do.items.iter().any(|nested_item| uses_any_name(nested_item, &outer_names));
-        }
-        ExpressionKind::Literal(_)
-        | ExpressionKind::Complex(_)
-        | ExpressionKind::Substring(..)
-        | ExpressionKind::Parenthesised(_)
-        | ExpressionKind::Unary(..)
-        | ExpressionKind::Binary(_)
-        | ExpressionKind::ArrayConstructor { .. }
-        | ExpressionKind::Conditional(..)
-        | ExpressionKind::PercentFunction(..)
-        | ExpressionKind::Nil
-        | ExpressionKind::Star
-        | ExpressionKind::Repeat(..) => {}
+    if let ExpressionKind::Reference(reference) = &item.kind {
+        walk_indices(reference, &mut visit);
+    } else if let ExpressionKind::ImpliedDo(implied_do) = &item.kind {
+        let bounds = [Some(&implied_do.lower), Some(&implied_do.upper), implied_do.step.as_ref()];
+        bounds.into_iter().flatten().for_each(|bound| walk_subexpressions(bound, &mut visit));
+        let outer_names: Vec<Name> = names.iter().copied().filter(|name| *name != implied_do.variable.name).collect();
+        return uses_name || implied_do.items.iter().any(|nested_item| uses_any_name(nested_item, &outer_names));
     }
     uses_name
 }

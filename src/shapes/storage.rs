@@ -6,7 +6,7 @@ use camfort_math::symbolic::{
 };
 use camfort_semantics::names::SymbolId;
 use camfort_source::Span;
-use camfort_syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
+use camfort_syntax::{Argument, ArgumentValue, ExpressionKind, Reference, Section};
 
 use super::collect::ObligationCollector;
 use crate::forward::{
@@ -115,17 +115,10 @@ fn largest_reached(point: &Point<'_, '_>, term: &Term) -> Option<Term> {
 
 /// Returns the value of a scalar subscript, or the upper bound of a section without a stride.
 fn last_subscript(point: &mut Point<'_, '_>, argument: &Argument, dimension: &DimensionBounds) -> Option<Term> {
-    match &argument.value {
-        ArgumentValue::Expression(subscript) => Some(point.integer(subscript)),
-        ArgumentValue::Section(section) if section.stride.is_none() => match &section.upper {
-            Some(upper) => Some(point.integer(upper)),
-            None => dimension.upper.clone(),
-        },
-        ArgumentValue::Section(_)
-        | ArgumentValue::AlternateReturn(_)
-        | ArgumentValue::Omitted
-        | ArgumentValue::Multiple(_) => None,
-    }
+    let ArgumentValue::Section(Section { upper, stride: None, .. }) = &argument.value else {
+        return Some(point.integer(argument.expression()?));
+    };
+    upper.as_ref().map(|upper| point.integer(upper)).or_else(|| dimension.upper.clone())
 }
 
 /// Returns the number of elements of an array with these dimensions, assuming that no dimension is empty.

@@ -7,7 +7,7 @@ use camfort_math::symbolic::Term;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::procedures::{HeadingVariable, ProcedureHeading};
 use camfort_semantics::values::ArrayKey;
-use camfort_syntax::{Intent, StatementKind, UnitId, construct_part, declarative, jump};
+use camfort_syntax::{Intent, StatementKind, UnitId};
 
 use super::file::UnitAnalysis;
 use super::text;
@@ -128,27 +128,9 @@ fn is_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
 }
 
 fn may_stop(unit: &SymbolicUnit<'_>) -> bool {
-    unit.code.flow.statements.iter().any(|&id| match unit.code.tree.statements[id].kind.executed_statement() {
-        StatementKind::Stop { .. } | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => true,
-        StatementKind::Call { .. } => unit.code.calls(id).may_stop(),
-        StatementKind::CrayPointer(_)
-        | StatementKind::Assignment { .. }
-        | StatementKind::PointerAssignment { .. }
-        | StatementKind::Allocate { .. }
-        | StatementKind::Deallocate { .. }
-        | StatementKind::Nullify(_)
-        | StatementKind::Assign(..)
-        | StatementKind::Continue
-        | StatementKind::Return(_)
-        | StatementKind::Pause(_)
-        | StatementKind::InputOutput(_)
-        | StatementKind::ImageControl { .. }
-        | StatementKind::If { .. }
-        | StatementKind::Do { .. }
-        | StatementKind::Where { .. }
-        | StatementKind::Forall { .. }
-        | declarative!()
-        | jump!()
-        | construct_part!() => false,
+    unit.code.flow.statements.iter().any(|&id| {
+        let kind = unit.code.tree.statements[id].kind.executed_statement();
+        matches!(kind, StatementKind::Stop { .. } | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_))
+            || matches!(kind, StatementKind::Call { .. }) && unit.code.calls(id).may_stop()
     })
 }

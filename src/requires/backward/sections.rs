@@ -57,17 +57,7 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
             _ => None,
         },
         Kind::ForAll(inner_counter, body) => section_of_mask(counter, &as_section(inner_counter, body)?),
-        Kind::Integer(_)
-        | Kind::Real(_)
-        | Kind::Logical(_)
-        | Kind::Text(_)
-        | Kind::Value(_)
-        | Kind::Input(_)
-        | Kind::Unknown(_)
-        | Kind::BoundVariable(_)
-        | Kind::Substring(..)
-        | Kind::Array(_)
-        | Kind::Equivalent(..) => None,
+        _ => None,
     }
 }
 

@@ -156,19 +156,10 @@ fn argument_value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term
     if point.is_integer(actual) {
         return Some(point.integer(actual));
     }
-    let is_logical = match &actual.kind {
-        ExpressionKind::Reference(reference) => point.is_logical(reference),
-        ExpressionKind::Literal(_) | ExpressionKind::Binary(_) | ExpressionKind::Unary(..) => true,
-        ExpressionKind::Complex(_)
-        | ExpressionKind::Substring(..)
-        | ExpressionKind::Parenthesised(_)
-        | ExpressionKind::ArrayConstructor { .. }
-        | ExpressionKind::ImpliedDo(_)
-        | ExpressionKind::Conditional(..)
-        | ExpressionKind::PercentFunction(..)
-        | ExpressionKind::Nil
-        | ExpressionKind::Star
-        | ExpressionKind::Repeat(..) => false,
+    let is_logical = if let ExpressionKind::Reference(reference) = &actual.kind {
+        point.is_logical(reference)
+    } else {
+        matches!(actual.kind, ExpressionKind::Literal(_) | ExpressionKind::Binary(_) | ExpressionKind::Unary(..))
     };
     is_logical.then(|| point.logical_term(actual))
 }

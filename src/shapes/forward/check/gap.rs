@@ -81,12 +81,10 @@ impl ObligationChecker<'_> {
         equality: &Condition,
     ) -> Option<Gap> {
         // An unmodelled truth value may depend on sizes, unless it is a test of data.
-        let is_data_test = |variable: SymbolicVariable| match &self.store.variables.info(variable).origin {
-            VariableOrigin::Data(_) => true,
-            VariableOrigin::Entry(entry) => entry.aspect == Aspect::Present,
-            VariableOrigin::Element | VariableOrigin::Opaque(_) | VariableOrigin::Counter | VariableOrigin::Joined => {
-                false
-            }
+        let is_data_test = |variable: SymbolicVariable| {
+            let origin = &self.store.variables.info(variable).origin;
+            matches!(origin, VariableOrigin::Data(_))
+                || matches!(origin, VariableOrigin::Entry(entry) if entry.aspect == Aspect::Present)
         };
         let unknown_variable = boolean_variables(path_condition).into_iter().find(|&variable| !is_data_test(variable));
         let gap = Gap::Opaque(self.related_unknown(path_condition, requirements).or(unknown_variable)?);
