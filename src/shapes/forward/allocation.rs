@@ -6,8 +6,8 @@ use camfort_syntax::forms::as_reference;
 use camfort_syntax::{Reference, StatementKind};
 
 use super::call::CallSubstitution;
-use super::state::{Dimensions, SymbolicState, explicit_dimension};
-use super::step::Execution;
+use super::state::{Dimensions, explicit_dimension};
+use super::step::Step;
 use super::store::EntryVariable;
 use super::summary::CalleeAllocation;
 use super::unit::SymbolicUnit;
@@ -47,17 +47,13 @@ impl SymbolicUnit<'_> {
         }
         allocations
     }
+}
 
+impl Step<'_, '_> {
     /// Records in the caller's state the bounds of the arrays that a called subroutine leaves allocated, or a
     /// function whose result is assigned.
-    pub(super) fn apply_callee_allocations(
-        &mut self,
-        old_state: &SymbolicState,
-        state: &mut SymbolicState,
-        execution: &Execution<'_>,
-        kind: &StatementKind,
-    ) -> Option<()> {
-        let id = execution.statement;
+    pub(super) fn apply_callee_allocations(&mut self, kind: &StatementKind) -> Option<()> {
+        let id = self.execution.statement;
         let calls = self.code.calls(id);
         let (call, result) = if let StatementKind::Assignment { target, value } = kind {
             let call = calls.call_for(as_reference(value)?)?;
@@ -70,7 +66,7 @@ impl SymbolicUnit<'_> {
             (calls.all.iter().find(|call| !call.site.is_function)?, None)
         };
         let callee = call.callee().filter(|callee| !callee.allocations.is_empty())?;
-        let mut point = self.point(old_state, execution);
+        let mut point = self.unit.point(self.old_state, self.execution);
         let mut binding = CallSubstitution::new(callee, call.site);
         for CalleeAllocation { root, components, bounds } in &callee.allocations {
             let whole_object_key = |reference: &Reference| {
@@ -100,7 +96,7 @@ impl SymbolicUnit<'_> {
                 explicit_dimension(lower, binding.translate_term(&mut point, upper)?)
             };
             if let Some(dimensions) = bounds.iter().map(dimension).collect::<Option<Dimensions>>() {
-                point.unit.history.set_array(state, &key, Some(dimensions));
+                point.unit.history.set_array(self.state, &key, Some(dimensions));
             }
         }
         Some(())

@@ -5,17 +5,17 @@ use camfort_math::symbolic::{Term, constant};
 use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::ScopeKind;
 use camfort_semantics::values::ArrayKey;
-use camfort_syntax::{Argument, ArgumentValue, Expression, Identifier, Reference, StatementId, StatementKind};
+use camfort_syntax::{Argument, ArgumentValue, Association, Expression, Identifier, Reference};
 
 use super::point::Point;
 use super::state::{
     DimensionBounds, Dimensions, SymbolicState, dimensions_of_extents, explicit_dimension, from_extent,
 };
-use super::step::Execution;
+use super::step::{Execution, Step};
 use super::store::VariableOrigin;
 use super::unit::SymbolicUnit;
 
-impl<'t> SymbolicUnit<'t> {
+impl SymbolicUnit<'_> {
     /// Forgets the shapes of allocatable arrays that whole-array assignments at the given positions may reallocate. An
     /// array keeps its shape if the assigned value is a scalar or has the same shape as the array.
     pub(super) fn havoc_assigned(
@@ -35,7 +35,7 @@ impl<'t> SymbolicUnit<'t> {
             candidates.retain(|&(execution, (target, value))| {
                 let is_unchanged = keeps_shape(&mut self.point(state, execution), target, value);
                 if !is_unchanged {
-                    self.havoc_shape(old_state, state, execution, target);
+                    self.step(old_state, state, execution).havoc_shape(target);
                 }
                 is_unchanged
             });
@@ -44,7 +44,9 @@ impl<'t> SymbolicUnit<'t> {
             }
         }
     }
+}
 
+impl<'t> Step<'_, 't> {
     /// Returns the dimensions of an allocatable array after an array assignment. If the shape is unchanged, so are the
     /// lower bounds. Otherwise the lower bounds come from the assigned value if it is a whole array, and are 1 if it is
     /// not.
@@ -53,38 +55,30 @@ impl<'t> SymbolicUnit<'t> {
         old: Option<Dimensions>,
         source_dimensions: Option<Dimensions>,
         extents: Vec<Term>,
-        execution: &Execution<'_>,
     ) -> Option<Dimensions> {
         let old = old.filter(|old| old.len() == extents.len());
         if old.as_ref().is_some_and(|old| has_extents(old, &extents)) {
             return old;
         }
-        let region = execution.region();
+        let region = self.execution.region();
         let dimensions = extents.into_iter().enumerate().map(|(dimension, extent)| {
             let source = source_dimensions.as_ref().and_then(|dimensions| dimensions.get(dimension));
             let new_lower = source.map_or_else(|| constant(1), |bounds| bounds.lower.clone());
             let lower = match old.as_ref().map(|old| &old[dimension].lower) {
                 Some(lower) if *lower == new_lower => new_lower,
-                _ => self.store.variables.fresh_term("lbound", region, VariableOrigin::Joined),
+                _ => self.unit.store.variables.fresh_term("lbound", region, VariableOrigin::Joined),
             };
             from_extent(lower, extent)
         });
         dimensions.collect()
     }
 
-    pub(super) fn allocate(
-        &mut self,
-        old_state: &SymbolicState,
-        state: &mut SymbolicState,
-        execution: &Execution<'_>,
-        object: &'t Reference,
-        options: &'t [(Identifier, Expression)],
-    ) {
-        let Some(key) = self.code.key_of(execution.statement, object) else { return };
+    pub(super) fn allocate(&mut self, object: &'t Reference, options: &'t [(Identifier, Expression)]) {
+        let Some(key) = self.code.key_of(self.execution.statement, object) else { return };
         let Some(last) = object.parts.last() else { return };
         let names = &self.code.tree.names;
         let model = options.iter().find(|(name, _)| matches!(names.text(name.name), "source" | "mold"));
-        let mut point = self.point(old_state, execution);
+        let mut point = self.point();
         let new_dimensions = match (last.lists.first(), model) {
             (Some(bounds), _) => allocated_bounds(&mut point, &bounds.items),
             (None, Some((_, model))) => expression_dimensions(&mut point, model),
@@ -95,21 +89,14 @@ impl<'t> SymbolicUnit<'t> {
         let new_dimensions =
             new_dimensions.filter(|dimensions| rank.is_none_or(|rank| usize::from(rank) == dimensions.len()));
         // The shapes recorded for its components predate this allocation.
-        self.history.forget_components(state, &key);
-        self.history.set_array(state, &key, new_dimensions);
+        self.unit.history.forget_components(self.state, &key);
+        self.unit.history.set_array(self.state, &key, new_dimensions);
     }
 
-    pub(super) fn assign_pointer(
-        &mut self,
-        old_state: &SymbolicState,
-        state: &mut SymbolicState,
-        execution: &Execution<'_>,
-        target: &'t Reference,
-        value: &'t Expression,
-    ) {
-        let Some(key) = self.code.key_of(execution.statement, target) else { return };
+    pub(super) fn assign_pointer(&mut self, target: &'t Reference, value: &'t Expression) {
+        let Some(key) = self.code.key_of(self.execution.statement, target) else { return };
         let Some(last) = target.parts.last() else { return };
-        let mut point = self.point(old_state, execution);
+        let mut point = self.point();
         let source_dimensions = point.whole_array_dimensions(value);
         let extents = match &source_dimensions {
             Some(dimensions) => dimensions.iter().map(|dimension| dimension.extent.clone()).collect(),
@@ -119,20 +106,13 @@ impl<'t> SymbolicUnit<'t> {
             None => source_dimensions.or_else(|| dimensions_of_extents(extents?)),
             Some(bounds) => pointer_bounds(&mut point, &bounds.items, extents),
         };
-        self.history.forget_components(state, &key);
-        self.history.set_array(state, &key, new_dimensions);
+        self.unit.history.forget_components(self.state, &key);
+        self.unit.history.set_array(self.state, &key, new_dimensions);
     }
 
-    pub(super) fn associate(
-        &mut self,
-        old_state: &SymbolicState,
-        state: &mut SymbolicState,
-        execution: &Execution<'_>,
-        kind: &'t StatementKind,
-    ) {
-        let StatementKind::Associate(associations) = kind else { return };
+    pub(super) fn associate(&mut self, associations: &[Association]) {
         for association in associations {
-            let Some(symbol) = self.code.resolved.symbol_at(execution.statement + 1, association.name.name) else {
+            let Some(symbol) = self.code.resolved.symbol_at(self.execution.statement + 1, association.name.name) else {
                 continue;
             };
             if canonical_symbol(self.code.resolved, symbol) != symbol {
@@ -141,20 +121,20 @@ impl<'t> SymbolicUnit<'t> {
             let key = ArrayKey::new(symbol, &[]);
             let is_array = self.code.resolved.symbol(symbol).shape.is_some();
             let selector = &association.selector;
-            let mut point = self.point(old_state, execution);
+            let mut point = self.point();
             if is_array {
                 let dimensions = expression_dimensions(&mut point, selector);
-                self.history.set_array(state, &key, dimensions);
+                self.unit.history.set_array(self.state, &key, dimensions);
             } else if point.is_integer(selector) {
                 let value = point.integer(selector);
-                self.history.set_scalar(state, &key, value);
+                self.unit.history.set_scalar(self.state, &key, value);
             }
         }
     }
 
     /// Declares the arrays of a BLOCK construct.
-    pub(super) fn declare_in_block(&mut self, old_state: &SymbolicState, state: &mut SymbolicState, id: StatementId) {
-        let scope = self.code.resolved.scope_of(id + 1);
+    pub(super) fn declare_in_block(&mut self) {
+        let scope = self.code.resolved.scope_of(self.execution.statement + 1);
         if !matches!(self.code.resolved.scope_kind(scope), ScopeKind::Block(_)) {
             return;
         }
@@ -168,19 +148,14 @@ impl<'t> SymbolicUnit<'t> {
                 continue;
             }
             let key = ArrayKey::new(symbol, &[]);
-            let dimensions = self.declared_dimensions(old_state, statement, spec, &key);
-            self.history.set_array(state, &key, dimensions);
+            let dimensions = self.unit.declared_dimensions(self.old_state, statement, spec, &key);
+            self.unit.history.set_array(self.state, &key, dimensions);
         }
     }
 
     /// Executes `call move_alloc(from, to)`.
-    pub(super) fn move_allocation(
-        &mut self,
-        old_state: &SymbolicState,
-        state: &mut SymbolicState,
-        id: StatementId,
-        procedure: &'t Reference,
-    ) {
+    pub(super) fn move_allocation(&mut self, procedure: &'t Reference) {
+        let id = self.execution.statement;
         let [part] = procedure.parts.as_slice() else { return };
         if self.code.tree.names.text(part.name.name) != "move_alloc" {
             return;
@@ -188,9 +163,9 @@ impl<'t> SymbolicUnit<'t> {
         let arguments: Vec<&Reference> = procedure.arguments().filter_map(Argument::reference).collect();
         let [from, to, ..] = arguments.as_slice() else { return };
         let (Some(from_key), Some(to_key)) = (self.code.key_of(id, from), self.code.key_of(id, to)) else { return };
-        let dimensions = self.dimensions(old_state, id, from_key.symbol, from);
-        self.history.set_array(state, &to_key, dimensions);
-        self.history.set_array(state, &from_key, None);
+        let dimensions = self.unit.dimensions(self.old_state, id, from_key.symbol, from);
+        self.unit.history.set_array(self.state, &to_key, dimensions);
+        self.unit.history.set_array(self.state, &from_key, None);
     }
 }
 

@@ -10,8 +10,8 @@ use camfort_syntax::{ConstructId, ConstructKind, Reference, StatementId, Stateme
 use super::call::CallSubstitution;
 use super::code::ProcedureCall;
 use super::point::Point;
-use super::region::LoopRegionId;
 use super::state::SymbolicState;
+use super::step::{Execution, Step};
 use super::store::VariableOrigin;
 use super::summary::ReturnCondition;
 use super::unit::SymbolicUnit;
@@ -19,47 +19,42 @@ use super::unit::SymbolicUnit;
 /// The maximum number of comparisons in a return condition that is exported to callers.
 const MAX_RETURN: usize = 20;
 
-impl SymbolicUnit<'_> {
+impl Step<'_, '_> {
     /// Returns the path condition after the calls of a statement have returned.
-    pub(super) fn condition_after_calls(
-        &mut self,
-        state: &SymbolicState,
-        position: FlowPosition,
-        path_condition: Condition,
-        enclosing_loops: &[LoopRegionId],
-    ) -> Condition {
+    pub(super) fn condition_after_calls(&mut self) -> Condition {
+        let (position, path_condition) = (self.execution.position, self.execution.path_condition.clone());
         let is_listed = |calls: &[FlowPosition]| calls.binary_search(&position).is_ok();
         if !is_listed(&self.code.flow.effects.calls) && !is_listed(&self.code.stopping_calls) {
             return path_condition;
         }
         let tree = self.code.tree;
-        let id = self.code.flow.statements[position];
+        let id = self.execution.statement;
         let kind = &tree.statements[id].kind;
         let calls = self.code.calls(id);
         let is_known_to_stop = calls.has_stop();
         let StatementKind::Call { procedure, .. } = kind.executed_statement() else {
             if is_known_to_stop {
-                self.exits.record_unmodelled_end(id);
+                self.unit.exits.record_unmodelled_end(id);
             }
             return path_condition;
         };
         if !calls.may_stop() || self.code.ends_program(id) {
             return path_condition;
         }
-        let mut point = self.point_at(state, id, enclosing_loops, &path_condition);
+        let mut point = self.point();
         let call_guard =
             if let StatementKind::If { condition, .. } = kind { Some(point.condition(condition)) } else { None };
         let ReturnCondition { condition, is_exact } = callee_return_condition(&mut point, procedure);
         let is_modelled = condition == Condition::False || is_exact && calls.callees().count() == 1;
         let has_returned =
             call_guard.as_ref().map_or(condition.clone(), |guard| Condition::implies(guard, condition.clone()));
-        self.exits.record_return(&has_returned);
+        self.unit.exits.record_return(&has_returned);
         let after_call = Condition::all([path_condition.clone(), has_returned]);
         if is_modelled {
             return after_call;
         }
         if is_known_to_stop {
-            self.exits.record_unmodelled_end(id);
+            self.unit.exits.record_unmodelled_end(id);
         }
         let constructs = tree.construct_ids_around(id);
         let is_branching = |construct: ConstructId| {
@@ -72,46 +67,42 @@ impl SymbolicUnit<'_> {
         }
         // Whether the call returns is not modelled. It depends on the values that the call reads and on the call's
         // guard, because a callee typically stops when it finds such values invalid.
-        let mut point = self.point_at(state, id, enclosing_loops, &path_condition);
+        let mut point = self.point();
         let arguments = calls.arguments().into_iter();
         let passed_variables = Vec::from_iter(arguments.flat_map(|argument| point.variables_read(argument)));
         let reads = with_shared_variables(&mut point, passed_variables.clone());
         let variable = point.fresh("the call returns", VariableOrigin::Data(reads.into()));
-        self.exits.tested_variables.insert(variable, passed_variables);
-        self.exits.call_conditions.insert(variable, call_guard.clone().unwrap_or(path_condition));
+        self.unit.exits.tested_variables.insert(variable, passed_variables);
+        self.unit.exits.call_conditions.insert(variable, call_guard.clone().unwrap_or(path_condition));
         let returns = Condition::Logical(variable, true);
         Condition::all([after_call, call_guard.map_or(returns.clone(), |guard| Condition::implies(&guard, returns))])
     }
 
     /// Returns the path condition after a statement that may end the unit.
-    pub(super) fn condition_after_possible_end(
-        &mut self,
-        state: &SymbolicState,
-        id: StatementId,
-        path_condition: Condition,
-        enclosing_loops: &[LoopRegionId],
-    ) -> Condition {
-        let tree = self.code.tree;
-        let kind = &tree.statements[id].kind;
+    pub(super) fn condition_after_possible_end(&mut self, path_condition: Condition) -> Condition {
+        let (state, &Execution { statement: id, enclosing_loops, .. }) = (self.old_state, self.execution);
+        let kind = &self.code.tree.statements[id].kind;
         let is_return = matches!(kind.executed_statement(), StatementKind::Return(_));
         if !is_return && !self.code.ends_program(id) {
             return path_condition;
         }
-        enclosing_loops.iter().for_each(|&region| self.record_loop_exit(region, &path_condition));
+        enclosing_loops.iter().for_each(|&region| self.unit.record_loop_exit(region, &path_condition));
         let StatementKind::If { condition, .. } = kind else {
             if is_return {
-                self.exits.paths.push((path_condition.clone(), state.clone()));
+                self.unit.exits.paths.push((path_condition.clone(), state.clone()));
             }
             return path_condition;
         };
-        let condition = self.point_at(state, id, enclosing_loops, &path_condition).condition(condition);
-        enclosing_loops.iter().for_each(|&region| self.record_loop_exit(region, &condition));
+        let condition = self.unit.point_at(state, id, enclosing_loops, &path_condition).condition(condition);
+        enclosing_loops.iter().for_each(|&region| self.unit.record_loop_exit(region, &condition));
         if is_return {
-            self.exits.paths.push((Condition::all([path_condition.clone(), condition.clone()]), state.clone()));
+            self.unit.exits.paths.push((Condition::all([path_condition.clone(), condition.clone()]), state.clone()));
         }
         Condition::all([path_condition, condition.not()])
     }
+}
 
+impl SymbolicUnit<'_> {
     /// Records the path condition at the end of the unit.
     pub(super) fn record_final_exit(&mut self, block: BlockId, path_condition: &Condition, state: &SymbolicState) {
         let control = &self.code.flow.control;

@@ -130,9 +130,10 @@ impl BlockWalk<'_, '_> {
                 return self.leave_header(block, &enclosing_loops, &state, &path_condition);
             }
             let old_state = state.clone();
-            unit.step(&mut state, &execution);
-            path_condition = unit.condition_after_calls(&old_state, position, path_condition, outer_loops);
-            path_condition = unit.condition_after_possible_end(&old_state, id, path_condition, outer_loops);
+            let mut step = unit.step(&old_state, &mut state, &execution);
+            step.execute(&code.tree.statements[id].kind);
+            let after_calls = step.condition_after_calls();
+            path_condition = step.condition_after_possible_end(after_calls);
             if limits::exceeds!(path_condition.size(), MAX_PARTS_IN_BLOCK) {
                 path_condition =
                     unit.store.named_if_long(path_condition, outer_loops.last().copied().unwrap_or_default());
