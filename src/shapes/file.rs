@@ -30,18 +30,14 @@ use super::schedule::ScheduledComponent;
 use super::storage::element_count;
 use super::{invocation, possible, provenance, statement, text};
 use crate::forward::{
-    Callees, CheckedStatement, Footprint, ObligationSource, Point, PointVisitor, ProcedureSummary, ProgramFacts,
-    StatementObligations, SymbolicUnit, UnitCode, Verdict, VerdictCounts, check_statement, record_provisos, regions,
+    Callees, CheckedStatement, Footprint, Point, ProcedureSummary, ProgramFacts, ShapeSource, SymbolicUnit, UnitCode,
+    Verdict, VerdictCounts, check_statement, record_provisos, regions,
 };
 
-/// Generates the proof obligations about array shapes and bounds for each statement.
-struct ShapeObligationSource;
+/// Computes shapes with the collector of obligations.
+struct CollectedShapes;
 
-impl ObligationSource for ShapeObligationSource {
-    fn obligations(&self, point: &mut Point<'_, '_>) -> StatementObligations {
-        statement::obligations(point)
-    }
-
+impl ShapeSource for CollectedShapes {
     fn shape(&self, point: &mut Point<'_, '_>, expression: &Expression) -> Option<Vec<Term>> {
         ObligationCollector::default().shape(point, expression)
     }
@@ -199,10 +195,9 @@ struct CheckingVisitor {
     footprints: BTreeMap<SymbolId, Footprint>,
 }
 
-impl PointVisitor for CheckingVisitor {
+impl CheckingVisitor {
     fn statement(&mut self, point: &mut Point<'_, '_>) {
-        let source = point.unit.obligation_source;
-        let mut obligations = source.obligations(point);
+        let mut obligations = statement::obligations(point);
         let accesses = std::mem::take(&mut obligations.accesses);
         if let Some(mut statement) = check_statement(point, obligations, self.seeks_counterexamples) {
             statement.proviso = if let Verdict::OnlyIf(equality) = &statement.verdict {
@@ -290,13 +285,13 @@ impl<'v> UnitAnalysis<'v> {
         let regions = regions(tree, &flow)?;
         let solver = ConditionSolver::new(self.request.solver, self.request.answers.clone());
         let code = UnitCode::new(tree, resolved, &flow, &self.variables, self);
-        Some(action(&mut SymbolicUnit::new(&code, regions, &ShapeObligationSource, self.request.facts, solver)))
+        Some(action(&mut SymbolicUnit::new(&code, regions, &CollectedShapes, self.request.facts, solver)))
     }
 
     fn outcome(&self, symbolic_unit: &mut SymbolicUnit<'_>, unit: UnitId) -> UnitShapes {
         let mut visitor =
             CheckingVisitor { seeks_counterexamples: self.request.report_possible, ..CheckingVisitor::default() };
-        symbolic_unit.walk(&mut visitor);
+        symbolic_unit.walk(&mut |point| visitor.statement(point));
         let CheckingVisitor { checked: statements, mitigations, footprints, .. } = visitor;
         let mut outcome = UnitShapes::default();
         let mut overruns = ReportedOverruns::default();

@@ -9,8 +9,8 @@ use super::collect::ObligationCollector;
 use super::rules;
 use super::storage::has_same_layout;
 use crate::forward::{
-    Amount, ExplicitArgument, Obligation, Point, ProcedureCall, Subject, Tolerance, callee_obligations,
-    explicit_arguments, extent_product, is_at_least, unclamped,
+    Amount, ExplicitArgument, Point, ProcedureCall, Subject, Tolerance, callee_obligations, explicit_arguments,
+    extent_product, is_at_least, unclamped,
 };
 
 impl ObligationCollector {
@@ -47,11 +47,10 @@ impl ObligationCollector {
     }
 
     fn invocation(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
-        for Obligation { rule, span, guard, condition, subject, .. } in
-            callee_obligations(point, call, &rules::CALL_BREAKS_ASSUMPTION)
-        {
-            self.under_condition(guard, |collector| collector.require(rule, span, Some(condition), subject));
-        }
+        callee_obligations(point, call, |guard, condition, subject| {
+            let rule = &rules::CALL_BREAKS_ASSUMPTION;
+            self.under_condition(guard, |collector| collector.require(rule, call.site.span, Some(condition), subject));
+        });
         self.record_passed_on(point, call);
         self.check_library_buffers(point, call);
         self.check_string_lengths(point, call);

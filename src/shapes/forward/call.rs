@@ -1,6 +1,5 @@
 //! Instantiates a callee's preconditions as proof obligations at the call site.
 
-use camfort_diagnostics::Rule;
 use camfort_math::symbolic::{Condition, Relation, SymbolicVariable, Term, constant, substitute, variable_term};
 use camfort_project::program::calls::CallSite;
 use camfort_semantics::names::SymbolType;
@@ -11,7 +10,7 @@ use thin_vec::ThinVec;
 
 use super::code::ProcedureCall;
 use super::footprint::{Footprint, LastAccess};
-use super::obligation::{Obligation, Subject};
+use super::obligation::Subject;
 use super::point::Point;
 use super::state::DimensionBounds;
 use super::store::{Aspect, EntryValue, EntryVariable, VariableOrigin, condition_variables, term_variables};
@@ -103,7 +102,7 @@ impl<'c> CallSubstitution<'c> {
             EntryVariable::Dummy(position) => match entry_value.aspect {
                 Aspect::Present => self.presence_term(point, *position),
                 Aspect::Storage => {
-                    point.unit.obligation_source.passed_element_count(point, self.actual_argument(*position)?)
+                    point.unit.shape_source.passed_element_count(point, self.actual_argument(*position)?)
                 }
                 Aspect::Value | Aspect::Extent(_) | Aspect::LowerBound(_) if !entry_value.components.is_empty() => {
                     self.component_term(point, *position, entry_value)
@@ -164,13 +163,16 @@ fn argument_value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term
     is_logical.then(|| point.logical_term(actual))
 }
 
-/// Instantiates a callee's preconditions as obligations under `rule`.
+/// Instantiates a callee's preconditions, and passes the guard, the condition and the subject of each to `require`.
 ///
 /// The callee's loops, like the caller's, are assumed to run at least once. The callee's branches are not assumed to be
 /// taken: a statement in a branch constrains only the calls that take the branch.
-pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule: &'static Rule) -> Vec<Obligation> {
-    let mut obligations = Vec::new();
-    let Some(callee) = call.callee() else { return obligations };
+pub fn callee_obligations(
+    point: &mut Point<'_, '_>,
+    call: &ProcedureCall<'_>,
+    mut require: impl FnMut(Condition, Condition, Subject),
+) {
+    let Some(callee) = call.callee() else { return };
     let caller_path = &point.unit.code.tree.source.texts.root().path;
     let mut binding = CallSubstitution::new(callee, call.site);
     for assumption in &callee.assumptions {
@@ -186,13 +188,11 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
         let (equalities, loops): (Vec<_>, Vec<_>) = loops.conjuncts().iter().cloned().partition(is_equality);
         let guard = Condition::implies(&branches, Condition::all(loops));
         let condition = Condition::implies(&Condition::all(equalities.into_iter().chain([branches])), condition);
-        let span = call.site.span;
         let file = (callee.file != *caller_path).then(|| callee.file.clone());
         let procedure = callee.name.clone();
         let subject = Subject::Callee { procedure, file, line: assumption.line, text: assumption.all_texts() };
-        obligations.push(Obligation { rule, span, guard, condition, regions: Vec::new(), subject, tolerance: None });
+        require(guard, condition, subject);
     }
-    obligations
 }
 
 /// Records which of the callees' provisos hold at the calls of a statement. A proviso is a condition on the arguments

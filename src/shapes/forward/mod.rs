@@ -1,7 +1,7 @@
 //! The symbolic execution engine behind `shapes`. It checks *obligations*: conditions that must hold whenever a
 //! statement is executed.
 //!
-//! An analysis supplies the obligations of each statement ([`ObligationSource`]). The engine visits a unit once
+//! An analysis supplies the obligations of each statement to [`check_statement`]. The engine visits a unit once
 //! (`walk`). It expresses each variable in terms of the values on entry (`state`, `point`, `step`, `loops`), and
 //! computes the path condition of each block (`edges`). An obligation is instantiated at the current, first and
 //! last iteration of the enclosing loops. It then either holds for all values, fails whenever the statement is reached,
@@ -71,8 +71,7 @@ pub use entry::{FactContradiction, ProgramFacts};
 pub use footprint::{DummyAccess, Footprint, LastAccess, is_at_least};
 pub use loops::{add_concurrent_counters, constant_step};
 pub use obligation::{
-    Amount, Anomaly, BoundedSubscript, NamedArray, Obligation, ObligationSource, StatementObligations, Subject,
-    Tolerance,
+    Amount, Anomaly, BoundedSubscript, NamedArray, Obligation, ShapeSource, StatementObligations, Subject, Tolerance,
 };
 pub use point::Point;
 pub use region::{Counter, Iteration, LoopRegion, LoopRegionId, LoopRegions, regions};
@@ -87,4 +86,3 @@ pub use store::{
 pub use summarise::summarise;
 pub use summary::{Assumption, Callees, DummySummary, ProcedureSummary, ReturnCondition};
 pub use unit::SymbolicUnit;
-pub use walk::PointVisitor;

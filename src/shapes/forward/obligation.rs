@@ -205,10 +205,8 @@ pub struct Anomaly {
     pub doubt: Option<SymbolicVariable>,
 }
 
-/// An analysis that generates the obligations of statements.
-pub trait ObligationSource {
-    fn obligations(&self, point: &mut Point<'_, '_>) -> StatementObligations;
-
+/// The shapes of expressions, which an analysis computes together with their obligations.
+pub trait ShapeSource {
     /// Returns the extents of an expression, if they are known. The list is empty for a scalar.
     fn shape(&self, point: &mut Point<'_, '_>, expression: &Expression) -> Option<Vec<Term>>;
 

@@ -133,7 +133,7 @@ impl<'t> Point<'_, 't> {
 
     /// Returns the extents of an expression.
     pub fn shape(&mut self, expression: &Expression) -> Option<Vec<Term>> {
-        let (source, is_outermost) = (self.unit.obligation_source, self.unit.shape_requests == 0);
+        let (source, is_outermost) = (self.unit.shape_source, self.unit.shape_requests == 0);
         self.unit.shape_requests += 1;
         if limits::exceeds!(self.unit.shape_requests, MAX_SHAPE_REQUESTS) {
             return None;

@@ -19,28 +19,25 @@ use camfort_syntax::{Expression, StatementId, StatementKind};
 
 use super::*;
 
-struct PrintedConditions;
-
-impl ObligationSource for PrintedConditions {
-    fn obligations(&self, point: &mut Point<'_, '_>) -> StatementObligations {
-        let mut collection = StatementObligations::default();
-        if let StatementKind::InputOutput(transfer) = &point.unit.code.tree.statements[point.statement].kind {
-            collection.obligations.extend(transfer.items.iter().map(|item| Obligation {
-                rule: &STATEMENT_NOT_UNDERSTOOD,
-                span: item.span,
-                guard: Condition::True,
-                condition: point.condition(item),
-                regions: Vec::new(),
-                subject: Subject::Sizes {
-                    available: Amount::new("", constant(0)),
-                    required: Amount::new("", constant(0)),
-                },
-                tolerance: None,
-            }));
-        }
-        collection
+fn printed_conditions(point: &mut Point<'_, '_>) -> StatementObligations {
+    let mut collection = StatementObligations::default();
+    if let StatementKind::InputOutput(transfer) = &point.unit.code.tree.statements[point.statement].kind {
+        collection.obligations.extend(transfer.items.iter().map(|item| Obligation {
+            rule: &STATEMENT_NOT_UNDERSTOOD,
+            span: item.span,
+            guard: Condition::True,
+            condition: point.condition(item),
+            regions: Vec::new(),
+            subject: Subject::Sizes { available: Amount::new("", constant(0)), required: Amount::new("", constant(0)) },
+            tolerance: None,
+        }));
     }
+    collection
+}
 
+struct NoShapes;
+
+impl ShapeSource for NoShapes {
     fn shape(&self, _: &mut Point<'_, '_>, _: &Expression) -> Option<Vec<Term>> {
         None
     }
@@ -72,21 +69,17 @@ impl Callees for NoCallees {
     fn record_provisos(&self, _: &CallSite<'_>, _: &[bool]) {}
 }
 
-struct VerdictNames(Vec<&'static str>);
-
-impl PointVisitor for VerdictNames {
-    fn statement(&mut self, point: &mut Point<'_, '_>) {
-        let obligations = PrintedConditions.obligations(point);
-        self.0.extend(check_statement(point, obligations, false).map(|statement| match statement.verdict {
-            Verdict::Holds => "holds",
-            Verdict::Fails(..) => "fails",
-            Verdict::Contradicts(_) => "contradicts",
-            Verdict::OnlyIf(_) => "only-if",
-            Verdict::Assumed => "assumed",
-            Verdict::Unreachable => "unreachable",
-            Verdict::Undecided(_) => "undecided",
-        }));
-    }
+fn verdict_name(point: &mut Point<'_, '_>) -> Option<&'static str> {
+    let obligations = printed_conditions(point);
+    check_statement(point, obligations, false).map(|statement| match statement.verdict {
+        Verdict::Holds => "holds",
+        Verdict::Fails(..) => "fails",
+        Verdict::Contradicts(_) => "contradicts",
+        Verdict::OnlyIf(_) => "only-if",
+        Verdict::Assumed => "assumed",
+        Verdict::Unreachable => "unreachable",
+        Verdict::Undecided(_) => "undecided",
+    })
 }
 
 /// Executes a subroutine in which `?` stands for `print *,`. Returns the verdicts, separated by blanks.
@@ -102,10 +95,10 @@ fn verdicts(body: &str) -> String {
     let code = UnitCode::new(tree, resolved, &flow, &file, &NoCallees);
     let program = ProgramFacts { derived: &model.data, effects: &model.effects, stated: &[] };
     let solver = ConditionSolver::new(DecisionProcedure::default(), Arc::default());
-    let mut names = VerdictNames(Vec::new());
-    SymbolicUnit::new(&code, regions(tree, &flow).expect("structured loops"), &PrintedConditions, program, solver)
-        .walk(&mut names);
-    names.0.join(" ")
+    let mut names = Vec::new();
+    SymbolicUnit::new(&code, regions(tree, &flow).expect("structured loops"), &NoShapes, program, solver)
+        .walk(&mut |point| names.extend(verdict_name(point)));
+    names.join(" ")
 }
 
 #[test]

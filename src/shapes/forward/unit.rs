@@ -12,7 +12,7 @@ use rustc_hash::FxHashMap;
 use super::code::UnitCode;
 use super::entry::{EntryValues, ProgramFacts, StatedFactStatus};
 use super::exits::UnitExits;
-use super::obligation::{NamedArray, ObligationSource};
+use super::obligation::{NamedArray, ShapeSource};
 use super::region::LoopRegions;
 use super::state::{Dimensions, StateHistory, SymbolicState};
 use super::store::{Aspect, Facts, ValueStore};
@@ -21,8 +21,8 @@ use super::store::{Aspect, Facts, ValueStore};
 pub struct SymbolicUnit<'t> {
     /// The statements, variables and calls.
     pub code: &'t UnitCode<'t>,
-    /// The analysis that generates the obligations.
-    pub obligation_source: &'t dyn ObligationSource,
+
+    pub shape_source: &'t dyn ShapeSource,
     /// The symbolic variables.
     pub store: ValueStore,
     pub solver: ConditionSolver,
@@ -45,13 +45,13 @@ impl<'t> SymbolicUnit<'t> {
     pub fn new(
         code: &'t UnitCode<'t>,
         regions: LoopRegions,
-        obligation_source: &'t dyn ObligationSource,
+        shape_source: &'t dyn ShapeSource,
         program: ProgramFacts<'t>,
         solver: ConditionSolver,
     ) -> Self {
         SymbolicUnit {
             code,
-            obligation_source,
+            shape_source,
             store: ValueStore::new(regions, code.stopping_calls.clone()),
             solver,
             facts: Facts::default(),

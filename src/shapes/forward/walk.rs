@@ -29,24 +29,18 @@ struct IncomingEdge {
     state: SymbolicState,
 }
 
-/// A visitor of the statements that symbolic execution reaches.
-pub trait PointVisitor {
-    /// Visits a reachable statement before it is executed.
-    fn statement(&mut self, point: &mut Point<'_, '_>);
-}
-
 /// The size beyond which the path condition within a block is replaced by a Boolean variable. Every call or check that
 /// may stop the program lengthens the path condition, and each statement takes time proportional to that length.
 const MAX_PARTS_IN_BLOCK: usize = 100;
 
 impl<'t> SymbolicUnit<'t> {
-    /// Executes the unit symbolically.
-    pub fn walk(&mut self, visitor: &mut dyn PointVisitor) {
+    /// Executes the unit symbolically. Calls `visit` for each reachable statement before it is executed.
+    pub fn walk(&mut self, visit: &mut dyn FnMut(&mut Point<'_, '_>)) {
         self.assume_stated_facts();
         let start = IncomingEdge { source: None, condition: Condition::True, state: self.state_on_entry() };
         let blocks = self.code.flow.control.blocks.indices();
         let mut walk = BlockWalk { unit: self, pending: FxHashMap::from_iter([(BlockId::new(0), vec![start])]) };
-        blocks.for_each(|block| walk.execute(block, visitor));
+        blocks.for_each(|block| walk.execute(block, visit));
     }
 
     /// Returns the state on entry. The unit's allocatable arrays are unallocated, with the lower bounds that an
@@ -99,7 +93,7 @@ struct BlockWalk<'w, 't> {
 
 impl BlockWalk<'_, '_> {
     /// Executes a block, if some path reaches it.
-    fn execute(&mut self, block: BlockId, visitor: &mut dyn PointVisitor) {
+    fn execute(&mut self, block: BlockId, visit: &mut dyn FnMut(&mut Point<'_, '_>)) {
         let Some(edges) = self.pending.remove(&block) else { return };
         let (mut path_condition, mut state) = self.enter_block(block, edges);
         if path_condition == Condition::False {
@@ -124,7 +118,7 @@ impl BlockWalk<'_, '_> {
             if code.flow.effects.calls.binary_search(&position).is_ok() && code.changes_in_condition(id) {
                 unit.havoc_at(&state.clone(), &mut state, std::slice::from_ref(&execution));
             }
-            visitor.statement(&mut unit.point(&state, &execution));
+            visit(&mut unit.point(&state, &execution));
             // The header of a loop ends its block.
             if is_header {
                 return self.leave_header(block, &enclosing_loops, &state, &path_condition);
