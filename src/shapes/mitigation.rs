@@ -1,7 +1,7 @@
 //! Recognises the reasons for lowering a finding: the code violates its declarations, but probably does no harm.
 
 use camfort_math::symbolic::{
-    Atom, Condition, Relation, SymbolicVariable, Term, any_variable, difference, product, sum, variable_term,
+    Condition, Relation, SymbolicVariable, Term, any_variable, difference, product, sum, variable_term,
 };
 use camfort_semantics::names::SymbolKind;
 use camfort_semantics::values::ArrayKey;
@@ -11,7 +11,7 @@ use super::rules;
 use super::storage::element_count;
 use crate::forward::{
     Aspect, BoundedSubscript, CheckedStatement, DummyAccess, EntryVariable, Equality, Obligation, Subject,
-    SymbolicUnit, Tolerance, VariableOrigin, Verdict, boolean_variables, condition_variables, term_variables,
+    SymbolicUnit, Tolerance, VariableOrigin, Verdict, condition_variables, term_variables,
 };
 
 /// The names of the arrays in a unit for which an out-of-bounds access has already been reported.
@@ -74,12 +74,6 @@ fn tolerance_mitigation(
     }
 }
 
-/// Returns whether a conjunct of a path condition comes from a branch, and does not concern a loop range or loop
-/// counter.
-fn is_branch_condition(unit: &SymbolicUnit<'_>, conjunct: &Condition) -> bool {
-    !conjunct.any_variable(&mut |variable| unit.store.variables.info(variable).origin == VariableOrigin::Counter)
-}
-
 fn switch_mitigation(unit: &SymbolicUnit<'_>, path_condition: &Condition) -> Option<Mitigation> {
     let is_simple = |conjunct: &&Condition| matches!(conjunct, Condition::Logical(..) | Condition::Compare(..));
     let is_constant = |conjunct: &&Condition| !conjunct.any_variable(&mut |variable| !unit.is_named_constant(variable));
@@ -100,7 +94,7 @@ fn option_of_callers(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, path:
     if !has_passed_size || unit.fact_sources(requirement, &[]).is_empty() {
         return None;
     }
-    let branches = Vec::from_iter(path.conjuncts().iter().filter(|test| is_branch_condition(unit, test)).cloned());
+    let branches = Vec::from_iter(path.conjuncts().iter().filter(|test| !unit.store.mentions_counter(test)).cloned());
     let tested_variables = unit.store.dependency_closure(&branches);
     let is_option = |variable: &SymbolicVariable| {
         !sizes.contains(variable) && matches!(dummy_aspect(unit, *variable), Some(Aspect::Value | Aspect::Present))
@@ -164,7 +158,7 @@ fn configured_size(
         return Some(Mitigation::Placeholder { array: array.clone() });
     }
     let in_subscript = unit.store.dependency_closure(&[Condition::at_most(value, upper)?]);
-    for tested_variable in tested_integer_variables(unit, path_condition) {
+    for tested_variable in unit.store.tested_integers(path_condition) {
         let fit_condition = Condition::at_most(&variable_term(tested_variable), upper)?;
         let fits_on_path = unit.store.with_definitions(Condition::all([path_condition.clone(), fit_condition.clone()]));
         let fits_elsewhere = unit.store.with_definitions(fit_condition);
@@ -190,7 +184,7 @@ fn configured_size(
         largest.is_some_and(|largest| largest > 0)
     };
     // If a variable has the size, a branch may be meant for another value of it.
-    let is_conditional = path_condition.conjuncts().iter().any(|conjunct| is_branch_condition(unit, conjunct));
+    let is_conditional = path_condition.conjuncts().iter().any(|conjunct| !unit.store.mentions_counter(conjunct));
     let upper = only_upper.filter(|_| !is_conditional).map_or(upper.clone(), Term::constant);
     let is_certain = is_outside(unit, difference(lower, value)) || is_outside(unit, difference(value, &upper));
     (has_one_element && !is_certain).then(|| Mitigation::Placeholder { array: array.clone() })
@@ -203,16 +197,11 @@ fn unused_option(
     path_condition: &Condition,
 ) -> Option<Mitigation> {
     let Subject::Subscript(BoundedSubscript { value, .. }) = &obligation.subject else { return None };
-    if !path_condition.conjuncts().iter().any(|conjunct| is_branch_condition(unit, conjunct)) {
+    if path_condition.conjuncts().iter().all(|conjunct| unit.store.mentions_counter(conjunct)) {
         return None;
     }
 
-    if value.constant_term() != 0 {
-        return None;
-    }
-    let (&Atom::SymbolicVariable(variable), 1) = value.single_term()? else {
-        return None;
-    };
+    let variable = value.as_variable()?;
     let VariableOrigin::Entry(entry) = &unit.store.variables.info(variable).origin else { return None };
     let is_unused = matches!(entry.root, EntryVariable::Global(_))
         && unit.checker().unique_value(&Condition::True, value) == Some(0);
@@ -251,17 +240,6 @@ fn zero_capacity(
     }
 }
 
-/// Returns the integer variables of a condition, excluding loop counters.
-fn tested_integer_variables(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<SymbolicVariable> {
-    let (mut variables, booleans) = (condition_variables(condition), boolean_variables(condition));
-    variables.sort_unstable();
-    variables.dedup();
-    variables.retain(|variable| {
-        !booleans.contains(variable) && unit.store.variables.info(*variable).origin != VariableOrigin::Counter
-    });
-    variables
-}
-
 /// Recognises a branch that is taken only if the result of a search or call lies beyond the end of the array, which may
 /// never happen. A branch for 0 or for the last index does not count, because searches do return these values.
 fn untracked_test(
@@ -273,7 +251,7 @@ fn untracked_test(
     let opaque_variable =
         term_variables(&subscript.value).into_iter().find(|&variable| unit.store.is_opaque(variable))?;
     let guarded_path = Condition::all([statement.path_condition.clone(), obligation.guard.clone()]);
-    let is_test = |conjunct: &Condition| conjunct.mentions(opaque_variable) && is_branch_condition(unit, conjunct);
+    let is_test = |conjunct: &Condition| conjunct.mentions(opaque_variable) && !unit.store.mentions_counter(conjunct);
     let (tests, other_conjuncts): (Vec<_>, Vec<_>) = guarded_path.conjuncts().iter().cloned().partition(is_test);
     if tests.is_empty() || tests.iter().any(|test| matches!(test, Condition::Compare(Relation::Zero, _))) {
         return None;

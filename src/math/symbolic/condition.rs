@@ -39,6 +39,17 @@ pub enum Relation {
     NotZero,
 }
 
+impl Relation {
+    #[inline]
+    fn holds_for(self, value: i64) -> bool {
+        match self {
+            Relation::NotNegative => value >= 0,
+            Relation::Zero => value == 0,
+            Relation::NotZero => value != 0,
+        }
+    }
+}
+
 /// The largest coefficient or constant in a comparison.
 const MAX_MAGNITUDE: u64 = 1 << 60;
 
@@ -46,12 +57,7 @@ impl Condition {
     /// Builds the comparison of a term with 0. The coefficients and the constant must not exceed 2^60 in magnitude.
     pub fn compare(relation: Relation, term: Term) -> Condition {
         if let Some(value) = term.as_constant() {
-            let is_true = match relation {
-                Relation::NotNegative => value >= 0,
-                Relation::Zero => value == 0,
-                Relation::NotZero => value != 0,
-            };
-            return if is_true { Condition::True } else { Condition::False };
+            return if relation.holds_for(value) { Condition::True } else { Condition::False };
         }
         normalised_comparison(relation, term)
     }
@@ -160,6 +166,21 @@ impl Condition {
 
     pub fn implies(premise: &Condition, conclusion: Condition) -> Condition {
         Condition::any([premise.not(), conclusion])
+    }
+
+    /// Builds the condition that is `if_true` where `test` holds, and `if_false` elsewhere.
+    pub fn choice(test: &Condition, if_true: Condition, if_false: Condition) -> Condition {
+        Condition::any([Condition::all([test.clone(), if_true]), Condition::all([test.not(), if_false])])
+    }
+
+    /// Replaces each comparison and each Boolean variable.
+    pub fn map_tests(&self, replace: &mut dyn FnMut(&Condition) -> Condition) -> Condition {
+        match self {
+            Condition::True | Condition::False => self.clone(),
+            Condition::Compare(..) | Condition::Logical(..) => replace(self),
+            Condition::All(conjuncts) => Condition::all(conjuncts.iter().map(|conjunct| conjunct.map_tests(replace))),
+            Condition::Any(disjuncts) => Condition::any(disjuncts.iter().map(|disjunct| disjunct.map_tests(replace))),
+        }
     }
 
     /// Returns the parts of a conjunction, or else the condition itself.
@@ -278,14 +299,7 @@ impl Condition {
         match self {
             Condition::True => Some(true),
             Condition::False => Some(false),
-            Condition::Compare(relation, term) => {
-                let value = evaluate_term(term, values)?;
-                Some(match relation {
-                    Relation::NotNegative => value >= 0,
-                    Relation::Zero => value == 0,
-                    Relation::NotZero => value != 0,
-                })
-            }
+            Condition::Compare(relation, term) => Some(relation.holds_for(evaluate_term(term, values)?)),
             Condition::Logical(variable, value) => Some((values(*variable) != 0) == *value),
             Condition::All(operands) | Condition::Any(operands) => {
                 let identity = Some(matches!(self, Condition::All(_)));
@@ -333,17 +347,11 @@ fn within_magnitude_limit(term: Term) -> Option<Term> {
 }
 
 /// Builds the condition that a Boolean term has the given value.
-fn boolean_condition(term: &Term, value: bool) -> Option<Condition> {
-    use super::term::Atom;
+pub fn boolean_condition(term: &Term, value: bool) -> Option<Condition> {
     if let Some(number) = term.as_constant() {
         return Some(if (number != 0) == value { Condition::True } else { Condition::False });
     }
-    match term.single_term() {
-        Some((Atom::SymbolicVariable(variable), 1)) if term.constant_term() == 0 => {
-            Some(Condition::Logical(*variable, value))
-        }
-        _ => None,
-    }
+    Some(Condition::Logical(term.as_variable()?, value))
 }
 
 /// Returns whether `term` equals `-other_term - 1`, so that `term >= 0` is the negation of `other_term >= 0`.

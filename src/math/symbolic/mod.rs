@@ -14,7 +14,7 @@ mod shared;
 mod term;
 
 pub use affine::{Affine, gcd};
-pub use condition::{Condition, Relation};
+pub use condition::{Condition, Relation, boolean_condition};
 pub use shared::Shared;
 pub use term::{
     Application, Atom, Operation, SymbolicVariable, Term, absolute, any_variable, collect_variables, constant,

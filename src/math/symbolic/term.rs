@@ -51,6 +51,18 @@ pub enum Operation {
 /// A sum over symbolic variables and operations.
 pub type Term = Affine<Atom>;
 
+impl Term {
+    /// Returns the variable if the term is only a variable.
+    pub fn as_variable(&self) -> Option<SymbolicVariable> {
+        self.shifted_variable().filter(|_| self.constant_term() == 0)
+    }
+
+    /// Returns the variable if the term is a variable plus a constant, which may be 0.
+    pub fn shifted_variable(&self) -> Option<SymbolicVariable> {
+        if let (&Atom::SymbolicVariable(variable), 1) = self.single_term()? { Some(variable) } else { None }
+    }
+}
+
 /// Terms with more atoms than this are not multiplied.
 const MAX_ATOMS: usize = 8;
 

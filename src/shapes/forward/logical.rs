@@ -1,6 +1,6 @@
 //! Translates logical expressions into conditions.
 
-use camfort_math::symbolic::{Atom, Condition, Term, constant, variable_term};
+use camfort_math::symbolic::{Condition, Term, boolean_condition, constant, variable_term};
 use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::values::{ArrayKey, logical_condition};
 use camfort_syntax::{Expression, ExpressionKind, Reference};
@@ -33,10 +33,8 @@ impl Point<'_, '_> {
             | Condition::All(_)
             | Condition::Any(_)) => {
                 let variable = self.fresh(self.text(expression.span), VariableOrigin::Joined);
-                let equivalence = Condition::any([
-                    Condition::all([Condition::Logical(variable, true), condition.clone()]),
-                    Condition::all([Condition::Logical(variable, false), condition.not()]),
-                ]);
+                let equivalence =
+                    Condition::choice(&Condition::Logical(variable, true), condition.clone(), condition.not());
                 self.unit.store.variables.define(variable, equivalence);
                 variable_term(variable)
             }
@@ -60,19 +58,7 @@ impl Point<'_, '_> {
         if !self.is_logical(reference) {
             return None;
         }
-        let value = match self.unit.named_constant(self.statement, reference) {
-            Some(value) => value,
-            None => self.unit.value(self.state, &self.scalar_key(reference)?)?,
-        };
-        match value {
-            term if term == constant(0) => Some(Condition::False),
-            term if term == constant(1) => Some(Condition::True),
-            term => match term.single_term() {
-                Some((Atom::SymbolicVariable(variable), 1)) if term.constant_term() == 0 => {
-                    Some(Condition::Logical(*variable, true))
-                }
-                _ => None,
-            },
-        }
+        let named_constant = self.unit.named_constant(self.statement, reference);
+        boolean_condition(&named_constant.or_else(|| self.unit.value(self.state, &self.scalar_key(reference)?))?, true)
     }
 }

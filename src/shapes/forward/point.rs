@@ -251,10 +251,8 @@ impl Translator for Point<'_, '_> {
     fn merge_value(&mut self, _: &Expression, mask: Condition, if_true: Term, if_false: Term) -> Option<Term> {
         let variable = self.fresh("merge(...)", VariableOrigin::Joined);
         let term = variable_term(variable);
-        let definition = Condition::any([
-            Condition::all([mask.clone(), Condition::equal(&term, &if_true)?]),
-            Condition::all([mask.not(), Condition::equal(&term, &if_false)?]),
-        ]);
+        let definition =
+            Condition::choice(&mask, Condition::equal(&term, &if_true)?, Condition::equal(&term, &if_false)?);
         self.unit.store.variables.define(variable, definition);
         Some(term)
     }

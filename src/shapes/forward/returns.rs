@@ -135,20 +135,10 @@ impl SymbolicUnit<'_> {
 
     /// Weakens a condition so that it mentions only entry values.
     fn weaken_to_entry_values(&mut self, condition: &Condition) -> Condition {
-        match condition {
-            Condition::All(conjuncts) => {
-                Condition::all(conjuncts.iter().map(|conjunct| self.weaken_to_entry_values(conjunct)))
-            }
-            Condition::Any(disjuncts) => {
-                Condition::any(disjuncts.iter().map(|disjunct| self.weaken_to_entry_values(disjunct)))
-            }
-            Condition::True | Condition::False => condition.clone(),
-            Condition::Compare(..) | Condition::Logical(..) => {
-                let mut is_counter = |variable| self.store.variables.info(variable).origin == VariableOrigin::Counter;
-                let counts = condition.any_variable(&mut is_counter);
-                if counts || !self.store.depends_only_on_entry(condition) { Condition::True } else { condition.clone() }
-            }
-        }
+        condition.map_tests(&mut |test| {
+            let is_exported = !self.store.mentions_counter(test) && self.store.depends_only_on_entry(test);
+            if is_exported { test.clone() } else { Condition::True }
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use camfort_math::symbolic::{Atom, Condition};
+use camfort_math::symbolic::Condition;
 use camfort_semantics::flow::{FlowPosition, canonical_symbol, is_statement_function};
 use camfort_semantics::names::{BaseType, PartClass, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{namelist_symbols, transferred_namelist};
@@ -313,9 +313,7 @@ impl<'t> Step<'_, 't> {
         let symbol = self.code.resolved.symbol(key.symbol);
         let is_logical = key.components.is_empty() && symbol.type_.is_some_and(|type_| type_.base == BaseType::Logical);
         let value = if is_logical { self.unit.changed_value(self.state, key) } else { None };
-        let Some((&Atom::SymbolicVariable(variable), 1)) = value.as_ref().and_then(|value| value.single_term()) else {
-            return;
-        };
+        let Some(variable) = value.and_then(|value| value.shifted_variable()) else { return };
         let arguments = self.code.calls(self.execution.statement).arguments();
         let mut point = self.point();
         let reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.variables_read(argument)).collect();

@@ -3,7 +3,7 @@
 //! Each change of a variable creates a *version*. A trail records the versions that were replaced, so that a branch or
 //! a loop body can be undone in time proportional to its own changes.
 
-use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, constant, term_size, variable_term};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, term_size, variable_term};
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId, UnitId, intrinsics};
@@ -186,8 +186,7 @@ impl<'a, 't> ScalarState<'a, 't> {
 
     /// Makes messages call a symbolic value by the name of a variable that holds it: `ie` after `ie = grid%iec`.
     pub(super) fn rename(&mut self, term: &Term, symbol: SymbolId) {
-        if let Some((&Atom::SymbolicVariable(variable), 1)) = term.single_term()
-            && term.constant_term() == 0
+        if let Some(variable) = term.as_variable()
             && let value = &mut self.values[variable.0 as usize]
             && value.text.contains(['%', '('])
         {

@@ -4,9 +4,7 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use camfort_math::symbolic::{
-    Atom, Condition, Relation, SymbolicVariable, Term, any_variable, constant, variable_term,
-};
+use camfort_math::symbolic::{Condition, Relation, SymbolicVariable, Term, any_variable, constant, variable_term};
 use camfort_solve::conditions::Satisfiable;
 use rustc_hash::FxHashSet;
 
@@ -246,8 +244,7 @@ impl ObligationChecker<'_> {
 
     /// Returns the origin of a term that is a single symbolic variable.
     fn origin(&self, term: &Term) -> Option<&VariableOrigin> {
-        let (&Atom::SymbolicVariable(variable), 1) = term.single_term()? else { return None };
-        Some(&self.store.variables.info(variable).origin)
+        Some(&self.store.variables.info(term.shifted_variable()?).origin)
     }
 }
 

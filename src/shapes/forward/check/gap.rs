@@ -31,7 +31,7 @@ impl ObligationChecker<'_> {
                 return Err(Gap::Opaque(unknown));
             }
             // A test of a loop counter does not name the bounds of its loop.
-            if visited.insert(variable) && self.store.variables.info(variable).origin != VariableOrigin::Counter {
+            if visited.insert(variable) && !self.store.is_counter(variable) {
                 let tested_variables = self.exits.tested_variables.get(&variable);
                 pending.extend(tested_variables.map_or(self.store.inputs_of(variable), Vec::as_slice));
                 self.store.definition(variable).inspect(|definition| definition.collect_variables(&mut pending));
@@ -101,34 +101,23 @@ impl ObligationChecker<'_> {
         condition: &Condition,
         relevant_variables: &BTreeSet<SymbolicVariable>,
     ) -> Condition {
-        match condition {
-            Condition::All(conjuncts) => Condition::all(
-                conjuncts.iter().map(|conjunct| self.without_related_unknowns(conjunct, relevant_variables)),
-            ),
-            Condition::Any(disjuncts) => Condition::any(
-                disjuncts.iter().map(|disjunct| self.without_related_unknowns(disjunct, relevant_variables)),
-            ),
-            Condition::Logical(..) | Condition::Compare(..) => {
-                let sources = self.store.definition_closure(condition_variables(condition));
-                let is_truth = matches!(condition, Condition::Logical(..));
-                let is_dependent = |variable: &SymbolicVariable| {
-                    let reads = self.store.inputs_of(*variable);
-                    match &self.store.variables.info(*variable).origin {
-                        VariableOrigin::Data(_) => reads.iter().any(|read| relevant_variables.contains(read)),
-                        VariableOrigin::Opaque(_) => {
-                            is_truth || reads.iter().any(|read| relevant_variables.contains(read))
-                        }
-                        VariableOrigin::Entry(entry) => is_truth && entry.aspect != Aspect::Present,
-                        VariableOrigin::Element | VariableOrigin::Counter | VariableOrigin::Joined => false,
-                    }
-                };
-                let call_conditions: Vec<_> =
-                    sources.iter().filter_map(|source| self.exits.call_conditions.get(source)).cloned().collect();
-                let may_depend = sources.iter().any(is_dependent)
-                    || !self.store.dependency_closure(&call_conditions).is_disjoint(relevant_variables);
-                if may_depend { Condition::False } else { condition.clone() }
-            }
-            Condition::True | Condition::False => condition.clone(),
-        }
+        condition.map_tests(&mut |test| {
+            let sources = self.store.definition_closure(condition_variables(test));
+            let is_truth = matches!(test, Condition::Logical(..));
+            let is_dependent = |variable: &SymbolicVariable| {
+                let reads = self.store.inputs_of(*variable);
+                match &self.store.variables.info(*variable).origin {
+                    VariableOrigin::Data(_) => reads.iter().any(|read| relevant_variables.contains(read)),
+                    VariableOrigin::Opaque(_) => is_truth || reads.iter().any(|read| relevant_variables.contains(read)),
+                    VariableOrigin::Entry(entry) => is_truth && entry.aspect != Aspect::Present,
+                    VariableOrigin::Element | VariableOrigin::Counter | VariableOrigin::Joined => false,
+                }
+            };
+            let call_conditions: Vec<_> =
+                sources.iter().filter_map(|source| self.exits.call_conditions.get(source)).cloned().collect();
+            let may_depend = sources.iter().any(is_dependent)
+                || !self.store.dependency_closure(&call_conditions).is_disjoint(relevant_variables);
+            if may_depend { Condition::False } else { test.clone() }
+        })
     }
 }

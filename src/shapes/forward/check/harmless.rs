@@ -5,7 +5,7 @@ use camfort_math::symbolic::{Condition, constant, variable_term};
 use super::checker::ObligationChecker;
 use super::verdict::{CheckedStatement, Verdict};
 use crate::forward::obligation::{Obligation, Subject, Tolerance};
-use crate::forward::store::{CalleeStops, VariableOrigin, boolean_variables, condition_variables};
+use crate::forward::store::CalleeStops;
 
 impl ObligationChecker<'_> {
     /// Returns whether a callee certainly accesses elements of a dummy array that lie beyond the end of the actual
@@ -44,10 +44,7 @@ impl ObligationChecker<'_> {
     }
 
     fn needs_size_below_one(&mut self, path_condition: &Condition, guard: &Condition) -> bool {
-        let (mut sizes, booleans) = (condition_variables(guard), boolean_variables(guard));
-        sizes.retain(|variable| {
-            !booleans.contains(variable) && self.store.variables.info(*variable).origin != VariableOrigin::Counter
-        });
+        let sizes = self.store.tested_integers(guard);
         if sizes.is_empty() {
             return false;
         }

@@ -1,6 +1,6 @@
 //! Creates the symbolic value or shape of a version when it is first read.
 
-use camfort_math::symbolic::{Atom, Condition, Term, constant, variable_term};
+use camfort_math::symbolic::{Condition, Term, constant, variable_term};
 use camfort_semantics::values::ArrayKey;
 use thin_vec::ThinVec;
 
@@ -92,9 +92,9 @@ impl SymbolicUnit<'_> {
     /// Records that the symbolic variable `current` equals `first` in the first iteration of a loop.
     fn record_first_value(&mut self, region: LoopRegionId, current: &Term, first: &Term) {
         if current != first
-            && let Some((Atom::SymbolicVariable(variable), 1)) = current.single_term()
+            && let Some(variable) = current.shifted_variable()
         {
-            self.store.regions[region].first_values.push((*variable, first.clone()));
+            self.store.regions[region].first_values.push((variable, first.clone()));
         }
     }
 
@@ -120,10 +120,8 @@ impl SymbolicUnit<'_> {
         for dimension in 1..=rank {
             let lower = self.unknown_term(format!("lbound({name},{dimension})"), region);
             let extent = self.unknown_term(extent_name(&name, dimension, rank), region);
-            if let (Some(definition), Some((Atom::SymbolicVariable(variable), _))) =
-                (Condition::at_most(&constant(0), &extent), extent.single_term())
-            {
-                self.store.variables.define(*variable, definition);
+            if let Some((variable, definition)) = extent.as_variable().zip(Condition::at_most(&constant(0), &extent)) {
+                self.store.variables.define(variable, definition);
             }
             let unbounded = DimensionBounds { lower: constant(1), upper: None, extent: None };
             dimensions.push(from_extent(lower, extent).unwrap_or(unbounded));

@@ -1,13 +1,15 @@
 //! The symbolic variables of a unit, with the loops in which they vary.
 
+use std::collections::BTreeSet;
+
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
 use camfort_semantics::flow::FlowPosition;
 use camfort_source::limits;
 use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
-use super::definition::DeferredDefinition;
-use super::place::{VariableOrigin, VariableTable};
+use super::definition::{DeferredDefinition, boolean_variables};
+use super::place::{VariableOrigin, VariableTable, condition_variables};
 use crate::forward::region::{LoopRegion, LoopRegionId, LoopRegions, Replacements};
 
 /// The symbolic variables of a unit and their definitions. The store does not refer to the unit's syntax.
@@ -88,16 +90,30 @@ impl ValueStore {
         matches!(self.variables.info(variable).origin, VariableOrigin::Opaque(_) | VariableOrigin::Data(_))
     }
 
+    pub fn is_counter(&self, variable: SymbolicVariable) -> bool {
+        self.variables.info(variable).origin == VariableOrigin::Counter
+    }
+
+    /// Returns whether a condition mentions the counter of a loop. A conjunct of a path condition that does not comes
+    /// from a branch.
+    pub fn mentions_counter(&self, condition: &Condition) -> bool {
+        condition.any_variable(&mut |variable| self.is_counter(variable))
+    }
+
+    /// Returns the integer variables of a condition in order, excluding loop counters.
+    pub fn tested_integers(&self, condition: &Condition) -> BTreeSet<SymbolicVariable> {
+        let booleans = boolean_variables(condition);
+        let variables = condition_variables(condition).into_iter();
+        variables.filter(|&variable| !booleans.contains(&variable) && !self.is_counter(variable)).collect()
+    }
+
     /// Replaces a long condition by an equivalent Boolean variable.
     pub fn named_if_long(&mut self, condition: Condition, region: LoopRegionId) -> Condition {
         if !limits::exceeds!(condition.size(), MAX_PARTS) {
             return condition;
         }
         let variable = self.variables.fresh("a branch", region, VariableOrigin::Joined);
-        let equivalence = Condition::any([
-            Condition::all([Condition::Logical(variable, true), condition.clone()]),
-            Condition::all([Condition::Logical(variable, false), condition.not()]),
-        ]);
+        let equivalence = Condition::choice(&Condition::Logical(variable, true), condition.clone(), condition.not());
         if equivalence.size() <= 4 * MAX_PARTS {
             self.variables.define(variable, equivalence);
         }
