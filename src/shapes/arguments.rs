@@ -16,7 +16,7 @@ use super::rules;
 use super::storage::has_same_layout;
 use crate::forward::{
     Amount, CallSubstitution, DimensionBounds, ExplicitArgument, Point, ProcedureCall, Subject, Tolerance,
-    extent_product,
+    extent_product, signed_extents,
 };
 
 impl ObligationCollector {
@@ -34,7 +34,7 @@ impl ObligationCollector {
         if dimensions.iter().all(|dimension| constant_extent(dimension).is_some_and(|extent| extent <= 1)) {
             return None;
         }
-        let actual_extents = dimensions.iter().map(DimensionBounds::signed_extent).collect::<Option<Vec<_>>>()?;
+        let actual_extents = signed_extents(&dimensions)?;
         if has_same_layout(&actual_extents, extents) || is_reshaped(&actual_extents, extents) {
             return None;
         }

@@ -10,7 +10,7 @@ use super::rules;
 use super::storage::has_same_layout;
 use crate::forward::{
     Amount, ExplicitArgument, Point, ProcedureCall, Subject, Tolerance, callee_obligations, explicit_arguments,
-    extent_product, is_at_least, unclamped,
+    extent_product, is_at_least, signed_extents, unclamped,
 };
 
 impl ObligationCollector {
@@ -94,13 +94,8 @@ fn permuted_extents_message(
     dummy_extents: &[Term],
 ) -> Option<String> {
     let ExpressionKind::Reference(reference) = &actual.kind else { return None };
-    let is_whole_array = reference.parts.last().is_some_and(|part| part.lists.is_empty());
     let PartClass::Array { rank: 2.. } = *point.classes(reference).last()? else { return None };
-    let dimensions = point.dimensions(reference)?;
-    if !is_whole_array {
-        return None;
-    }
-    let actual_extents = dimensions.iter().map(|dimension| dimension.signed_extent()).collect::<Option<Vec<Term>>>()?;
+    let actual_extents = signed_extents(&point.whole_array_dimensions(actual)?)?;
     let sorted = |extents: &[Term]| {
         let mut extents = extents.to_vec();
         extents.sort();
@@ -166,9 +161,7 @@ fn element_count_with_conditions(point: &mut Point<'_, '_>, actual: &Expression)
         return size_with_conditions(point.shape(actual).filter(|extents| !extents.is_empty())?);
     };
     let Some(subscript_list) = last.lists.first() else {
-        let dimensions = point.dimensions(reference)?;
-        let extents = dimensions.iter().map(|dimension| dimension.signed_extent()).collect::<Option<Vec<_>>>()?;
-        return size_with_conditions(extents);
+        return size_with_conditions(signed_extents(&point.dimensions(reference)?)?);
     };
     let subscripts: Option<Vec<&Expression>> = subscript_list.items.iter().map(|item| item.expression()).collect();
     let extents = point.shape(actual)?;

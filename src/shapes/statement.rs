@@ -1,18 +1,19 @@
 //! Collects the obligations of a statement.
 
-use camfort_math::symbolic::{Condition, constant, difference, product};
+use camfort_math::symbolic::{Condition, constant, difference};
 use camfort_semantics::flow::{is_statement_function, may_be_scalar};
 use camfort_source::Span;
 use camfort_syntax::visit::{walk_indices, walk_subexpressions};
 use camfort_syntax::{
-    Argument, ArgumentValue, CaseRange, ConcurrentHeader, ConstructKind, DoControl, Expression, ExpressionKind,
-    Identifier, InputOutput, Name, Reference, StatementId, StatementKind, construct_part, declarative, jump,
+    Argument, CaseRange, ConcurrentHeader, ConstructKind, DoControl, Expression, ExpressionKind, Identifier,
+    InputOutput, Name, Reference, StatementId, StatementKind, construct_part, declarative, jump,
 };
 
 use super::collect::{Extents, ObligationCollector};
 use super::rules;
 use crate::forward::{
-    Amount, Obligation, Point, StatementObligations, Subject, add_concurrent_counters, extent_product,
+    Amount, Obligation, Point, StatementObligations, Subject, add_concurrent_counters, extent_product, extents_of,
+    pointer_bounds,
 };
 
 /// Returns the proof obligations of the statement that is being analysed at `point`.
@@ -249,16 +250,10 @@ impl ObligationCollector {
     fn pointer_assignment(&mut self, point: &mut Point<'_, '_>, target: &Reference, value: &Expression) {
         let shape = self.shape(point, value);
         let Some(bounds_list) = target.parts.last().and_then(|part| part.lists.first()) else { return };
-        let mut required = constant(1);
-        for dimension in &bounds_list.items {
-            let ArgumentValue::Section(section) = &dimension.value else { return };
-            let Some(upper) = &section.upper else { return };
-            let lower = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
-            let upper = point.integer(upper);
-            let extent = crate::forward::extent_between(&lower, &upper);
-            let Some(count) = extent.and_then(|extent| product(&required, &extent)) else { return };
-            required = count;
-        }
+        let dimensions = pointer_bounds(point, &bounds_list.items, None);
+        let Some(required) = dimensions.and_then(|dimensions| extent_product(&extents_of(&dimensions)?)) else {
+            return;
+        };
         let Some(available) = shape.and_then(|extents| extent_product(&extents)) else { return };
         let condition = Condition::at_most(&required, &available);
         let text = point.text(value.span);
@@ -288,16 +283,9 @@ fn where_header(point: &Point<'_, '_>, statement: StatementId) -> Option<Stateme
 /// Returns whether an assignment reallocates its left side to the shape of its right side.
 fn reallocates_target(point: &Point<'_, '_>, target: &Reference) -> bool {
     let is_whole_array = target.parts.last().is_some_and(|part| part.lists.is_empty());
-    if !is_whole_array {
-        return false;
-    }
-    let code = point.unit.code;
-    match target.parts.as_slice() {
-        // An associate name is never allocatable, even if its selector is (11.1.3.3).
-        [_] => point.symbol(target).is_some_and(|symbol| code.resolved.symbol(symbol).is_allocatable),
-        // A component that may be allocatable.
-        _ => code.component_properties(point.statement, target).is_none_or(|properties| properties.allocatable),
-    }
+    let (code, id) = (point.unit.code, point.statement);
+    let is_unknown_component = || target.parts.len() > 1 && code.component_properties(id, target).is_none();
+    is_whole_array && (code.is_allocatable(id, target) || is_unknown_component())
 }
 
 /// Collects the names of the whole variables that an item of a READ statement defines.

@@ -8,7 +8,9 @@ use smallvec::SmallVec;
 use super::collect::{Extents, ObligationCollector, section_extent};
 use super::rules;
 use super::storage::walk_tolerance;
-use crate::forward::{BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, constant_step};
+use crate::forward::{
+    BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, constant_step, extents_of,
+};
 
 impl ObligationCollector {
     /// Adds the bounds obligations for the subscripts of part number `part_index` of a reference, such as `b(j)` in
@@ -29,7 +31,7 @@ impl ObligationCollector {
         let Some(subscripts) = part.lists.first() else {
             let dimensions = dimensions?;
             self.record_array_name(point, prefix, &dimensions);
-            return dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
+            return extents_of(&dimensions);
         };
         part.lists.iter().skip(1).for_each(|list| self.argument_list(point, list));
         if may_be_substring(point, prefix, subscripts) {
@@ -46,7 +48,6 @@ impl ObligationCollector {
         let rank = subscripts.items.len();
         let mut extents = Some(Vec::new());
         for (number, subscript) in subscripts.items.iter().enumerate() {
-            let bounds = dimensions.as_ref().map(|dimensions| &dimensions[number]);
             let rest = dimensions.as_ref().map(|dimensions| (&dimensions[number..], &subscripts.items[number + 1..]));
             let site = SubscriptContext {
                 array: prefix,
@@ -56,8 +57,8 @@ impl ObligationCollector {
                 remaining_dimensions: rest,
             };
             let extent = match &subscript.value {
-                ArgumentValue::Expression(index) => self.subscript(point, index, bounds, &site),
-                ArgumentValue::Section(section) => self.section(point, section, bounds, &site).map(Some),
+                ArgumentValue::Expression(index) => self.subscript(point, index, &site),
+                ArgumentValue::Section(section) => self.section(point, section, &site).map(Some),
                 ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => None,
             };
             match (extent, &mut extents) {
@@ -88,7 +89,7 @@ impl ObligationCollector {
         &mut self,
         point: &mut Point<'_, '_>,
         index: &Expression,
-        dimension: Option<&DimensionBounds>,
+
         site: &SubscriptContext<'_>,
     ) -> Option<Option<Term>> {
         let shape = self.shape(point, index);
@@ -97,7 +98,7 @@ impl ObligationCollector {
                 if let ExpressionKind::ArrayConstructor { values, .. } = &index.kind {
                     for value in values {
                         if point.context().is_scalar(value) {
-                            self.require_within_bounds(point, value, dimension, site);
+                            self.require_within_bounds(point, value, site);
                         }
                     }
                 }
@@ -109,45 +110,32 @@ impl ObligationCollector {
             None if point.context().is_scalar(index) => {}
             None => return None,
         }
-        self.require_within_bounds(point, index, dimension, site);
+        self.require_within_bounds(point, index, site);
         Some(None)
     }
 
     /// Adds the obligation that a scalar subscript lies within the bounds of its dimension.
-    fn require_within_bounds(
-        &mut self,
-        point: &mut Point<'_, '_>,
-        index: &Expression,
-        dimension: Option<&DimensionBounds>,
-        context: &SubscriptContext<'_>,
-    ) {
-        if let Some(dimension @ DimensionBounds { lower, upper, .. }) = dimension
+    fn require_within_bounds(&mut self, point: &mut Point<'_, '_>, index: &Expression, site: &SubscriptContext<'_>) {
+        if let Some((dimensions @ [bounds, ..], later_subscripts)) = site.remaining_dimensions
             && point.is_integer(index)
         {
             let value = point.integer(index);
-            let in_bounds = point.unit.store.within_bounds(&value, lower, upper.as_ref());
+            let in_bounds = point.unit.store.within_bounds(&value, &bounds.lower, bounds.upper.as_ref());
             if in_bounds == Some(Condition::True) {
                 return;
             }
-            let tolerance = context
-                .remaining_dimensions
-                .and_then(|(dimensions, later_subscripts)| walk_tolerance(point, &value, dimensions, later_subscripts));
-            let subject = context.subject(point, value, dimension, Condition::True);
-            self.require_with_tolerance(&rules::OUT_OF_BOUNDS, context.item_span, in_bounds, subject, tolerance);
+            let tolerance = walk_tolerance(point, &value, dimensions, later_subscripts);
+            let subject = site.subject(point, value, bounds, Condition::True);
+            self.require_with_tolerance(&rules::OUT_OF_BOUNDS, site.item_span, in_bounds, subject, tolerance);
         }
     }
 
     /// Adds the bounds obligations of an array section, and returns the section's extent.
-    fn section(
-        &mut self,
-        point: &mut Point<'_, '_>,
-        section: &Section,
-        dimension: Option<&DimensionBounds>,
-        site: &SubscriptContext<'_>,
-    ) -> Option<Term> {
+    fn section(&mut self, point: &mut Point<'_, '_>, section: &Section, site: &SubscriptContext<'_>) -> Option<Term> {
         for bound in [&section.lower, &section.upper, &section.stride].into_iter().flatten() {
             self.shape(point, bound);
         }
+        let dimension = site.remaining_dimensions.and_then(|(dimensions, _)| dimensions.first());
         let stride = section.stride.as_ref().map_or(Some(1), |stride| constant_step(point, stride));
         let is_integer = |bound: &Option<Box<Expression>>| bound.as_ref().is_none_or(|bound| point.is_integer(bound));
         if !is_integer(&section.lower) || !is_integer(&section.upper) {

@@ -12,7 +12,8 @@ use camfort_syntax::{Intent, StatementKind, UnitId};
 use super::file::UnitAnalysis;
 use super::text;
 use crate::forward::{
-    CheckedStatement, DummySummary, Footprint, ProcedureSummary, ReturnCondition, SymbolicUnit, UnitCode, summarise,
+    CheckedStatement, DummySummary, Footprint, ProcedureSummary, ReturnCondition, SymbolicUnit, UnitCode, extents_of,
+    summarise,
 };
 
 impl UnitAnalysis<'_> {
@@ -119,7 +120,7 @@ fn result_extents(unit: &mut SymbolicUnit<'_>, heading: &ProcedureHeading<'_>) -
         return None;
     }
     let key = ArrayKey::new(symbol, &[]);
-    unit.entry_dimensions(&key)?.iter().map(|dimension| dimension.extent.clone()).collect()
+    extents_of(&unit.entry_dimensions(&key)?)
 }
 
 /// Returns whether a procedure may change a dummy argument that is not an input.

@@ -12,7 +12,7 @@ use super::code::ProcedureCall;
 use super::footprint::{Footprint, LastAccess};
 use super::obligation::Subject;
 use super::point::Point;
-use super::state::DimensionBounds;
+use super::state::signed_extents;
 use super::store::{Aspect, EntryValue, EntryVariable, VariableOrigin, condition_variables, term_variables};
 use super::summary::{DummySummary, ProcedureSummary};
 
@@ -287,10 +287,7 @@ pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a
         }
         let Some(dimensions) = &dummy.dimensions else { continue };
         // Without an upper bound, the dummy argument needs only the storage that exists.
-        let Some(distances) = dimensions.iter().map(DimensionBounds::signed_extent).collect::<Option<Vec<Term>>>()
-        else {
-            continue;
-        };
+        let Some(distances) = signed_extents(dimensions) else { continue };
         if element_sizes_differ(point, dummy.type_, actual) || is_overlaid(point, actual) {
             continue;
         }

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use camfort_math::symbolic::{Condition, Term, constant, variable_term};
 use camfort_project::program::definitions::SizeOperand;
-use camfort_semantics::names::{ScopeKind, SymbolId};
+use camfort_semantics::names::{ScopeKind, Shape, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{ArraySpec, DimensionSpec, Expression, Reference, StatementId};
 
@@ -42,11 +42,9 @@ impl SymbolicUnit<'_> {
             return self.entry_dimensions(&key);
         }
         let shapes = self.code.resolved.part_shapes(self.code.tree, statement, reference);
-        let shape = (*shapes.last()?)?.clone();
-        let is_constant = !shape.bounds.is_empty()
-            && shape.bounds.iter().all(|bounds| bounds.lower.is_some() && bounds.upper.is_some());
-        if is_constant {
-            return shape.bounds.iter().map(|bounds| constant_dimension(bounds.lower?, bounds.upper?)).collect();
+        let shape = (*shapes.last()?)?;
+        if let Some(dimensions) = constant_dimensions(shape).filter(|dimensions| !dimensions.is_empty()) {
+            return Some(dimensions);
         }
         if !is_one_array {
             return None;
@@ -74,8 +72,7 @@ impl SymbolicUnit<'_> {
     fn compute_dimensions(&mut self, key: &ArrayKey) -> Option<Dimensions> {
         let array = self.code.resolved.symbol(key.symbol);
         let shape = array.shape.as_ref()?;
-        let constant_dimensions: Option<Dimensions> =
-            shape.bounds.iter().map(|bounds| constant_dimension(bounds.lower?, bounds.upper?)).collect();
+        let constant_dimensions = constant_dimensions(shape);
         let rank = usize::from(shape.rank);
         if !key.components.is_empty() || rank == 0 {
             return None;
@@ -197,6 +194,7 @@ impl SymbolicUnit<'_> {
     }
 }
 
-fn constant_dimension(lower: i64, upper: i64) -> Option<DimensionBounds> {
-    explicit_dimension(constant(lower), constant(upper))
+/// Returns the declared dimensions of an array, if all their bounds are constant.
+fn constant_dimensions(shape: &Shape) -> Option<Dimensions> {
+    shape.bounds.iter().map(|bounds| explicit_dimension(constant(bounds.lower?), constant(bounds.upper?))).collect()
 }

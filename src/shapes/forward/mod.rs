@@ -75,9 +75,10 @@ pub use obligation::{
 };
 pub use point::Point;
 pub use region::{Counter, Iteration, LoopRegion, LoopRegionId, LoopRegions, regions};
-pub use reshape::allocated_bounds;
+pub use reshape::pointer_bounds;
 pub use state::{
-    DimensionBounds, Dimensions, SymbolicState, explicit_dimension, extent_between, extent_product, from_extent,
+    DimensionBounds, Dimensions, SymbolicState, explicit_dimension, extent_between, extent_product, extents_of,
+    from_extent, signed_extents,
 };
 pub use store::{
     Aspect, EntryValue, EntryVariable, Instance, ValueStore, VariableInfo, VariableOrigin, VariableTable,

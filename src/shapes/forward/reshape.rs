@@ -9,7 +9,7 @@ use camfort_syntax::{Argument, ArgumentValue, Association, Expression, Identifie
 
 use super::point::Point;
 use super::state::{
-    DimensionBounds, Dimensions, SymbolicState, dimensions_of_extents, explicit_dimension, from_extent,
+    DimensionBounds, Dimensions, SymbolicState, dimensions_of_extents, explicit_dimension, extents_of, from_extent,
 };
 use super::step::{Execution, Step};
 use super::store::VariableOrigin;
@@ -99,7 +99,7 @@ impl<'t> Step<'_, 't> {
         let mut point = self.point();
         let source_dimensions = point.whole_array_dimensions(value);
         let extents = match &source_dimensions {
-            Some(dimensions) => dimensions.iter().map(|dimension| dimension.extent.clone()).collect(),
+            Some(dimensions) => extents_of(dimensions),
             None => point.shape(value),
         };
         let new_dimensions = match last.lists.first() {
@@ -185,7 +185,7 @@ fn expression_dimensions(point: &mut Point<'_, '_>, array: &Expression) -> Optio
 }
 
 /// Evaluates the bounds in an ALLOCATE statement.
-pub fn allocated_bounds(point: &mut Point<'_, '_>, bounds: &[Argument]) -> Option<Dimensions> {
+fn allocated_bounds(point: &mut Point<'_, '_>, bounds: &[Argument]) -> Option<Dimensions> {
     let mut dimensions = Vec::with_capacity(bounds.len());
     for bound in bounds {
         let [lower, upper] = bound.allocation_bounds();
@@ -196,7 +196,11 @@ pub fn allocated_bounds(point: &mut Point<'_, '_>, bounds: &[Argument]) -> Optio
 }
 
 /// Evaluates the bounds in a pointer assignment whose target has these extents.
-fn pointer_bounds(point: &mut Point<'_, '_>, bounds: &[Argument], extents: Option<Vec<Term>>) -> Option<Dimensions> {
+pub fn pointer_bounds(
+    point: &mut Point<'_, '_>,
+    bounds: &[Argument],
+    extents: Option<Vec<Term>>,
+) -> Option<Dimensions> {
     let mut dimensions = Vec::with_capacity(bounds.len());
     for (index, bound) in bounds.iter().enumerate() {
         let ArgumentValue::Section(section) = &bound.value else { return None };

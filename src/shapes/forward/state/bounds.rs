@@ -30,6 +30,16 @@ pub fn explicit_dimension(lower: Term, upper: Term) -> Option<DimensionBounds> {
     Some(DimensionBounds { lower, upper: Some(upper), extent: Some(extent) })
 }
 
+/// Returns the extents of an array, unless it has an assumed size.
+pub fn extents_of(dimensions: &[DimensionBounds]) -> Option<Vec<Term>> {
+    dimensions.iter().map(|dimension| dimension.extent.clone()).collect()
+}
+
+/// Returns the [signed extent](DimensionBounds::signed_extent) of each dimension.
+pub fn signed_extents(dimensions: &[DimensionBounds]) -> Option<Vec<Term>> {
+    dimensions.iter().map(DimensionBounds::signed_extent).collect()
+}
+
 /// Returns the number of integers between two bounds.
 pub fn extent_between(lower: &Term, upper: &Term) -> Option<Term> {
     maximum(vec![constant(0), difference(upper, lower)?.checked_add_constant(1)?])
