@@ -73,10 +73,10 @@ impl<'t> EntryValues<'t> {
                 }
             }
             Aspect::Extent(dimension) if key.components.is_empty() && self.code.dummies.contains(&Some(key.symbol)) => {
-                self.define_extent(variables, variable, key, dimension);
+                self.define_argument(variables, variable, key, Some(dimension));
             }
             Aspect::Value if self.code.dummies.contains(&Some(key.symbol)) => {
-                self.define_argument(variables, variable, key);
+                self.define_argument(variables, variable, key, None);
             }
             Aspect::Value | Aspect::Extent(_) | Aspect::LowerBound(_) | Aspect::Present | Aspect::Storage => {}
         }
@@ -117,40 +117,31 @@ impl<'t> EntryValues<'t> {
         Some(())
     }
 
+    /// Adds the value that every call passes for a dummy argument, or the extent that it passes in a `dimension`.
     fn define_argument(
         &mut self,
         variables: &mut VariableTable,
         variable: SymbolicVariable,
         dummy: &ArrayKey,
-    ) -> Option<()> {
-        let facts = self.applied_facts.caller_facts;
-        let fact = facts.iter().find(|fact| fact.dimension.is_none() && fact.dummy == self.code.name_of(dummy))?;
-        let value = fact.extent.as_constant()?;
-        let source = format!("every call passes {value} for '{}', as at {}", fact.dummy, fact.origin);
-        let condition = Condition::equal(&variable_term(variable), &constant(value))?;
-        self.applied_facts.add_fact(variables, variable, condition, source);
-        Some(())
-    }
-
-    fn define_extent(
-        &mut self,
-        variables: &mut VariableTable,
-        variable: SymbolicVariable,
-        dummy: &ArrayKey,
-        dimension: usize,
+        dimension: Option<usize>,
     ) -> Option<()> {
         let name = self.code.name_of(dummy);
         let facts = self.applied_facts.caller_facts;
-        let fact = facts.iter().find(|fact| fact.dummy == name && fact.dimension == Some(dimension))?;
-        let extent = sum_term(&fact.extent, |operand| self.operand(variables, operand, None))?;
-        let source = format!(
-            "every call passes an array '{name}' with the extent {} in dimension {}, as at {}",
-            variables.text(&extent),
-            dimension + 1,
-            fact.origin
-        );
-        let condition = Condition::equal(&variable_term(variable), &maximum(vec![constant(0), extent])?)?;
-        self.applied_facts.add_fact(variables, variable, condition, source);
+        let fact = facts.iter().find(|fact| fact.dummy == name && fact.dimension == dimension)?;
+        let (value, passed) = match dimension {
+            None => {
+                let value = fact.extent.as_constant()?;
+                (constant(value), format!("{value} for '{name}'"))
+            }
+            Some(dimension) => {
+                let extent = sum_term(&fact.extent, |operand| self.operand(variables, operand, None))?;
+                let text = variables.text(&extent);
+                let passed = format!("an array '{name}' with the extent {text} in dimension {}", dimension + 1);
+                (maximum(vec![constant(0), extent])?, passed)
+            }
+        };
+        let source = format!("every call passes {passed}, as at {}", fact.origin);
+        self.applied_facts.add_fact(variables, variable, Condition::equal(&variable_term(variable), &value)?, source);
         Some(())
     }
 
