@@ -118,25 +118,17 @@ impl VariableBounds {
                 let is_zero = self.is_never_negative(row, 1) && self.is_never_negative(row, -1);
                 if is_non_zero { Some(false) } else { is_zero.then_some(true) }
             }
-            LinearFormula::All(conjuncts) => {
-                let mut all_hold = true;
-                for conjunct in conjuncts {
-                    match self.decide(conjunct) {
-                        Some(false) => return Some(false),
-                        decision => all_hold &= decision == Some(true),
+            LinearFormula::All(operands) | LinearFormula::Any(operands) => {
+                // One false operand decides a conjunction, and one true operand decides a disjunction.
+                let deciding_value = matches!(formula, LinearFormula::Any(_));
+                let mut are_all_known = true;
+                for operand in operands {
+                    match self.decide(operand) {
+                        Some(value) if value == deciding_value => return Some(value),
+                        decision => are_all_known &= decision.is_some(),
                     }
                 }
-                all_hold.then_some(true)
-            }
-            LinearFormula::Any(alternatives) => {
-                let mut none_holds = true;
-                for alternative in alternatives {
-                    match self.decide(alternative) {
-                        Some(true) => return Some(true),
-                        decision => none_holds &= decision == Some(false),
-                    }
-                }
-                none_holds.then_some(false)
+                are_all_known.then_some(!deciding_value)
             }
         }
     }

@@ -6,6 +6,8 @@ use camfort_math::symbolic::{Affine, Application, Atom, Condition, Operation, Re
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
+use LinearFormula::{All, Any, NotNegative, Zero};
+
 /// The index of a solver variable in a linear `Problem`.
 pub(super) type Variable = u32;
 
@@ -29,10 +31,8 @@ impl LinearFormula {
     /// Returns the first variable that occurs in the formula, or `None` if the formula has no variables.
     pub(super) fn first_variable(&self) -> Option<Variable> {
         match self {
-            LinearFormula::NotNegative(row) | LinearFormula::Zero(row) => row.atoms().next().copied(),
-            LinearFormula::All(operands) | LinearFormula::Any(operands) => {
-                operands.iter().find_map(LinearFormula::first_variable)
-            }
+            NotNegative(row) | Zero(row) => row.atoms().next().copied(),
+            All(operands) | Any(operands) => operands.iter().find_map(LinearFormula::first_variable),
         }
     }
 }
@@ -127,23 +127,16 @@ impl Problem {
             let mut number = 1_i64;
             for (_, row) in operands.iter().enumerate().filter(|(index, _)| *index != free_index) {
                 let value = value_of(row, values)?;
-                special_case
-                    .formulas
-                    .push(LinearFormula::Zero(row.clone().checked_add_constant(value.checked_neg()?)?));
+                special_case.formulas.push(Zero(row.clone().checked_add_constant(value.checked_neg()?)?));
                 number = number.checked_mul(value)?;
             }
             let (operand, divisor) = (operands.get(free_index)?, Row::constant(number));
             let constraints = match operation {
-                Operation::Product => vec![LinearFormula::Zero(minus(result, &operand.clone().checked_mul(number)?)?)],
+                Operation::Product => vec![Zero(minus(result, &operand.clone().checked_mul(number)?)?)],
                 Operation::Quotient if number != 0 => quotient_constraints(result, operand, &divisor)?,
                 Operation::Remainder if number != 0 => special_case.remainder_constraints(result, operand, &divisor)?,
                 Operation::Modulo if number != 0 => special_case.modulo_constraints(result, operand, &divisor)?,
-                Operation::Quotient
-                | Operation::Remainder
-                | Operation::Modulo
-                | Operation::Minimum
-                | Operation::Maximum
-                | Operation::Absolute => return None,
+                _ => return None,
             };
             special_case.formulas.extend(constraints);
         }
@@ -156,22 +149,22 @@ impl Problem {
         for (&variable, &boolean) in &self.boolean_variables {
             let Some(&number) = self.variables.get(&Atom::SymbolicVariable(variable)) else { continue };
             let (boolean, number) = (Row::atom(boolean), Row::atom(number));
-            let true_case = LinearFormula::All(vec![at_least(&boolean, 1)?, not_zero(&number)?]);
-            let false_case = LinearFormula::All(vec![at_most(&boolean, 0)?, LinearFormula::Zero(number)]);
-            self.formulas.push(LinearFormula::Any(vec![true_case, false_case]));
+            let true_case = All(vec![at_least(&boolean, 1)?, not_zero(&number)?]);
+            let false_case = All(vec![at_most(&boolean, 0)?, Zero(number)]);
+            self.formulas.push(Any(vec![true_case, false_case]));
         }
         Some(())
     }
 
     fn formula(&mut self, condition: &Condition) -> Option<LinearFormula> {
         Some(match condition {
-            Condition::True => LinearFormula::All(Vec::new()),
-            Condition::False => LinearFormula::Any(Vec::new()),
+            Condition::True => All(Vec::new()),
+            Condition::False => Any(Vec::new()),
             Condition::Compare(relation, term) => {
                 let row = self.row(term)?;
                 match relation {
-                    Relation::NotNegative => LinearFormula::NotNegative(row),
-                    Relation::Zero => LinearFormula::Zero(row),
+                    Relation::NotNegative => NotNegative(row),
+                    Relation::Zero => Zero(row),
                     Relation::NotZero => not_zero(&row)?,
                 }
             }
@@ -179,8 +172,8 @@ impl Problem {
                 let boolean = self.boolean_row(*variable)?;
                 if *value { at_least(&boolean, 1)? } else { at_most(&boolean, 0)? }
             }
-            Condition::All(conjuncts) => LinearFormula::All(self.formulas_of(conjuncts)?),
-            Condition::Any(alternatives) => LinearFormula::Any(self.formulas_of(alternatives)?),
+            Condition::All(conjuncts) => All(self.formulas_of(conjuncts)?),
+            Condition::Any(alternatives) => Any(self.formulas_of(alternatives)?),
         })
     }
 
@@ -253,14 +246,7 @@ impl Problem {
                 self.product_count += 1;
                 product_constraints(&result, left, right)?
             }
-            (
-                Operation::Product
-                | Operation::Absolute
-                | Operation::Quotient
-                | Operation::Remainder
-                | Operation::Modulo,
-                _,
-            ) => Vec::new(),
+            _ => Vec::new(),
         };
         self.formulas.extend(constraints);
         Some(())
@@ -271,49 +257,36 @@ impl Problem {
     fn remainder_constraints(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
         let Some(divisor) = right.as_constant() else {
             let positive_divisor = at_least(right, 1)?;
-            let below_divisor = not_negative(minus(right, result)?.checked_add_constant(-1)?);
+            let below_divisor = NotNegative(minus(right, result)?.checked_add_constant(-1)?);
             let case = |sign: i64| -> Option<LinearFormula> {
                 let (left, result) = (left.clone().checked_mul(sign)?, result.clone().checked_mul(sign)?);
-                let upper = not_negative(minus(right, &result)?.checked_add_constant(-1)?);
-                let within_dividend = not_negative(minus(&left, &result)?);
-                Some(LinearFormula::All(vec![not_negative(left), not_negative(result), upper, within_dividend]))
+                let upper = NotNegative(minus(right, &result)?.checked_add_constant(-1)?);
+                let within_dividend = NotNegative(minus(&left, &result)?);
+                Some(All(vec![NotNegative(left), NotNegative(result), upper, within_dividend]))
             };
-            let constraints = LinearFormula::All(vec![
-                positive_divisor,
-                below_divisor,
-                LinearFormula::Any(vec![case(1)?, case(-1)?]),
-            ]);
-            return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, constraints])]);
+            let constraints = All(vec![positive_divisor, below_divisor, Any(vec![case(1)?, case(-1)?])]);
+            return Some(vec![Any(vec![at_most(right, 0)?, constraints])]);
         };
         let quotient_variable = Row::atom(self.fresh_variable());
         let multiple = quotient_variable.checked_mul(divisor)?;
         let balance = minus(&minus(left, &multiple)?, result)?;
-        let max_remainder = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
-        let positive_case =
-            vec![not_negative(left.clone()), not_negative(result.clone()), at_most(result, max_remainder)?];
-        let negative_case =
-            vec![at_most(left, 0)?, at_most(result, 0)?, at_least(result, max_remainder.checked_neg()?)?];
-        Some(vec![
-            LinearFormula::Zero(balance),
-            LinearFormula::Any(vec![LinearFormula::All(positive_case), LinearFormula::All(negative_case)]),
-        ])
+        Some(vec![Zero(balance), remainder_range(result, left, divisor)?])
     }
 
     fn modulo_constraints(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
         let Some(divisor) = right.as_constant() else {
-            let below_divisor = not_negative(minus(right, result)?.checked_add_constant(-1)?);
-            let constraints =
-                LinearFormula::All(vec![at_least(right, 1)?, not_negative(result.clone()), below_divisor]);
-            return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, constraints])]);
+            let below_divisor = NotNegative(minus(right, result)?.checked_add_constant(-1)?);
+            let constraints = All(vec![at_least(right, 1)?, NotNegative(result.clone()), below_divisor]);
+            return Some(vec![Any(vec![at_most(right, 0)?, constraints])]);
         };
         let quotient_variable = Row::atom(self.fresh_variable());
         let balance = minus(&minus(left, &quotient_variable.checked_mul(divisor)?)?, result)?;
         let range = if divisor > 0 {
-            vec![not_negative(result.clone()), at_most(result, divisor - 1)?]
+            vec![NotNegative(result.clone()), at_most(result, divisor - 1)?]
         } else {
             vec![at_most(result, 0)?, at_least(result, divisor.checked_add(1)?)?]
         };
-        Some(std::iter::once(LinearFormula::Zero(balance)).chain(range).collect())
+        Some(std::iter::once(Zero(balance)).chain(range).collect())
     }
 
     fn fresh_variable(&mut self) -> Variable {
@@ -333,20 +306,16 @@ fn minus(left: &Row, right: &Row) -> Option<Row> {
     left.clone().checked_add_multiple(right, -1)
 }
 
-fn not_negative(row: Row) -> LinearFormula {
-    LinearFormula::NotNegative(row)
-}
-
 fn not_zero(row: &Row) -> Option<LinearFormula> {
-    Some(LinearFormula::Any(vec![at_least(row, 1)?, at_most(row, -1)?]))
+    Some(Any(vec![at_least(row, 1)?, at_most(row, -1)?]))
 }
 
 fn at_most(row: &Row, upper_bound: i64) -> Option<LinearFormula> {
-    Some(not_negative(Row::constant(upper_bound).checked_add_multiple(row, -1)?))
+    Some(NotNegative(Row::constant(upper_bound).checked_add_multiple(row, -1)?))
 }
 
 fn at_least(row: &Row, lower_bound: i64) -> Option<LinearFormula> {
-    Some(not_negative(row.clone().checked_add_constant(lower_bound.checked_neg()?)?))
+    Some(NotNegative(row.clone().checked_add_constant(lower_bound.checked_neg()?)?))
 }
 
 /// Returns the constraints that make `result` the maximum (`sign` 1) or minimum (`sign` -1) of `operands`: the result
@@ -356,10 +325,10 @@ fn extremum_constraints(result: &Row, operands: &[Row], sign: i64) -> Option<Vec
     let mut one_of = Vec::new();
     for operand in operands {
         let distance = minus(result, operand)?.checked_mul(sign)?;
-        one_of.push(LinearFormula::Zero(distance.clone()));
-        constraints.push(not_negative(distance));
+        one_of.push(Zero(distance.clone()));
+        constraints.push(NotNegative(distance));
     }
-    constraints.push(LinearFormula::Any(one_of));
+    constraints.push(Any(one_of));
     Some(constraints)
 }
 
@@ -367,26 +336,30 @@ fn extremum_constraints(result: &Row, operands: &[Row], sign: i64) -> Option<Vec
 /// constant divisor. Otherwise they only place the result between 0 and the dividend.
 fn quotient_constraints(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
     let Some(divisor) = right.as_constant() else {
-        let within_dividend = not_negative(minus(left, result)?);
-        let constraints = LinearFormula::All(vec![not_negative(result.clone()), within_dividend]);
-        return Some(vec![LinearFormula::Any(vec![at_most(left, -1)?, at_most(right, 0)?, constraints])]);
+        let within_dividend = NotNegative(minus(left, result)?);
+        let constraints = All(vec![NotNegative(result.clone()), within_dividend]);
+        return Some(vec![Any(vec![at_most(left, -1)?, at_most(right, 0)?, constraints])]);
     };
-    let rest = minus(left, &result.clone().checked_mul(divisor)?)?;
-    let max_remainder = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
-    let positive_case = vec![not_negative(left.clone()), not_negative(rest.clone()), at_most(&rest, max_remainder)?];
-    let negative_case = vec![at_most(left, 0)?, at_most(&rest, 0)?, at_least(&rest, max_remainder.checked_neg()?)?];
-    Some(vec![LinearFormula::Any(vec![LinearFormula::All(positive_case), LinearFormula::All(negative_case)])])
+    let remainder = minus(left, &result.clone().checked_mul(divisor)?)?;
+    Some(vec![remainder_range(&remainder, left, divisor)?])
+}
+
+/// Returns the constraint that a remainder has the sign of the dividend, and is smaller in magnitude than the divisor.
+fn remainder_range(remainder: &Row, dividend: &Row, divisor: i64) -> Option<LinearFormula> {
+    let limit = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
+    let positive_case = vec![at_least(dividend, 0)?, at_least(remainder, 0)?, at_most(remainder, limit)?];
+    let negative_case = vec![at_most(dividend, 0)?, at_most(remainder, 0)?, at_least(remainder, limit.checked_neg()?)?];
+    Some(Any(vec![All(positive_case), All(negative_case)]))
 }
 
 /// Returns linear constraints that approximate `result = left * right`. The product is 0 if a factor is 0, and
 /// `(left - 1) * (right - 1)` is not negative if both factors are positive.
 fn product_constraints(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
-    let growth = not_negative(minus(&minus(result, left)?, right)?.checked_add_constant(1)?);
-    let growth = LinearFormula::Any(vec![at_most(left, 0)?, at_most(right, 0)?, growth]);
+    let growth = NotNegative(minus(&minus(result, left)?, right)?.checked_add_constant(1)?);
+    let growth = Any(vec![at_most(left, 0)?, at_most(right, 0)?, growth]);
     let zero_rule = |factor: &Row| -> Option<LinearFormula> {
-        let both_zero =
-            LinearFormula::All(vec![LinearFormula::Zero(factor.clone()), LinearFormula::Zero(result.clone())]);
-        Some(LinearFormula::Any(vec![at_least(factor, 1)?, at_most(factor, -1)?, both_zero]))
+        let both_zero = All(vec![Zero(factor.clone()), Zero(result.clone())]);
+        Some(Any(vec![at_least(factor, 1)?, at_most(factor, -1)?, both_zero]))
     };
     Some(vec![growth, zero_rule(left)?, zero_rule(right)?])
 }
