@@ -1,9 +1,7 @@
 //! The facts that hold on entry to a block because of the branches that lead to it. After `IF (INFO == 0) THEN`, a
 //! condition on INFO need not be tested again until INFO changes.
 
-use std::ops::Range;
-
-use camfort_semantics::flow::{BlockId, ControlFlow, FlowPosition};
+use camfort_semantics::flow::{BlockId, FlowPosition};
 use oxc_index::{IndexVec, index_vec};
 
 use super::build::{logical, merge};
@@ -23,24 +21,6 @@ const MAX_UNSIMPLIFIED_SIZE: u32 = 12;
 
 /// The facts on each outgoing edge of a block, paired with the edge's target block.
 type EdgeFacts = Vec<(BlockId, Vec<Formula>)>;
-
-/// Returns the reachable blocks in topological order, ignoring back edges.
-fn topological_order(control: &ControlFlow) -> Vec<BlockId> {
-    let mut order: Vec<BlockId> = Vec::new();
-    let mut is_visited = vec![false; control.blocks.len()];
-    let mut pending = vec![(BlockId::new(0), false)];
-    while let Some((block, is_done)) = pending.pop() {
-        if is_done {
-            order.push(block);
-        } else if !std::mem::replace(&mut is_visited[block.index()], true) {
-            pending.push((block, true));
-            let unvisited_blocks = control.successors(block).filter(|next| !is_visited[next.index()]);
-            pending.extend(unvisited_blocks.map(|next| (next, false)));
-        }
-    }
-    order.reverse();
-    order
-}
 
 /// Simplifies the disjunctions and MERGE calls in `formula`, assuming that `fact` holds. A plain conjunct stays even if
 /// `fact` implies it: other paths may need the same conjunct, and shared conjuncts are recognised only if they are
@@ -74,7 +54,7 @@ impl BackwardAnalysis<'_> {
         let mut entry_facts: IndexVec<BlockId, Vec<Formula>> = index_vec![Vec::new(); control.blocks.len()];
         // The facts on the outgoing edges of each visited block.
         let mut exit_facts: IndexVec<BlockId, EdgeFacts> = index_vec![Vec::new(); control.blocks.len()];
-        for block in topological_order(control) {
+        for block in control.reverse_postorder() {
             let mut common_facts: Option<Vec<Formula>> = (block.index() == 0).then(Vec::new);
             let mut has_back_edge = false;
             for predecessor in control.predecessors(block) {
@@ -121,14 +101,12 @@ impl BackwardAnalysis<'_> {
 
     /// Returns whether a fact that holds at the start of a block still holds at its end.
     fn block_preserves(&self, block: BlockId, fact: &Formula) -> bool {
-        let basic_block = self.unit.flow.control.blocks[block];
-        self.statements_preserve(basic_block.first.index()..basic_block.last.index() + 1, fact)
+        self.statements_preserve(self.unit.flow.control.blocks[block].positions(), fact)
     }
 
     /// Returns whether a fact still holds after the statements at `positions`.
-    fn statements_preserve(&self, mut positions: Range<usize>, fact: &Formula) -> bool {
+    fn statements_preserve(&self, mut positions: impl Iterator<Item = FlowPosition>, fact: &Formula) -> bool {
         positions.all(|position| {
-            let position = FlowPosition::new(position);
             let counter = self.unit.changes.loop_variable_at(position).map(|symbol| self.unit.variables.root(symbol));
             !self.unit.statements.may_affect(position, fact) && counter.is_none_or(|root| !fact.may_mention(&root))
         })
@@ -150,11 +128,11 @@ impl Propagation<'_> {
         }
         let control = &self.analysis.unit.flow.control;
         let block = control.block_of[position];
-        let earlier_positions = control.blocks[block].first.index()..position.index();
+        let earlier_positions = || control.blocks[block].positions().take_while(|&earlier| earlier < position);
         for fact in &self.analysis.facts.get_or_init(|| self.analysis.compute_facts())[block] {
             let simplification = simplify_assuming(fact, &precondition);
             if !simplification.is_same_node(&precondition)
-                && self.analysis.statements_preserve(earlier_positions.clone(), fact)
+                && self.analysis.statements_preserve(earlier_positions(), fact)
             {
                 precondition = simplification;
             }

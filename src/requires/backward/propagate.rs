@@ -196,9 +196,7 @@ impl<'u> BackwardAnalysis<'u> {
     /// Returns whether control may leave a block before position `end` through a one-line IF. The IF's action must be a
     /// RETURN, or a STOP that is not a certain failure.
     pub(super) fn may_leave_in_action(&self, block: BlockId, end: FlowPosition) -> bool {
-        let basic_block = self.unit.flow.control.blocks[block];
-        let positions = (basic_block.first.index()..=basic_block.last.index()).map(FlowPosition::new);
-        positions.take_while(|&position| position < end).any(|position| {
+        self.unit.flow.control.blocks[block].positions().take_while(|&position| position < end).any(|position| {
             let id = self.unit.flow.statements[position];
             let Some(action) = self.unit.tree.statements[id].kind.action() else { return false };
             matches!(action.kind, StatementKind::Return(_))

@@ -1,7 +1,8 @@
 //! Recognises procedures whose purpose is to check, report and stop. A STOP in such a procedure is intended.
 
-use camfort_semantics::flow::{BlockId, FlowPosition, ends_program};
+use camfort_semantics::flow::{BlockId, ControlFlow, ends_program};
 use camfort_syntax::{Intent, StatementId, StatementKind};
+use fixedbitset::FixedBitSet;
 
 use super::build;
 use super::designator::root_variable;
@@ -53,36 +54,42 @@ pub(super) fn always_ends(
     failures: &Failures,
     may_precede: &dyn Fn(StatementId) -> bool,
 ) -> bool {
-    let control = &unit.flow.control;
     let calls_ending = |id: StatementId| {
         let contract = unit.changes.subroutine_call(id).and_then(|callee| callee.contract.as_ref());
         matches!(unit.tree.statements[id].kind, StatementKind::Call { .. })
             && contract.is_some_and(|contract| contract.always_ends)
     };
-    let mut is_visited = vec![false; control.blocks.len()];
-    let mut pending = vec![BlockId::new(0)];
-    'blocks: while let Some(block) = pending.pop() {
-        if std::mem::replace(&mut is_visited[block.index()], true) {
-            continue;
-        }
-        let (first, last) = (control.blocks[block].first, control.blocks[block].last);
-        for position in (first.index()..=last.index()).map(FlowPosition::new) {
+    !has_path_out(&unit.flow.control, |block| {
+        for position in unit.flow.control.blocks[block].positions() {
             let id = unit.flow.statements[position];
             let kind = &unit.tree.statements[id].kind;
             let fails = failures.certain.get(&position) == Some(&false);
             if fails || ends_program(unit.tree, unit.resolved, id, kind) || calls_ending(id) {
-                continue 'blocks;
+                return Some(false);
             }
             if matches!(kind.executed_statement(), StatementKind::Return(_)) || !may_precede(id) {
-                return false;
+                return Some(true);
             }
         }
-        if control.successors(block).next().is_none() {
-            return false;
+        None
+    })
+}
+
+/// Returns whether some path leads from the entry of a unit out of it. `leaves_in` returns `Some(true)` for a block in
+/// which a path leaves the unit, `Some(false)` for one in which it ends, and `None` for one that it passes.
+pub(super) fn has_path_out(control: &ControlFlow, leaves_in: impl Fn(BlockId) -> Option<bool>) -> bool {
+    let mut visited = FixedBitSet::with_capacity(control.blocks.len());
+    let mut pending = vec![BlockId::new(0)];
+    while let Some(block) = pending.pop() {
+        match leaves_in(block) {
+            Some(true) => return true,
+            Some(false) => {}
+            None if control.successors(block).next().is_none() => return true,
+            None => pending.extend(control.successors(block).filter(|next| !visited.put(next.index()))),
         }
-        pending.extend(control.successors(block));
     }
-    true
+
+    false
 }
 
 /// Returns whether a statement assigns a computed value to a dummy argument or to the result of a function. Constants

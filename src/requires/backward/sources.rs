@@ -17,6 +17,7 @@ use super::formula::{Formula, Kind, SourceLocation, Type};
 use super::procedure::{Requirement, UndecidedReason};
 use super::propagate::BackwardAnalysis;
 use super::relation::RelationalOperator;
+use super::reporting::has_path_out;
 use super::unit::{BackwardUnit, Callee};
 
 /// The maximum length of a call chain along which a requirement is propagated. Without a limit, a chain of n procedures
@@ -56,23 +57,13 @@ fn is_conditional_or_reporting(unit: &BackwardUnit<'_>, failures: &Failures, pos
     let control = &unit.flow.control;
     let stop_block = control.block_of[position];
     let analysis = BackwardAnalysis::new(unit, failures);
-    let mut visited_blocks = vec![false; control.blocks.len()];
-    let mut pending = vec![camfort_semantics::flow::BlockId::new(0)];
-    while let Some(block) = pending.pop() {
+    has_path_out(control, |block| {
         let end = if block == stop_block { position } else { control.blocks[block].last + 1 };
         if analysis.may_leave_in_action(block, end) {
-            return true;
+            return Some(true);
         }
-        let was_visited = std::mem::replace(&mut visited_blocks[block.index()], true);
-        if was_visited || block == stop_block || !analysis.may_pass(control.blocks[block].last) {
-            continue;
-        }
-        if control.successors(block).next().is_none() {
-            return true;
-        }
-        pending.extend(control.successors(block));
-    }
-    false
+        (block == stop_block || !analysis.may_pass(control.blocks[block].last)).then_some(false)
+    })
 }
 
 /// Returns whether a subprogram contains only output and STOP statements.

@@ -193,7 +193,7 @@ impl Propagation<'_> {
     fn header_precondition(&mut self, header: BlockId, postcondition: Formula) -> Precondition {
         let header_block = self.analysis.unit.flow.control.blocks[header];
         let mut precondition = Some(postcondition);
-        for position in (header_block.first.index()..header_block.last.index()).rev().map(FlowPosition::new) {
+        for position in header_block.positions().rev().skip(1) {
             precondition = self.statement_precondition(position, precondition);
         }
         precondition

@@ -7,6 +7,7 @@ use camfort_syntax::{
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexSlice, IndexVec, define_index_type, index_vec};
 use petgraph::graph::{DiGraph, NodeIndex};
+use petgraph::visit::{DfsPostOrder, Walker};
 use smallvec::{SmallVec, smallvec};
 
 use super::exits::exited_construct;
@@ -29,6 +30,13 @@ pub struct Block {
     pub first: FlowPosition,
     /// Position of the last statement.
     pub last: FlowPosition,
+}
+
+impl Block {
+    /// Returns the positions of the block's statements, in order.
+    pub fn positions(self) -> impl DoubleEndedIterator<Item = FlowPosition> {
+        (self.first.raw()..=self.last.raw()).map(FlowPosition::from_raw)
+    }
 }
 
 /// The control-flow graph of a unit.
@@ -66,8 +74,7 @@ impl ControlFlow {
 
     /// Returns the positions of the statements in the given blocks, in order.
     pub fn positions_in(&self, blocks: &FixedBitSet) -> impl Iterator<Item = FlowPosition> {
-        let blocks = blocks.ones().map(|block| self.blocks[BlockId::new(block)]);
-        blocks.flat_map(|block| block.first.index()..=block.last.index()).map(FlowPosition::new)
+        blocks.ones().flat_map(|block| self.blocks[BlockId::new(block)].positions())
     }
 
     /// Returns the given blocks and all blocks that control can reach from them.
@@ -89,6 +96,12 @@ impl ControlFlow {
             }
         }
         visited
+    }
+
+    /// Returns the reachable blocks in topological order, ignoring back edges.
+    pub fn reverse_postorder(&self) -> Vec<BlockId> {
+        let nodes = Vec::from_iter(DfsPostOrder::new(&self.graph, NodeIndex::new(0)).iter(&self.graph));
+        nodes.iter().rev().map(|node| BlockId::new(node.index())).collect()
     }
 
     /// Returns the blocks in depth-first preorder, each with its parent. The search starts at the first block, and

@@ -100,10 +100,10 @@ impl BlockWalk<'_, '_> {
             return;
         }
         let code = self.unit.code;
-        let (first, last) = (code.flow.control.blocks[block].first, code.flow.control.blocks[block].last);
+        let first = code.flow.control.blocks[block].first;
         let enclosing_loops = enclosing_regions(&self.unit.store.regions, first);
         self.begin_regions(first, &enclosing_loops, &mut state, &path_condition);
-        for position in (first.raw()..=last.raw()).map(FlowPosition::from_raw) {
+        for position in code.flow.control.blocks[block].positions() {
             let (id, unit) = (code.flow.statements[position], &mut *self.unit);
             let is_header = enclosing_loops
                 .last()
