@@ -344,16 +344,12 @@ impl<'u> ExpressionLowering<'u> {
             ("size" | "lbound" | "ubound", [array, ..]) => self
                 .declared_extent(intrinsic.name, array, arguments.get(1))
                 .or_else(|| Some(build::call(intrinsic.name, arguments))),
-            ("float" | "sngl", [operand]) => Some(build::call("real", vec![operand.clone()])),
-            ("iabs" | "dabs", [operand]) => Some(build::call("abs", vec![operand.clone()])),
             ("real", [operand, kind]) => match kind.as_integer()? {
                 4 => Some(build::call("real", vec![operand.clone()])),
                 8 => Some(build::call("dble", vec![operand.clone()])),
                 _ => None,
             },
-            ("min0" | "amin1" | "dmin1", _) => Some(build::call("min", arguments)),
-            ("max0" | "amax1" | "dmax1", _) => Some(build::call("max", arguments)),
-            ("amod" | "dmod", _) => Some(build::call("mod", arguments)),
+
             ("present", _) => Some(build::call("present", vec![arguments.first()?.clone()])),
             _ => Some(build::call(intrinsic.name, arguments)),
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use camfort_project::program::DeclaredArrays;
 use camfort_semantics::flow::{UnitFlow, canonical_symbol};
-use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType};
+use camfort_semantics::names::{ExpressionType, Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType, TypeCategory};
 use camfort_semantics::procedures::{dummy_symbols, namelist_symbols};
 use camfort_syntax::{Intent, Name, Reference, StatementId, Tree};
 use rustc_hash::FxHashMap;
@@ -133,19 +133,13 @@ impl<'u> UnitVariables<'u> {
 
 /// Converts a type to the form that formulas use.
 pub fn formula_type(type_: SymbolType) -> Type {
-    let kind = |default: u8| type_.kind.map_or(default, |kind| u8::try_from(kind).unwrap_or(0));
-    match type_.base {
-        BaseType::Integer => Type::Integer(kind(4)),
-        BaseType::Byte => Type::Integer(1),
-        BaseType::Real => Type::Real(kind(4)),
-        BaseType::DoublePrecision => Type::Real(8),
-        BaseType::Logical => Type::Logical,
-        BaseType::Character => Type::Character(type_.length.and_then(|length| u32::try_from(length).ok())),
-        BaseType::Complex
-        | BaseType::DoubleComplex
-        | BaseType::Derived(_)
-        | BaseType::Class(_)
-        | BaseType::Unlimited
-        | BaseType::Unknown => Type::Other,
+    let Some(ExpressionType { category, kind }) = type_.intrinsic() else { return Type::Other };
+    let kind = kind.bytes().map_or(4, |bytes| u8::try_from(bytes).unwrap_or(0));
+    match category {
+        TypeCategory::Integer => Type::Integer(kind),
+        TypeCategory::Real => Type::Real(kind),
+        TypeCategory::Logical => Type::Logical,
+        TypeCategory::Character => Type::Character(type_.length.and_then(|length| u32::try_from(length).ok())),
+        TypeCategory::Complex => Type::Other,
     }
 }
