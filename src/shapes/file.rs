@@ -328,7 +328,7 @@ impl<'v> UnitAnalysis<'v> {
         outcome.findings.extend(possible::findings(symbolic_unit, &statements));
         outcome.findings.extend(provenance::contradicted_facts(symbolic_unit));
         if self.request.dump {
-            outcome.dump = crate::forward::dump(symbolic_unit, &statements, text::obligation_text);
+            outcome.dump = crate::forward::dump(symbolic_unit, &statements);
         }
         if let Some(procedure) = self.summary(symbolic_unit, &statements, footprints) {
             self.summaries.borrow_mut().insert(unit, Arc::new(procedure));

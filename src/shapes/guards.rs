@@ -25,8 +25,7 @@ impl ObligationCollector {
             let is_related =
                 |guard: &&Condition| guard.any_variable(&mut |variable| obligation.condition.mentions(variable));
             for guard in guards.iter().filter(is_related) {
-                let variables = &point.unit.store.variables;
-                let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| variables.text(upper));
+                let bounds = subscript.bounds_text(&point.unit.store.variables);
                 self.obligations.anomalies.push(Anomaly {
                     rule: &rules::RELIES_ON_SHORT_CIRCUIT,
                     span: obligation.span,
@@ -36,9 +35,8 @@ impl ObligationCollector {
                     mitigation: (obligation.rule == &rules::SUBSTRING_OUT_OF_BOUNDS).then_some(Mitigation::StringScan),
                     doubt: None,
                     message: format!(
-                        "'{}' is outside the bounds {}:{upper} when its guard fails, but may still be evaluated",
-                        subscript.reference,
-                        variables.text(&subscript.lower)
+                        "'{}' is outside the bounds {bounds} when its guard fails, but may still be evaluated",
+                        subscript.reference
                     ),
                 });
             }

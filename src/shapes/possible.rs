@@ -6,7 +6,7 @@ use camfort_math::symbolic::{
 };
 use rustc_hash::FxHashMap;
 
-use super::text::{line_of, location, obligation_text, record_failed_obligation};
+use super::text::{line_of, location, record_failed_obligation};
 use super::{provenance, rules};
 use crate::forward::{Amount, CheckedStatement, Counterexample, Obligation, Subject, SymbolicUnit, term_variables};
 
@@ -51,7 +51,7 @@ fn finding(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement, example: &
     }
     finding.set_help(match missing_check(unit, statement, example) {
         Some(check) => format!("check that {check} before this statement"),
-        None => format!("check the input before this statement: {}", obligation_text(unit, obligation)),
+        None => format!("check the input before this statement: {}", obligation.text(&unit.store.variables)),
     });
     provenance::add_fact_remarks(unit, statement, &mut finding);
     finding
@@ -115,7 +115,7 @@ fn failure_text(unit: &SymbolicUnit<'_>, obligation: &Obligation, example: &Coun
             let text = |amount: &Amount| amount.text(&number_of(&amount.number));
             format!("{}, but {}", text(available), text(required))
         }
-        Subject::Callee { .. } => obligation_text(unit, obligation),
+        Subject::Callee { .. } => obligation.text(&unit.store.variables),
     }
 }
 

@@ -10,7 +10,6 @@ use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{Intent, StatementKind, UnitId};
 
 use super::file::UnitAnalysis;
-use super::text;
 use crate::forward::{
     CheckedStatement, DummySummary, Footprint, ProcedureSummary, ReturnCondition, SymbolicUnit, UnitCode, extents_of,
     summarise,
@@ -34,7 +33,7 @@ impl UnitAnalysis<'_> {
         for (dummy, symbol) in summary.dummies.iter_mut().zip(&unit.code.dummies) {
             dummy.footprint = symbol.and_then(|symbol| footprints.remove(&symbol)).unwrap_or_default();
         }
-        Some(summarise(unit, summary, statements, text::obligation_text))
+        Some(summarise(unit, summary, statements))
     }
 
     /// Creates the initial summaries of mutually recursive procedures.

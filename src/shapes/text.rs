@@ -8,8 +8,8 @@ use camfort_source::Span;
 use super::reasons::Mitigation;
 use super::rules;
 use crate::forward::{
-    Amount, BoundedSubscript, CheckedStatement, Counter, Equality, Instance, Obligation, Subject, SymbolicUnit,
-    Verdict, is_at_least, term_variables,
+    BoundedSubscript, CheckedStatement, Counter, Equality, Instance, Obligation, Subject, SymbolicUnit, Verdict,
+    is_at_least, term_variables,
 };
 
 /// The maximum number of obligations that one finding lists.
@@ -152,7 +152,7 @@ fn failure_message(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: O
     match &obligation.subject {
         Subject::Subscript(subscript) if obligation.rule == &rules::SUBSTRING_OUT_OF_BOUNDS => {
             let position = variables.text(&in_iteration(unit, &subscript.value, instance));
-            let bounds = bounds_text(unit, subscript);
+            let bounds = subscript.bounds_text(variables);
             format!(
                 "'{}' uses character {position}{iteration_clause}, but '{}' has the characters {bounds}",
                 subscript.reference, subscript.array
@@ -204,13 +204,8 @@ fn violated_bounds_text(unit: &SymbolicUnit<'_>, subscript: &BoundedSubscript, v
         Some(upper) if is_at_least(value, &subscript.lower) && !is_at_least(value, upper) => {
             format!("which is above the upper bound {} here", variables.text(upper))
         }
-        _ => format!("but the bounds are {}", bounds_text(unit, subscript)),
+        _ => format!("but the bounds are {}", subscript.bounds_text(variables)),
     }
-}
-
-fn bounds_text(unit: &SymbolicUnit<'_>, subscript: &BoundedSubscript) -> String {
-    let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| unit.store.variables.text(upper));
-    format!("{}:{upper}", unit.store.variables.text(&subscript.lower))
 }
 
 /// Replaces each loop counter in a term by its value in the failing iteration, which `instance` identifies.
@@ -302,11 +297,15 @@ fn list_requirements(
         finding.blame(location(unit, statement), "the fault is either here or in the earlier code");
     }
     for obligation in earlier_obligations {
-        finding.marks.push(mark(&unit.code.tree.source.texts, obligation.span, &obligation_text(unit, obligation)));
+        finding.marks.push(mark(
+            &unit.code.tree.source.texts,
+            obligation.span,
+            &obligation.text(&unit.store.variables),
+        ));
     }
     finding.marks.dedup();
     let mut texts: Vec<String> = Vec::new();
-    for text in statement.unproved.iter().map(|&number| obligation_text(unit, &statement.obligations[number])) {
+    for text in statement.unproved_obligations().map(|obligation| obligation.text(&unit.store.variables)) {
         if !texts.contains(&text) {
             texts.push(text);
         }
@@ -333,29 +332,6 @@ fn contradiction_finding(
     quoted_code.for_each(|code| finding.add_subject(code));
     list_requirements(unit, statement, earlier_obligations, &mut finding);
     finding
-}
-
-/// Formats a proof obligation as a clause for use in a message.
-pub(super) fn obligation_text(unit: &SymbolicUnit<'_>, obligation: &Obligation) -> String {
-    let variables = &unit.store.variables;
-    match &obligation.subject {
-        Subject::Subscript(subscript) => {
-            let bounds = bounds_text(unit, subscript);
-            format!("subscript {} of '{}' must be within {bounds}", subscript.dimension.0, subscript.reference)
-        }
-        Subject::Shapes { left, right, dimension } => {
-            let (left_extent, right_extent) = (variables.extent_text(&left.1), variables.extent_text(&right.1));
-            format!(
-                "'{}' and '{}' must have equal extents in dimension {dimension}: {left_extent} = {right_extent}",
-                left.0, right.0
-            )
-        }
-        Subject::Sizes { available, required } => {
-            let text = |amount: &Amount| amount.text(&variables.text(&amount.number));
-            format!("{}, and {}", text(available), text(required))
-        }
-        Subject::Callee { procedure, line, text, .. } => format!("in '{procedure}' (line {line}), {text}"),
-    }
 }
 
 fn equality_finding(

@@ -9,6 +9,7 @@ use super::footprint::DummyAccess;
 use super::point::Point;
 use super::region::LoopRegionId;
 use super::state::DimensionBounds;
+use super::store::VariableTable;
 use crate::reasons::Mitigation;
 
 /// A condition that must hold whenever a statement is executed.
@@ -29,6 +30,30 @@ pub struct Obligation {
     /// The reason why a violation may be harmless, if there is one. An obligation with such a reason becomes neither a
     /// fact for later statements nor a precondition.
     pub tolerance: Option<Tolerance>,
+}
+
+impl Obligation {
+    /// Formats a proof obligation as a clause for use in a message.
+    pub fn text(&self, variables: &VariableTable) -> String {
+        match &self.subject {
+            Subject::Subscript(subscript) => {
+                let bounds = subscript.bounds_text(variables);
+                format!("subscript {} of '{}' must be within {bounds}", subscript.dimension.0, subscript.reference)
+            }
+            Subject::Shapes { left, right, dimension } => {
+                let (left_extent, right_extent) = (variables.extent_text(&left.1), variables.extent_text(&right.1));
+                format!(
+                    "'{}' and '{}' must have equal extents in dimension {dimension}: {left_extent} = {right_extent}",
+                    left.0, right.0
+                )
+            }
+            Subject::Sizes { available, required } => {
+                let text = |amount: &Amount| amount.text(&variables.text(&amount.number));
+                format!("{}, and {}", text(available), text(required))
+            }
+            Subject::Callee { procedure, line, text, .. } => format!("in '{procedure}' (line {line}), {text}"),
+        }
+    }
 }
 
 /// A reason why the violation of an obligation may be harmless.
@@ -147,6 +172,14 @@ pub struct BoundedSubscript {
     pub is_not_empty: Condition,
     pub lower: Term,
     pub upper: Option<Term>,
+}
+
+impl BoundedSubscript {
+    /// Formats the bounds, as in `1:n`.
+    pub fn bounds_text(&self, variables: &VariableTable) -> String {
+        let upper = self.upper.as_ref().map_or("*".to_owned(), |upper| variables.text(upper));
+        format!("{}:{upper}", variables.text(&self.lower))
+    }
 }
 
 /// An array that a statement names. An equality between its extents may be reported.

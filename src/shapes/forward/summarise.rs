@@ -7,7 +7,6 @@ use thin_vec::ThinVec;
 
 use super::check::{CheckedStatement, Verdict};
 use super::footprint::LastAccess;
-use super::obligation::Obligation;
 use super::region::LoopRegionId;
 use super::state::DimensionBounds;
 use super::store::{VariableInfo, VariableOrigin, condition_variables, term_variables};
@@ -19,9 +18,6 @@ const MAX_ASSUMPTIONS: usize = 40;
 
 /// The maximum number of comparisons in the condition of an exported precondition.
 const MAX_ASSUMPTION: usize = 80;
-
-/// A function that formats an obligation.
-pub(super) type ObligationText = fn(&SymbolicUnit<'_>, &Obligation) -> String;
 
 /// The renumbering of the symbolic variables that a procedure exports.
 #[derive(Default)]
@@ -95,12 +91,7 @@ impl ExportNumbering {
     }
 
     /// Returns the preconditions of a unit: one for each statement whose obligations are neither proved nor reported.
-    fn assumptions(
-        &mut self,
-        unit: &mut SymbolicUnit<'_>,
-        statements: &[CheckedStatement],
-        text: ObligationText,
-    ) -> Vec<Assumption> {
+    fn assumptions(&mut self, unit: &mut SymbolicUnit<'_>, statements: &[CheckedStatement]) -> Vec<Assumption> {
         let mut assumptions = Vec::new();
         let mut inexact_count = 0;
         for statement in
@@ -113,7 +104,7 @@ impl ExportNumbering {
                 continue;
             }
             match exact_precondition(unit, statement) {
-                Some(precondition) => assumptions.extend(self.assumption(unit, statement, &precondition, text)),
+                Some(precondition) => assumptions.extend(self.assumption(unit, statement, &precondition)),
                 None => inexact_count += 1,
             }
         }
@@ -126,13 +117,13 @@ impl ExportNumbering {
         unit: &mut SymbolicUnit<'_>,
         statement: &CheckedStatement,
         (guard, condition): &(Condition, Condition),
-        text: ObligationText,
     ) -> Option<Assumption> {
         let guard = self.export_condition(unit, guard)?;
         let condition = self.export_condition(unit, condition)?;
         let tree = unit.code.tree;
         let line = tree.source.texts.locate(tree.statements[statement.statement].span).1.line;
-        let obligations = statement.unproved_obligations().map(|obligation| text(unit, obligation)).collect();
+        let obligations =
+            statement.unproved_obligations().map(|obligation| obligation.text(&unit.store.variables)).collect();
         Some(Assumption { line, obligations, guard, condition })
     }
 
@@ -163,7 +154,6 @@ pub fn summarise(
     unit: &mut SymbolicUnit<'_>,
     mut summary: ProcedureSummary,
     statements: &[CheckedStatement],
-    text: ObligationText,
 ) -> ProcedureSummary {
     let mut numbering = ExportNumbering::default();
     for dummy in &mut summary.dummies {
@@ -191,7 +181,7 @@ pub fn summarise(
     let is_exact = returns.is_exact && condition.is_some();
     let returns = ReturnCondition { condition: condition.unwrap_or(Condition::True), is_exact };
 
-    let assumptions = numbering.assumptions(unit, statements, text);
+    let assumptions = numbering.assumptions(unit, statements);
     // A proviso that cannot be expressed is not known to hold at any call.
     let provisos = statements.iter().filter_map(|statement| statement.proviso.as_ref());
     let provisos =

@@ -2,13 +2,12 @@
 
 use std::fmt::Write;
 
-use crate::forward::summarise::ObligationText;
 use crate::forward::unit::SymbolicUnit;
 
 use super::verdict::{CheckedStatement, Verdict};
 
 /// Prints the obligations of each statement with their rule, condition, guard and verdict.
-pub fn dump(unit: &SymbolicUnit<'_>, statements: &[CheckedStatement], text: ObligationText) -> String {
+pub fn dump(unit: &SymbolicUnit<'_>, statements: &[CheckedStatement]) -> String {
     let mut output = String::new();
     for statement in statements {
         let line = unit.code.tree.source.texts.locate(unit.code.tree.statements[statement.statement].span).1.line;
@@ -24,8 +23,8 @@ pub fn dump(unit: &SymbolicUnit<'_>, statements: &[CheckedStatement], text: Obli
         let _ = writeln!(output, "line {line}: {verdict}");
         for (number, obligation) in statement.obligations.iter().enumerate() {
             let status = if statement.unproved.contains(&number) { "open" } else { "holds" };
-            let _ =
-                writeln!(output, "  {} {}: {} [{status}]", number + 1, obligation.rule.code, text(unit, obligation));
+            let text = obligation.text(&unit.store.variables);
+            let _ = writeln!(output, "  {} {}: {text} [{status}]", number + 1, obligation.rule.code);
         }
     }
     output
