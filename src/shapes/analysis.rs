@@ -126,8 +126,8 @@ impl Analysis for Shapes {
         let cache = cache.as_ref();
         let summarise = || {
             let schedule = Schedule::new(view, &self.program, self.selection.as_ref(), summaries);
-            let shapes = schedule.run(schedule.new_components(), &request, cache);
-            let (certain_units, mut shapes) = (shapes.units_with_certain_findings(), shapes.into_cached());
+            let mut shapes = schedule.run(schedule.new_components(), &request, cache);
+            let certain_units = shapes.units_with_certain_findings();
             if certain_units.is_empty() {
                 return shapes;
             }
@@ -137,7 +137,7 @@ impl Analysis for Shapes {
                 let Some(view) = names.map(|names| view.with_names(names)) else { continue };
                 let schedule = Schedule::new(&view, &self.program, self.selection.as_ref(), summaries);
                 let results = schedule.run(schedule.components_containing_or_calling(&certain_units), &request, None);
-                shapes.downgrade_unconfirmed(&results.into_cached(), &reason);
+                shapes.downgrade_unconfirmed(&results, &reason);
             }
             shapes
         };
@@ -153,7 +153,9 @@ impl Analysis for Shapes {
         let ShapeOptions { rules, levels, report_possible, .. } = &self.options;
         let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *report_possible);
         let findings = Suppressions::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
-        ShapesOutcome { findings, counts: file_shapes.counts }
+        let mut counts = VerdictCounts::default();
+        file_shapes.outcomes.values().for_each(|outcome| counts.add(&outcome.counts));
+        ShapesOutcome { findings, counts }
     }
 
     /// Merges the results of all preprocessor configurations. Obligations are counted each time that their procedure

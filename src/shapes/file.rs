@@ -5,8 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
-use camfort_diagnostics::counts::Additive;
-use camfort_diagnostics::{Finding, Severity};
+use camfort_diagnostics::Severity;
 use camfort_math::symbolic::Term;
 use camfort_project::program::FileVariables;
 use camfort_project::program::calls::{CallSite, FileCalls, PublicProcedures};
@@ -23,7 +22,7 @@ use camfort_syntax::{Expression, StatementId, Tree, UnitId};
 use serde::{Deserialize, Serialize};
 
 use super::collect::ObligationCollector;
-use super::kept::{FileShapeSummary, OutOfBoundsFinding};
+use super::kept::{FileShapeSummary, OutOfBoundsFinding, ProvisionalFinding, UnitShapes};
 use super::mitigation::{ReportedOverruns, mitigation, within_actual_condition};
 use super::reasons::Mitigation;
 use super::schedule::ScheduledComponent;
@@ -44,44 +43,6 @@ impl ShapeSource for CollectedShapes {
 
     fn passed_element_count(&self, point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
         invocation::passed_element_count(point, actual)
-    }
-}
-
-/// A finding that depends on a *proviso*: a condition that drops or downgrades the finding if every call of the
-/// procedure in this file satisfies it.
-#[derive(Clone, Serialize, Deserialize)]
-enum ProvisionalFinding {
-    /// A finding that the code requires two extents to be equal. It is dropped if they are equal at every call.
-    Equality(Box<Finding>),
-    /// A finding about an access beyond the end of a dummy array, by its index among the unit's findings. The finding
-    /// becomes a note if every call passes enough elements.
-    Overrun(usize),
-}
-
-/// The result of the `shapes` analysis for one program unit.
-#[derive(Clone, Default, Serialize, Deserialize)]
-struct UnitShapes {
-    findings: Vec<Finding>,
-    /// The findings that are dropped or downgraded if a condition holds at every call, in the order of the statements.
-    provisional: Vec<ProvisionalFinding>,
-    counts: VerdictCounts,
-    out_of_bounds: Vec<OutOfBoundsFinding>,
-    dump: String,
-}
-
-impl UnitShapes {
-    /// Reports, drops or downgrades each finding that depends on the procedure's calls. For each such finding,
-    /// `proviso_results` is whether its condition holds at every call. The list is empty if there are no calls.
-    fn resolve_provisional(&mut self, proviso_results: &[bool]) {
-        for (number, finding) in std::mem::take(&mut self.provisional).into_iter().enumerate() {
-            match (finding, proviso_results.get(number) == Some(&true)) {
-                (ProvisionalFinding::Equality(finding), false) => self.findings.push(*finding),
-                (ProvisionalFinding::Overrun(index), true) => {
-                    self.findings[index].lower_severity(Mitigation::LargerActual)
-                }
-                (ProvisionalFinding::Equality(_), true) | (ProvisionalFinding::Overrun(_), false) => {}
-            }
-        }
     }
 }
 
@@ -119,13 +80,7 @@ pub(super) struct FileRequest<'v> {
     pub dump: bool,
 }
 
-/// A file under analysis, with the results for its units.
-pub(super) struct FileShapes {
-    outcomes: BTreeMap<UnitId, UnitShapes>,
-    public_summaries: PublicProcedures<Arc<ProcedureSummary>>,
-}
-
-impl FileShapes {
+impl FileShapeSummary {
     /// Combines the results of the components of a file. No proviso excuses a finding unless `has_all_callers` is set.
     pub(super) fn new(calls: &FileCalls<'_>, components: Vec<Arc<ComponentShapes>>, has_all_callers: bool) -> Self {
         let (mut outcomes, mut procedures) = (BTreeMap::new(), BTreeMap::new());
@@ -142,28 +97,14 @@ impl FileShapes {
         for (unit, outcome) in &mut outcomes {
             outcome.resolve_provisional(provisos.0.get(unit).map_or(&[], Vec::as_slice));
         }
-        let public_summaries = PublicProcedures::new(&calls.procedures, |unit| procedures.get(&unit).cloned());
-        FileShapes { outcomes, public_summaries }
+        let procedures = PublicProcedures::new(&calls.procedures, |unit| procedures.get(&unit).cloned());
+        FileShapeSummary { procedures, outcomes }
     }
 
     /// Returns the units that have an error or a warning.
     pub(super) fn units_with_certain_findings(&self) -> BTreeSet<UnitId> {
         let has_any = |outcome: &UnitShapes| outcome.findings.iter().any(|finding| finding.severity > Severity::Note);
         self.outcomes.iter().filter(|(_, outcome)| has_any(outcome)).map(|(&unit, _)| unit).collect()
-    }
-
-    /// Reduces the analysed file to the results that are cached: its findings, counts and procedure summaries.
-    pub(super) fn into_cached(self) -> FileShapeSummary {
-        let mut file_shapes = FileShapeSummary { procedures: self.public_summaries, ..FileShapeSummary::default() };
-        for outcome in self.outcomes.into_values() {
-            file_shapes.counts.add(&outcome.counts);
-            for mut out_of_bounds in outcome.out_of_bounds {
-                out_of_bounds.finding_index += file_shapes.findings.len();
-                file_shapes.out_of_bounds.push(out_of_bounds);
-            }
-            file_shapes.findings.extend(outcome.findings);
-        }
-        file_shapes
     }
 
     /// Formats the proof obligations of the units and their verdicts as text.

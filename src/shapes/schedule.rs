@@ -22,7 +22,7 @@ use camfort_syntax::{UnitId, declarative};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
-use super::file::{ComponentShapes, FileRequest, FileShapes, UnitAnalysis};
+use super::file::{ComponentShapes, FileRequest, UnitAnalysis};
 use super::kept::FileShapeSummary;
 use super::selection::Selection;
 
@@ -102,7 +102,7 @@ impl<'v> Schedule<'v> {
         mut is_wanted: Vec<bool>,
         request: &FileRequest<'v>,
         cache: Option<&ResultCache>,
-    ) -> FileShapes {
+    ) -> FileShapeSummary {
         if let Some(selection) = self.selection {
             for (is_wanted, component) in is_wanted.iter_mut().zip(&self.components) {
                 *is_wanted &= component.units.iter().any(|&unit| selection.contains(self.view, unit));
@@ -134,7 +134,11 @@ impl<'v> Schedule<'v> {
             self.analyse(&wanted_indices, request, &results);
         }
         let has_all_callers = self.selection.is_none();
-        FileShapes::new(self.calls(), results.into_iter().filter_map(OnceLock::into_inner).collect(), has_all_callers)
+        FileShapeSummary::new(
+            self.calls(),
+            results.into_iter().filter_map(OnceLock::into_inner).collect(),
+            has_all_callers,
+        )
     }
 
     /// Fills in the missing results of the wanted components.
