@@ -35,13 +35,7 @@ impl ValueStore {
         conditions.iter().for_each(|condition| condition.collect_variables(&mut pending));
         let mut selection = vec![false; conjuncts.len()];
         for _ in 0..2 {
-            while let Some(variable) = pending.pop() {
-                if visited.insert(variable)
-                    && let Some(definition) = self.definition(variable)
-                {
-                    definition.collect_variables(&mut pending);
-                }
-            }
+            self.follow_definitions(&mut pending, &mut visited, |_, _| &[]);
             for (index, conjunct) in
                 conjuncts.iter().enumerate().filter(|(_, conjunct)| conjunct.size() <= MAX_CONJUNCT_SIZE)
             {
@@ -124,14 +118,7 @@ impl ValueStore {
         let mut pending = Vec::new();
         conditions.iter().for_each(|condition| condition.collect_variables(&mut pending));
         let mut visited = FxHashSet::default();
-        while let Some(variable) = pending.pop() {
-            if visited.insert(variable) {
-                if let Some(definition) = self.definition(variable) {
-                    definition.collect_variables(&mut pending);
-                }
-                pending.extend(self.inputs_of(variable));
-            }
-        }
+        self.follow_definitions(&mut pending, &mut visited, Self::inputs_of);
         visited.into_iter().collect()
     }
 
@@ -147,15 +134,23 @@ impl ValueStore {
 
     /// Returns the given variables and all variables that occur in their definitions.
     pub fn definition_closure(&mut self, mut pending: Vec<SymbolicVariable>) -> BTreeSet<SymbolicVariable> {
-        let mut visited = BTreeSet::new();
+        let mut visited = FxHashSet::default();
+        self.follow_definitions(&mut pending, &mut visited, |_, _| &[]);
+        visited.into_iter().collect()
+    }
+
+    /// Moves variables from `pending` to `visited`, with all those that their definitions or their `inputs` lead to.
+    fn follow_definitions(
+        &mut self,
+        pending: &mut Vec<SymbolicVariable>,
+        visited: &mut FxHashSet<SymbolicVariable>,
+        inputs: impl Fn(&Self, SymbolicVariable) -> &[SymbolicVariable],
+    ) {
         while let Some(variable) = pending.pop() {
-            if visited.insert(variable)
-                && let Some(definition) = self.definition(variable)
-            {
-                // The definition of a joined value equates it with others.
-                definition.collect_variables(&mut pending);
+            if visited.insert(variable) {
+                self.definition(variable).inspect(|definition| definition.collect_variables(pending));
+                pending.extend(inputs(self, variable));
             }
         }
-        visited
     }
 }
