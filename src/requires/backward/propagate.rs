@@ -275,10 +275,8 @@ impl Propagation<'_> {
             }
             return self.irreducible_precondition.clone();
         }
-        if self.analysis.loops.blocks(block).is_none() {
-            return self.block_precondition(block);
-        }
-        let (precondition, unit) = (self.entering_loop(block)?, self.analysis.unit);
+        let Some(blocks) = self.analysis.loops.blocks(block) else { return self.block_precondition(block) };
+        let (precondition, unit) = (self.entering_loop(block, blocks)?, self.analysis.unit);
         Some(unit.statements.before_implicit_effects(precondition, unit.flow.control.blocks[block].first))
     }
 

@@ -16,16 +16,15 @@ const MAX_ITERATIONS: usize = 3;
 
 impl Propagation<'_> {
     /// Returns the precondition on entry to a loop.
-    pub(super) fn entering_loop(&mut self, header: BlockId) -> Precondition {
-        let Some(blocks) = self.analysis.loops.blocks(header).cloned() else { return self.block_precondition(header) };
+    pub(super) fn entering_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         if !self.blocks_reaching_goal.contains(header.index()) {
             return self.block_precondition(header);
         }
         let block_of = &self.analysis.unit.flow.control.block_of;
         if self.goal.target.as_ref().is_some_and(|(position, ..)| blocks.contains(block_of[*position].index())) {
-            self.precondition_for_target_inside(header, &blocks)
+            self.precondition_for_target_inside(header, blocks)
         } else {
-            self.precondition_for_target_after(header, &blocks)
+            self.precondition_for_target_after(header, blocks)
         }
     }
 

@@ -52,11 +52,7 @@ impl CountedLoop {
         let [first, last, step] = &self.range;
         let distance = build::arithmetic(FormulaOperator::Subtract, last.clone(), first.clone());
         let distance = build::arithmetic(FormulaOperator::Add, distance, step.clone());
-        let count = divide_by_step(distance, step)?;
-        Some(match count.as_integer() {
-            Some(count) => build::integer(count.max(0)),
-            None => build::call("max", vec![count, build::integer(0)]),
-        })
+        Some(build::call("max", vec![divide_by_step(distance, step)?, build::integer(0)]))
     }
 
     /// Returns the value of the loop variable after the loop.
