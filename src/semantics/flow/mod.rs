@@ -42,7 +42,7 @@ pub use reaching::ReachingDefinition;
 pub use scalar::{
     associated_element, canonical_symbol, may_be_scalar, scalar_variable, scalar_variable_with_symbol, selector_of,
 };
-pub use statement::{assignment_of, ends_program, is_executable, is_statement_function, names_in_text};
+pub use statement::{assignment_of, do_variable, ends_program, is_executable, is_statement_function, names_in_text};
 pub use values::{SsaValue, SsaValues};
 
 use camfort_syntax::{StatementId, Tree, UnitId};

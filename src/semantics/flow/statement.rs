@@ -1,9 +1,12 @@
 //! The local properties of one statement: the assignment that it performs, and the names in its text.
 
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
-use camfort_syntax::{Expression, Name, Reference, Statement, StatementId, StatementKind, Tree, declarative};
+use camfort_syntax::{
+    DoControl, Expression, Name, Reference, Statement, StatementId, StatementKind, Tree, declarative,
+};
 
-use crate::names::{Resolved, SymbolKind};
+use super::scalar::canonical_symbol;
+use crate::names::{Resolved, SymbolId, SymbolKind};
 
 /// Returns the assignment that a statement performs, and whether it is unconditional. It is conditional in `if (…) a =
 /// b`.
@@ -12,6 +15,13 @@ pub fn assignment_of(kind: &StatementKind) -> Option<(&Reference, &Expression, b
         return Some((target, value, true));
     }
     assignment_of(&kind.action()?.kind).map(|(target, value, _)| (target, value, false))
+}
+
+/// Returns the variable of a statement that begins a counted DO loop.
+pub fn do_variable(tree: &Tree, resolved: &Resolved, id: StatementId) -> Option<SymbolId> {
+    let kind = &tree.statements[id].kind;
+    let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = kind else { return None };
+    Some(canonical_symbol(resolved, resolved.symbol_at(id, variable.as_name()?.name)?))
 }
 
 /// Returns whether an assignment defines a statement function (R1544), which executes nothing.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use camfort_math::symbolic::Condition;
-use camfort_semantics::flow::{FlowPosition, canonical_symbol, is_statement_function};
+use camfort_semantics::flow::{FlowPosition, canonical_symbol, do_variable, is_statement_function};
 use camfort_semantics::names::{BaseType, PartClass, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{namelist_symbols, transferred_namelist};
 use camfort_semantics::values::ArrayKey;
@@ -83,7 +83,9 @@ impl<'t> SymbolicUnit<'t> {
         let enclosing_loops = loops
             .map(|id| &self.code.flow.loops.loops[id])
             .filter(|flow_loop| flow_loop.first_position != execution.position);
-        enclosing_loops.filter_map(|flow_loop| self.code.loop_variable(flow_loop.header)).collect()
+        enclosing_loops
+            .filter_map(|flow_loop| do_variable(self.code.tree, self.code.resolved, flow_loop.header))
+            .collect()
     }
 
     /// Returns whether a statement cannot change a variable: a named constant, a dummy argument with INTENT(IN), a

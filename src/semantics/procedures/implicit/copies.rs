@@ -3,13 +3,13 @@
 //! appears to change again where the construct ends, unless the copy's value is stored in the original.
 
 use camfort_source::limits;
+use camfort_syntax::StatementId;
 use camfort_syntax::directives::DirectiveLeaf::{Kernels, Parallel, Serial, Target, Task, Taskloop, Teams};
 use camfort_syntax::directives::{DirectiveApi, DirectiveRegion, Directives, ParsedDirective};
-use camfort_syntax::{DoControl, StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::LocatedEffects;
-use crate::flow::{ImplicitEffect, canonical_symbol};
+use crate::flow::{ImplicitEffect, canonical_symbol, do_variable};
 use crate::names::SymbolId;
 use crate::procedures::{FileProcedures, Sharing, listed_names};
 
@@ -84,12 +84,6 @@ fn private_counters(
     if !directive.leaves.iter().any(|leaf| leaf.governs_loop() || matches!(leaf, Parallel | Teams | Task)) {
         return FxHashSet::default();
     }
-    let counter = |id: StatementId| {
-        let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = &file.tree.statements[id].kind
-        else {
-            return None;
-        };
-        Some(canonical_symbol(file.resolved, file.resolved.symbol_at(id, variable.as_name()?.name)?))
-    };
+    let counter = |id| do_variable(file.tree, file.resolved, id);
     (region.statements.start.index()..region.statements.end.index()).map(StatementId::new).filter_map(counter).collect()
 }

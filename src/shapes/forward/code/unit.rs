@@ -9,7 +9,7 @@ use camfort_semantics::names::{BaseType, Resolved, ScopeKind, Storage, SymbolId,
 use camfort_semantics::procedures::dummy_symbols;
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{Argument, DoControl, ExpressionKind, Reference, StatementId, StatementKind, Tree, declarative};
+use camfort_syntax::{Argument, ExpressionKind, Reference, StatementId, StatementKind, Tree, declarative};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::called::StatementCalls;
@@ -213,14 +213,6 @@ impl<'t> UnitCode<'t> {
     /// Returns whether a statement, or its action if it is a one-line IF, ends the program.
     pub fn ends_program(&self, id: StatementId) -> bool {
         ends_program(self.tree, self.resolved, id, self.tree.statements[id].kind.executed_statement())
-    }
-
-    /// Returns the loop variable of a DO statement.
-    pub fn loop_variable(&self, header: StatementId) -> Option<SymbolId> {
-        let kind = &self.tree.statements[header].kind;
-        let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = kind else { return None };
-        let symbol = self.resolved.symbol_at(header, variable.as_name()?.name)?;
-        Some(canonical_symbol(self.resolved, symbol))
     }
 
     /// Returns the variables in the parentheses after undeclared names: `x` in `f(x)`, if the declaration of `f` is
