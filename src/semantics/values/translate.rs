@@ -50,6 +50,7 @@ pub trait Translator {
 }
 
 /// Translates an integer expression, or returns `None` if its outermost operation is not modelled.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is not modelled")]
 pub fn integer_term(values: &mut dyn Translator, expression: &Expression) -> Option<Term> {
     match &expression.kind {
         ExpressionKind::Literal(literal) => {
@@ -62,16 +63,7 @@ pub fn integer_term(values: &mut dyn Translator, expression: &Expression) -> Opt
         ExpressionKind::Unary(UnaryOperator::Minus, operand) => values.operand(operand)?.checked_mul(-1),
         ExpressionKind::Binary(operations) => arithmetic(values, operations),
         ExpressionKind::Reference(reference) => values.integer_reference(expression, reference),
-        ExpressionKind::Unary(UnaryOperator::Not | UnaryOperator::Defined(_), _)
-        | ExpressionKind::Complex(_)
-        | ExpressionKind::Substring(..)
-        | ExpressionKind::ArrayConstructor { .. }
-        | ExpressionKind::ImpliedDo(_)
-        | ExpressionKind::Conditional(..)
-        | ExpressionKind::PercentFunction(..)
-        | ExpressionKind::Nil
-        | ExpressionKind::Star
-        | ExpressionKind::Repeat(..) => None,
+        _ => None,
     }
 }
 
@@ -108,6 +100,7 @@ fn power(base: &Term, exponent: &Term) -> Option<Term> {
 
 /// Translates an `expression` that calls MAX, MIN, ABS, INT, MOD, MODULO, DIM or MERGE with integers. Returns `None`
 /// for any other call.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other function is not modelled")]
 pub fn intrinsic_term(
     values: &mut dyn Translator,
     expression: &Expression,
@@ -146,22 +139,7 @@ pub fn intrinsic_term(
                 values.merge_value(expression, mask, if_true, if_false)
             }
         }
-        Evaluation::Sign
-        | Evaluation::And
-        | Evaluation::Or
-        | Evaluation::ExclusiveOr
-        | Evaluation::Bits
-        | Evaluation::IntegerKind
-        | Evaluation::RealKind
-        | Evaluation::LargestElement
-        | Evaluation::SmallestElement
-        | Evaluation::Sum
-        | Evaluation::Product
-        | Evaluation::Kind
-        | Evaluation::Length
-        | Evaluation::Extent
-        | Evaluation::LowerBound
-        | Evaluation::UpperBound => None,
+        _ => None,
     }
 }
 
@@ -181,6 +159,7 @@ fn operand_pair(values: &mut dyn Translator, left: &Expression, right: &Expressi
 }
 
 /// Translates a logical expression, or returns `None` if its outermost operation is not modelled or it is too large.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is not modelled")]
 pub fn logical_condition(values: &mut dyn Translator, expression: &Expression) -> Option<Condition> {
     match &expression.kind {
         ExpressionKind::Literal(literal) => {
@@ -193,16 +172,7 @@ pub fn logical_condition(values: &mut dyn Translator, expression: &Expression) -
         ExpressionKind::Binary(operations) => logical_operations(values, operations)
             .filter(|condition| !limits::exceeds!(condition.size(), MAX_CONDITION_SIZE)),
         ExpressionKind::Reference(reference) => values.logical_reference(reference),
-        ExpressionKind::Unary(..)
-        | ExpressionKind::Complex(_)
-        | ExpressionKind::Substring(..)
-        | ExpressionKind::ArrayConstructor { .. }
-        | ExpressionKind::ImpliedDo(_)
-        | ExpressionKind::Conditional(..)
-        | ExpressionKind::PercentFunction(..)
-        | ExpressionKind::Nil
-        | ExpressionKind::Star
-        | ExpressionKind::Repeat(..) => None,
+        _ => None,
     }
 }
 

@@ -102,6 +102,7 @@ impl<'u> ExpressionLowering<'u> {
         CallTransformer { variables, unknowns, changes, callee, association: self.arguments_of(callee) }
     }
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression has an unknown value")]
     fn expression_at_depth(&self, statement: StatementId, expression: &Expression, depth: u8) -> Formula {
         let formula = match &expression.kind {
             ExpressionKind::Literal(literal) => literal_value(self.variables, statement, literal),
@@ -132,14 +133,7 @@ impl<'u> ExpressionLowering<'u> {
                 let is_complete = elements.len() == values.len() && elements.iter().all(|element| element.rank() == 0);
                 is_complete.then(|| Formula::new(Kind::Array(elements)))
             }
-            ExpressionKind::Complex(_)
-            | ExpressionKind::Substring(..)
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => None,
+            _ => None,
         };
         formula.unwrap_or_else(|| {
             let text = String::from_utf8_lossy(self.tree.source.texts.bytes(expression.span));

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use camfort_semantics::flow::{FlowPosition, ImplicitEffect, is_statement_function};
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::procedures::transferred_namelist;
-use camfort_syntax::{Expression, Name, Reference, StatementId, StatementKind, construct_part, declarative, jump};
+use camfort_syntax::{Expression, Name, Reference, StatementId, StatementKind};
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
@@ -83,6 +83,10 @@ impl<'u> StatementTransformer<'u> {
     }
 
     /// Classifies a statement, or its action if it is a one-line IF.
+    #[expect(
+        clippy::wildcard_enum_match_arm,
+        reason = "any other statement makes the variables that it may change unknown"
+    )]
     fn transformation(&self, id: StatementId) -> Transformation<'u> {
         let UnitVariables { tree, resolved, .. } = *self.variables;
         let kind = &tree.statements[id].kind;
@@ -108,27 +112,7 @@ impl<'u> StatementTransformer<'u> {
                 Transformation::Allocation(objects, false)
             }
             StatementKind::Do { .. } => Transformation::Loop,
-            StatementKind::Assignment { .. }
-            | StatementKind::InputOutput(_)
-            | StatementKind::Allocate { .. }
-            | StatementKind::Deallocate { .. }
-            | StatementKind::If { .. }
-            | StatementKind::Where { .. }
-            | StatementKind::Forall { .. }
-            | StatementKind::Return(_)
-            | StatementKind::Stop { .. }
-            | StatementKind::MacroStatement(_)
-            | StatementKind::Unparsed(_)
-            | StatementKind::CrayPointer(_)
-            | StatementKind::PointerAssignment { .. }
-            | StatementKind::Nullify(_)
-            | StatementKind::Assign(..)
-            | StatementKind::Continue
-            | StatementKind::Pause(_)
-            | StatementKind::ImageControl { .. }
-            | jump!()
-            | construct_part!()
-            | declarative!() => Transformation::Opaque,
+            _ => Transformation::Opaque,
         }
     }
 
