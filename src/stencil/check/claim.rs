@@ -8,7 +8,7 @@ use camfort_semantics::values::ArrayKey;
 
 use super::input::CheckInput;
 use crate::attach::{AttachedSpecification, denote_finding};
-use crate::computations::{ArrayAccess, Computation, GridFormula, UndescribedArray};
+use crate::computations::{ArrayAccess, Computation, GridAssignment, UndescribedArray};
 use crate::formula::Obstacle;
 use crate::spec::{
     Approximation, Denotation, DenoteError, MIN_EXPANSION_STEPS, Specification, SpelledName, to_paper_model,
@@ -34,7 +34,7 @@ impl<'s> Claim<'s> {
         Specification { variables: vec![self.variable.clone()], ..self.attached.specification.clone() }.to_string()
     }
 
-    pub(super) fn formula(&self) -> Result<&'s GridFormula, &'s Obstacle> {
+    pub(super) fn formula(&self) -> Result<&'s GridAssignment, &'s Obstacle> {
         self.computation.formula_for(self.array.index)
     }
 }

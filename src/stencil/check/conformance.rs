@@ -10,7 +10,7 @@ use camfort_source::Span;
 use super::claim::DenotedClaim;
 use super::input::CheckInput;
 use super::sets::ComparedSets;
-use crate::computations::{ArrayAccess, GridFormula, Reason};
+use crate::computations::{ArrayAccess, GridAssignment, Reason};
 use crate::formula::{Disagreement, MAX_WEIGHT_STEPS, Obstacle};
 use crate::spec::{Approximation, Specification};
 
@@ -122,7 +122,7 @@ pub(super) fn region_violation(
 
 /// Returns how the weights of an array differ from an operator, or `None` if they agree.
 pub(super) fn weights_violation(
-    formula: Result<&GridFormula, &Obstacle>,
+    formula: Result<&GridAssignment, &Obstacle>,
     access: &ArrayAccess,
     operator: &OperatorSum,
     budget: &mut Budget,

@@ -11,7 +11,7 @@ use super::contribution::Root;
 use super::describe::{has_offset_in_loop, is_pointwise};
 use super::lower::{SubroutineCall, has_specifiable_operands, lower_operands};
 use super::search::FlowSearch;
-use super::splice::{SplicedFormula, may_be_spliced, splice};
+use super::splice::{SplicedAssignment, may_be_spliced, splice};
 use super::unit::UnitContext;
 
 /// The maximum number of reads that are followed from one statement. Beyond it, only the statement's own reads count.
@@ -48,7 +48,7 @@ impl UnitContext<'_> {
     /// Visits roots that together contain all assignments and operands of the unit. A root comes with its formula,
     /// unless it is evidently pointwise or the formula is too large. The values must be
     /// [for a comparison](crate::indices::ValueContext::is_comparing).
-    pub fn visit_compared_roots(&self, mut visit: impl FnMut(&Root, RootKind, Option<SplicedFormula>)) {
+    pub fn visit_compared_roots(&self, mut visit: impl FnMut(&Root, RootKind, Option<SplicedAssignment>)) {
         let values = &self.values;
         let mut search = FlowSearch::new(self);
         let mut visit = |root: &Root, kind| {

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use super::coordinate::{ClassifiedRead, Coordinate, LeftSide};
 use super::paper::to_paper_model;
 use super::relative::{StatementReads, relate};
-use super::{GridFormula, Interpretation, Reason};
+use super::{GridAssignment, Interpretation, Reason};
 use crate::formula::{ElementId, Obstacle};
 use crate::spec::ComputationKind;
 
@@ -234,7 +234,7 @@ pub struct Computation {
     /// The arrays, in the order of their first reads.
     pub arrays: Vec<Description>,
     /// The arithmetic of the assignment. It is recorded only if an array may have an operator.
-    pub formula: Result<Box<GridFormula>, Obstacle>,
+    pub formula: Result<Box<GridAssignment>, Obstacle>,
     /// The positions in `arrays` of the arrays that `infer` does not mention, because another specification implies
     /// them. An example is `list` in `i = list(p)`, which only supplies an origin.
     pub implied_arrays: Vec<usize>,
@@ -281,7 +281,7 @@ impl Computation {
     /// # Errors
     ///
     /// The reason why there is none.
-    pub fn formula_for(&self, index: usize) -> Result<&GridFormula, &Obstacle> {
+    pub fn formula_for(&self, index: usize) -> Result<&GridAssignment, &Obstacle> {
         if self.shared_arrays.contains_key(&index) { Err(&Obstacle::NoFormula) } else { self.formula.as_deref() }
     }
 

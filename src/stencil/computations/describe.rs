@@ -16,7 +16,7 @@ use super::origins::{GridDimensions, common_parts, numbered_rows};
 use super::relative::relate;
 use super::roots::{has_two_elements, may_be_neighbour};
 use super::search::belongs_to_root;
-use super::splice::{SplicedFormula, splice, splice_in_detail};
+use super::splice::{SplicedAssignment, splice, splice_in_detail};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use super::{
@@ -178,7 +178,11 @@ pub(super) fn has_no_offset(subscript: &Subscript) -> bool {
 }
 
 /// Returns the formula of a root, if it is an assignment and the formula is needed.
-pub(super) fn plain_formula(unit: &UnitContext<'_>, root: &Root, is_needed: bool) -> Result<SplicedFormula, Obstacle> {
+pub(super) fn plain_formula(
+    unit: &UnitContext<'_>,
+    root: &Root,
+    is_needed: bool,
+) -> Result<SplicedAssignment, Obstacle> {
     match is_needed && root.is_assignment {
         true => splice(unit, root.position, &root.statement, root.accumulator).ok_or(Obstacle::TooLarge),
         false => Err(Obstacle::NoFormula),
@@ -212,9 +216,9 @@ pub(super) fn describe(
     grids: Option<&GridDimensions<'_>>,
     root: &Root,
     by_array: &[ArrayReads<'_>],
-    formula: Result<SplicedFormula, Obstacle>,
+    formula: Result<SplicedAssignment, Obstacle>,
 ) -> Computation {
-    let elements = formula.as_ref().map(SplicedFormula::elements_by_read).unwrap_or_default();
+    let elements = formula.as_ref().map(SplicedAssignment::elements_by_read).unwrap_or_default();
     let element = |contribution: &Contribution| elements.get(&(contribution.read.id, &contribution.distance)).copied();
     let mut left = left_side(unit, root);
     if root.is_assignment

@@ -43,12 +43,12 @@ pub struct FunctionReads {
     /// The scalar dummy arguments on whose values the result depends, by their positions.
     pub used_scalar_dummies: BTreeSet<usize>,
     /// The arithmetic of the result, if the procedure computes it without branches, loops or unknown calls.
-    pub formula: Option<FunctionFormula>,
+    pub formula: Option<FunctionResult>,
 }
 
 /// The result of a function in terms of its reads and its inputs.
 #[derive(Clone, PartialEq, Debug)]
-pub struct FunctionFormula {
+pub struct FunctionResult {
     /// The operations. An element is an index into the function's reads.
     pub formula: Formula,
     /// The symbols that are variables.

@@ -70,11 +70,11 @@ pub(crate) use paper::{relate_as_in_paper, restrict_to_paper};
 pub use paper::{restrict_survey_to_paper, to_paper_model};
 pub use reason::Reason;
 pub use relative::{StatementReads, relate, specifiable_offsets};
-pub use splice::{SplicedFormula, array_in_file, constant_in_module, value_in_file};
+pub use splice::{SplicedAssignment, array_in_file, constant_in_module, value_in_file};
 pub use subscript::{ArrayReference, ReadId, Subscript, SubscriptKind};
 pub use summarise::file_summaries;
 pub use unit::UnitContext;
-pub use weights::GridFormula;
+pub use weights::GridAssignment;
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;

@@ -17,13 +17,13 @@ use rustc_hash::FxHashSet;
 use super::Reason;
 use super::contribution::{Contribution, Root};
 use super::function::{
-    FileReadSummaries, FreeVariable, FunctionArray, FunctionDummy, FunctionFormula, FunctionIndex, FunctionRead,
-    FunctionReads, FunctionSubscript, OutputArgument, ReadSummaries, SubroutineReads, SummaryLibrary, leading_extents,
+    FileReadSummaries, FreeVariable, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads,
+    FunctionResult, FunctionSubscript, OutputArgument, ReadSummaries, SubroutineReads, SummaryLibrary, leading_extents,
     variable_path,
 };
 use super::lower::{LoweredStatement, ScalarUse};
 use super::search::FlowSearch;
-use super::splice::{SplicedFormula, splice};
+use super::splice::{SplicedAssignment, splice};
 use super::subscript::SubscriptKind;
 use super::unit::UnitContext;
 use crate::formula::{ElementId, Node, NodeId, Operation, Symbol};
@@ -229,7 +229,7 @@ impl<'t> ReadSummaries<'t> {
         context: &UnitContext<'_>,
         dummies: &[HeadingVariable<'_>],
         roots: impl Iterator<Item = Root>,
-        formula: Option<SplicedFormula>,
+        formula: Option<SplicedAssignment>,
     ) -> Option<FunctionReads> {
         let mut contributions: Vec<Contribution> = Vec::new();
         let mut on_entry: BTreeSet<VariableId> = BTreeSet::new();
@@ -367,7 +367,7 @@ fn return_positions(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosit
 }
 
 /// Returns the formula of a variable's value on return, if the procedure returns at one point outside its loops.
-fn returned_formula(context: &UnitContext<'_>, symbol: SymbolId) -> Option<SplicedFormula> {
+fn returned_formula(context: &UnitContext<'_>, symbol: SymbolId) -> Option<SplicedAssignment> {
     let ValueContext { tree, flow, .. } = &context.values;
     let mut positions = return_positions(context);
     let position = positions.next()?;
@@ -384,11 +384,11 @@ fn returned_formula(context: &UnitContext<'_>, symbol: SymbolId) -> Option<Splic
 /// Expresses a formula in terms of a function's dummy arguments and its `reads`, which begin with the `contributions`.
 fn function_formula(
     context: &UnitContext<'_>,
-    SplicedFormula { mut formula, elements, scalars, .. }: SplicedFormula,
+    SplicedAssignment { mut formula, elements, scalars, .. }: SplicedAssignment,
     contributions: &[Contribution],
     reads: &[FunctionRead],
     position_of: &dyn Fn(SymbolId) -> Option<usize>,
-) -> Option<FunctionFormula> {
+) -> Option<FunctionResult> {
     let ValueContext { tree, resolved, .. } = context.values;
     for node in &mut formula.nodes {
         if let Operation::Element(element) = &mut node.operation {
@@ -416,7 +416,7 @@ fn function_formula(
             None => drop(variables.insert(id, FreeVariable::Nonlocal(variable_path(tree, resolved, symbol)))),
         }
     }
-    (!limits::exceeds!(formula.nodes.len(), MAX_FUNCTION_NODES)).then_some(FunctionFormula { formula, variables })
+    (!limits::exceeds!(formula.nodes.len(), MAX_FUNCTION_NODES)).then_some(FunctionResult { formula, variables })
 }
 
 /// Returns a read of a function, expressed in terms of its dummy arguments.

@@ -17,7 +17,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use super::classify::Classifier;
 use super::contribution::SharedDistance;
 use super::origins::origin_on_left;
-use super::splice::{SplicedFormula, has_other_subscripts};
+use super::splice::{SplicedAssignment, has_other_subscripts};
 use super::subscript::ReadId;
 use super::unit::UnitContext;
 use super::{ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide};
@@ -27,9 +27,9 @@ use crate::formula::{
 };
 use crate::indices::{Distance, IndexSum};
 
-/// The formula of a computation, with the position of each element.
+/// An assignment on the grid: its formula, and the position of each element.
 #[derive(Clone, Debug)]
-pub struct GridFormula {
+pub struct GridAssignment {
     pub formula: Formula,
     pub samples: IndexVec<ElementId, Sample>,
     /// The definitions of the coefficient arrays, if the computation is detailed.
@@ -46,7 +46,7 @@ pub struct GridFormula {
     arithmetic_elements: OnceLock<FxHashSet<ElementId>>,
 }
 
-impl GridFormula {
+impl GridAssignment {
     /// Returns an array of the computation, for an operator that states the given names.
     ///
     /// # Errors
@@ -140,7 +140,7 @@ impl GridFormula {
     }
 }
 
-impl SplicedFormula {
+impl SplicedAssignment {
     /// Returns the element of each read that has one, by the read's identity and its age.
     pub(super) fn elements_by_read(&self) -> FxHashMap<(ReadId, &SharedDistance), ElementId> {
         self.elements.iter_enumerated().map(|(element, site)| ((site.read.id, &site.distance), element)).collect()
@@ -154,7 +154,7 @@ impl SplicedFormula {
         (unit, root): (&UnitContext<'_>, FlowPosition),
         left: &LeftSide,
         arrays: impl Iterator<Item = &'r [ClassifiedRead]>,
-    ) -> GridFormula {
+    ) -> GridAssignment {
         let mut reads: FxHashMap<ElementId, Option<&ClassifiedRead>> = FxHashMap::default();
         for read in arrays.flatten() {
             if let Some(element) = read.element {
@@ -208,7 +208,7 @@ impl SplicedFormula {
 
         let spellings = self.formula.nodes.iter().filter_map(|node| capitalised_name(unit, node)).collect();
         let (digest, arithmetic_elements) = Default::default();
-        GridFormula {
+        GridAssignment {
             samples,
             definitions,
             index_hashes,

@@ -14,7 +14,7 @@ use camfort_project::workspace::OnceMap;
 
 use super::convert::ArrayWriter;
 use crate::computations::{
-    ArrayAccess, Computation, GridFormula, Interpretation, Offsets, RelativeRead, to_paper_model,
+    ArrayAccess, Computation, GridAssignment, Interpretation, Offsets, RelativeRead, to_paper_model,
 };
 use crate::formula::{ArrayWeights, Dependence, MAX_WEIGHT_STEPS, NamedWeights, StatedNames, operator_rank};
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, Region, RegionEnvironment, denote};
@@ -71,7 +71,7 @@ impl ArrayWriter<'_> {
             NeighbourSite::SeveralParts
         };
         let name =
-            |formula: &GridFormula, measured: &ArrayAccess| best_operator(formula, measured, site, &cache.operators);
+            |formula: &GridAssignment, measured: &ArrayAccess| best_operator(formula, measured, site, &cache.operators);
         let plain = derived_operator(computation, index, access, name);
         let with_set_up = detailed.and_then(|detailed| {
             let (index, access) = same_reads(detailed, access)?;
@@ -93,7 +93,7 @@ fn same_reads<'c>(computation: &'c Computation, access: &ArrayAccess) -> Option<
 /// Returns the operator of an array in a formula. The definitions of its coefficient arrays may show the spacing,
 /// or that several terms are one difference.
 fn best_operator(
-    formula: &GridFormula,
+    formula: &GridAssignment,
     measured: &ArrayAccess,
     site: NeighbourSite,
     cache: &OperatorCache,
@@ -155,7 +155,7 @@ fn derived_operator(
     computation: &Computation,
     index: usize,
     access: &ArrayAccess,
-    name: impl FnOnce(&GridFormula, &ArrayAccess) -> Option<NamedWeights>,
+    name: impl FnOnce(&GridAssignment, &ArrayAccess) -> Option<NamedWeights>,
 ) -> Option<ArrayOperator> {
     let formula = computation.formula_for(index).ok()?;
     // The weight of a single element in place, such as `rho(i)`, is not part of a stencil.
@@ -202,7 +202,7 @@ fn derived_operator(
 /// too many, or if they do not have the weights of the formula.
 fn spell_out(
     sum: &OperatorSum,
-    formula: &GridFormula,
+    formula: &GridAssignment,
     measured: &ArrayAccess,
     has_false_name: impl Fn(&Term) -> bool,
 ) -> Option<OperatorSum> {

@@ -7,7 +7,7 @@ use camfort_semantics::expression::Form;
 use camfort_semantics::flow::FlowPosition;
 use camfort_source::limits;
 use camfort_stencil::computations::{
-    ArrayReference, Contribution, Reason, Root, RootKind, SplicedFormula, Subscript, SubscriptKind,
+    ArrayReference, Contribution, Reason, Root, RootKind, SplicedAssignment, Subscript, SubscriptKind,
 };
 use camfort_stencil::formula::{Formula, NodeId};
 use camfort_stencil::indices::Index;
@@ -42,7 +42,7 @@ pub(super) fn root_footprint(
     values: &UnitValues<'_>,
     root: &Root,
     kind: RootKind,
-    formula: Option<SplicedFormula>,
+    formula: Option<SplicedAssignment>,
     regions: &mut FxHashMap<FlowPosition, u64>,
 ) -> Footprint {
     let file = values.file;
@@ -82,7 +82,7 @@ pub(super) fn root_footprint(
         }
     }
 
-    footprint.formula = formula.map(|SplicedFormula { formula, elements, .. }| Arithmetic {
+    footprint.formula = formula.map(|SplicedAssignment { formula, elements, .. }| Arithmetic {
         elements: elements.iter().map(|site| target.read(site, written)).collect(),
         locations: Arc::new(formula.nodes.iter().map(|node| file.provenance(node.span)).collect()),
         regions: choice_regions(values, position, &formula),

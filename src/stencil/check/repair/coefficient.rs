@@ -7,7 +7,7 @@ use camfort_math::operator::{OperatorSum, Weights};
 
 use super::{CheckedStatement, MAX_REPAIR_STEPS};
 use crate::check::input::CheckInput;
-use crate::computations::GridFormula;
+use crate::computations::GridAssignment;
 use crate::formula::{
     ArrayWeights, CoefficientChange, Comparison, Disagreement, ElementId, Formula, Reading, TokenEdit,
 };
@@ -27,7 +27,7 @@ struct Requirement<'s> {
 /// Returns the operators of a statement. Returns `None` if other weights cannot remove all its findings.
 fn requirements<'s>(
     statement: &CheckedStatement<'s>,
-    formula: &'s GridFormula,
+    formula: &'s GridAssignment,
     budget: &mut Budget,
 ) -> Option<Vec<Requirement<'s>>> {
     let mut requirements = Vec::new();

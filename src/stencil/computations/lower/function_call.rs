@@ -23,7 +23,7 @@ use super::alignment::Alignments;
 use super::dimension::{DimensionKind, SectionRange};
 use crate::computations::Reason;
 use crate::computations::function::{
-    FreeVariable, FunctionArray, FunctionDummy, FunctionFormula, FunctionIndex, FunctionRead, FunctionReads,
+    FreeVariable, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionResult,
     FunctionSubscript, dummy_index, leading_extents, object_argument, variable_path, with_passed_object,
 };
 use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
@@ -293,7 +293,7 @@ impl Lowering<'_, '_> {
         span: Span,
     ) -> Option<NodeId> {
         let context @ ExpressionContext { tree, resolved, statement } = self.context();
-        let FunctionFormula { formula, variables } = summary.formula.as_ref()?;
+        let FunctionResult { formula, variables } = summary.formula.as_ref()?;
         let version = LazyCell::new({
             let values = self.values();
             let position = self.evaluator.position;

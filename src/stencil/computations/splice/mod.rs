@@ -45,8 +45,8 @@ use loops::Iteration;
 /// The maximum nesting of operations, and of the assignments that are inlined.
 const MAX_DEPTH: usize = 128;
 
-/// The formula of a root, with the meaning of its elements and symbols.
-pub struct SplicedFormula {
+/// A root with its scalars replaced by their definitions: its formula, and the meaning of the elements and symbols.
+pub struct SplicedAssignment {
     pub formula: Formula,
     /// The read that each element stands for.
     pub elements: IndexVec<ElementId, Contribution>,
@@ -77,7 +77,7 @@ pub(super) fn splice(
     root: FlowPosition,
     statement: &LoweredStatement,
     accumulator: Option<VariableId>,
-) -> Option<SplicedFormula> {
+) -> Option<SplicedAssignment> {
     let mut splice = Splice { accumulator, ..Splice::new(unit, root, Detail::Plain) };
     splice.statement(statement, root, &Distance::new())?;
     Some(splice.finish())
@@ -93,7 +93,7 @@ pub(super) fn splice_in_detail(
     unit: &UnitContext<'_>,
     root: FlowPosition,
     statement: &LoweredStatement,
-) -> Result<Option<(SplicedFormula, Vec<Contribution>)>, Obstacle> {
+) -> Result<Option<(SplicedAssignment, Vec<Contribution>)>, Obstacle> {
     let mut splice = Splice::new(unit, root, Detail::Full);
     let result = match splice.loop_around_root(statement) {
         Some(id) => {
@@ -117,7 +117,7 @@ pub(super) fn splice_in_detail(
 }
 
 /// Removes the reads whose elements the formula does not use, such as `f(i)` in `sum(c*f(i-1:i+1))` if `c(2)` is 0.
-fn remove_dropped_reads(spliced: &SplicedFormula, reads: &mut Vec<Contribution>) {
+fn remove_dropped_reads(spliced: &SplicedAssignment, reads: &mut Vec<Contribution>) {
     let mut is_dropped = index_vec![true; spliced.elements.len()];
     for element in spliced.formula.used_nodes().filter_map(|(_, node)| node.element()) {
         is_dropped[element] = false;
@@ -188,7 +188,7 @@ struct Splice<'a, 't> {
     reads: Vec<Contribution>,
     /// Whether the formula differs from the plain one.
     has_detail: bool,
-    /// See [`SplicedFormula::may_use_set_up`].
+    /// See [`SplicedAssignment::may_use_set_up`].
     may_use_set_up: bool,
     /// Whether some elements were dropped because their entry in a table is 0.
     has_empty_entries: bool,
@@ -230,9 +230,9 @@ impl<'a, 't> Splice<'a, 't> {
         }
     }
 
-    fn finish(self) -> SplicedFormula {
+    fn finish(self) -> SplicedAssignment {
         let Splice { nodes, elements, scalars, definitions, may_use_set_up, .. } = self;
-        SplicedFormula { formula: Formula { nodes }, elements, scalars, definitions, may_use_set_up }
+        SplicedAssignment { formula: Formula { nodes }, elements, scalars, definitions, may_use_set_up }
     }
 
     /// Copies the nodes of a statement.
