@@ -1,7 +1,7 @@
 //! The lower and upper bounds on variables that follow from each linear constraint of a conjunction on its own.
 
 use super::conjunction::Conjunction;
-use super::linear::{LinearFormula, Row, Variable};
+use super::linear::{LinearConstraint, Row, Variable};
 
 /// The lower and upper bound of each variable.
 pub(super) struct VariableBounds {
@@ -104,23 +104,23 @@ impl VariableBounds {
         self.max_of_row(row, sign).is_some_and(|maximum| maximum < 0)
     }
 
-    /// Returns whether a formula is true or false, or `None` if the bounds of its variables do not determine that.
-    pub(super) fn decide(&self, formula: &LinearFormula) -> Option<bool> {
-        match formula {
-            LinearFormula::NotNegative(row) => {
+    /// Returns whether a constraint is true or false, or `None` if the bounds of its variables do not determine that.
+    pub(super) fn decide(&self, constraint: &LinearConstraint) -> Option<bool> {
+        match constraint {
+            LinearConstraint::NotNegative(row) => {
                 if self.is_always_negative(row, 1) {
                     return Some(false);
                 }
                 self.is_never_negative(row, 1).then_some(true)
             }
-            LinearFormula::Zero(row) => {
+            LinearConstraint::Zero(row) => {
                 let is_non_zero = self.is_always_negative(row, 1) || self.is_always_negative(row, -1);
                 let is_zero = self.is_never_negative(row, 1) && self.is_never_negative(row, -1);
                 if is_non_zero { Some(false) } else { is_zero.then_some(true) }
             }
-            LinearFormula::All(operands) | LinearFormula::Any(operands) => {
+            LinearConstraint::All(operands) | LinearConstraint::Any(operands) => {
                 // One false operand decides a conjunction, and one true operand decides a disjunction.
-                let deciding_value = matches!(formula, LinearFormula::Any(_));
+                let deciding_value = matches!(constraint, LinearConstraint::Any(_));
                 let mut are_all_known = true;
                 for operand in operands {
                     match self.decide(operand) {

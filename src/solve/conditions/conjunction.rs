@@ -2,10 +2,10 @@
 
 use smallvec::SmallVec;
 
-use super::linear::{LinearFormula, Row, Variable};
+use super::linear::{LinearConstraint, Row, Variable};
 
 /// The alternatives of a disjunction. Each case of the search has its own copy of the list.
-pub(super) type Alternatives<'p> = SmallVec<[&'p LinearFormula; 4]>;
+pub(super) type Alternatives<'p> = SmallVec<[&'p LinearConstraint; 4]>;
 
 /// A conjunction of linear equalities, linear inequalities, and disjunctions that have not been split into cases yet.
 #[derive(Clone, Default)]
@@ -19,11 +19,11 @@ pub(super) struct Conjunction<'p> {
 }
 
 impl<'p> Conjunction<'p> {
-    /// Adds a formula to the conjunction. Returns `false` if the conjunction is then evidently unsatisfiable.
-    pub(super) fn assume(&mut self, formula: &'p LinearFormula) -> bool {
-        match formula {
-            LinearFormula::All(conjuncts) => conjuncts.iter().all(|conjunct| self.assume(conjunct)),
-            LinearFormula::Any(alternatives) => match alternatives.as_slice() {
+    /// Adds a constraint to the conjunction. Returns `false` if the conjunction is then evidently unsatisfiable.
+    pub(super) fn assume(&mut self, constraint: &'p LinearConstraint) -> bool {
+        match constraint {
+            LinearConstraint::All(conjuncts) => conjuncts.iter().all(|conjunct| self.assume(conjunct)),
+            LinearConstraint::Any(alternatives) => match alternatives.as_slice() {
                 [] => false,
                 [alternative] => self.assume(alternative),
                 _ => {
@@ -31,14 +31,14 @@ impl<'p> Conjunction<'p> {
                     true
                 }
             },
-            LinearFormula::NotNegative(row) => match row.as_constant() {
+            LinearConstraint::NotNegative(row) => match row.as_constant() {
                 Some(value) => value >= 0,
                 None => {
                     self.inequalities.push(row);
                     true
                 }
             },
-            LinearFormula::Zero(row) => match row.as_constant() {
+            LinearConstraint::Zero(row) => match row.as_constant() {
                 Some(value) => value == 0,
                 None => {
                     self.equalities.push(row);
@@ -57,7 +57,7 @@ impl<'p> Conjunction<'p> {
         }
         for disjunction in &self.disjunctions {
             let mut first = None;
-            disjunction.iter().for_each(|formula| unite_variables(&mut sets, formula, &mut first));
+            disjunction.iter().for_each(|constraint| unite_variables(&mut sets, constraint, &mut first));
         }
         let mut parts: Vec<Self> = Vec::new();
         // Constraints without variables go to the first part.
@@ -79,7 +79,7 @@ impl<'p> Conjunction<'p> {
             parts[number].inequalities.push(row);
         }
         for disjunction in self.disjunctions {
-            let number = number_of(disjunction.iter().find_map(|formula| formula.first_variable()), &mut parts);
+            let number = number_of(disjunction.iter().find_map(|constraint| constraint.first_variable()), &mut parts);
             parts[number].disjunctions.push(disjunction);
         }
         parts
@@ -107,13 +107,13 @@ impl UnionFind {
     }
 }
 
-/// Merges all variables of a formula into one union-find set, the set of the variable `first`.
-fn unite_variables(sets: &mut UnionFind, formula: &LinearFormula, first: &mut Option<Variable>) {
-    match formula {
-        LinearFormula::All(operands) | LinearFormula::Any(operands) => {
+/// Merges all variables of a constraint into one union-find set, the set of the variable `first`.
+fn unite_variables(sets: &mut UnionFind, constraint: &LinearConstraint, first: &mut Option<Variable>) {
+    match constraint {
+        LinearConstraint::All(operands) | LinearConstraint::Any(operands) => {
             operands.iter().for_each(|part| unite_variables(sets, part, first))
         }
-        LinearFormula::NotNegative(row) | LinearFormula::Zero(row) => {
+        LinearConstraint::NotNegative(row) | LinearConstraint::Zero(row) => {
             for &variable in row.atoms() {
                 sets.unite(Some(*first.get_or_insert(variable)), variable);
             }

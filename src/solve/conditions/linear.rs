@@ -6,7 +6,7 @@ use camfort_math::symbolic::{Affine, Application, Atom, Condition, Operation, Re
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
-use LinearFormula::{All, Any, NotNegative, Zero};
+use LinearConstraint::{All, Any, NotNegative, Zero};
 
 /// The index of a solver variable in a linear `Problem`.
 pub(super) type Variable = u32;
@@ -16,23 +16,23 @@ pub(super) type Row = Affine<Variable, 4>;
 
 /// A Boolean combination of linear equalities and inequalities.
 #[derive(Clone, Debug)]
-pub(super) enum LinearFormula {
+pub(super) enum LinearConstraint {
     /// The linear expression is at least 0.
     NotNegative(Row),
     /// The linear expression equals 0.
     Zero(Row),
     /// A conjunction, which is true if empty.
-    All(Vec<LinearFormula>),
+    All(Vec<LinearConstraint>),
     /// A disjunction, which is false if empty.
-    Any(Vec<LinearFormula>),
+    Any(Vec<LinearConstraint>),
 }
 
-impl LinearFormula {
-    /// Returns the first variable that occurs in the formula, or `None` if the formula has no variables.
+impl LinearConstraint {
+    /// Returns the first variable that occurs in the constraint, or `None` if the constraint has no variables.
     pub(super) fn first_variable(&self) -> Option<Variable> {
         match self {
             NotNegative(row) | Zero(row) => row.atoms().next().copied(),
-            All(operands) | Any(operands) => operands.iter().find_map(LinearFormula::first_variable),
+            All(operands) | Any(operands) => operands.iter().find_map(LinearConstraint::first_variable),
         }
     }
 }
@@ -41,16 +41,15 @@ impl LinearFormula {
 /// reverse.
 #[derive(Debug)]
 pub(super) struct Problem {
-    /// The linear formulas for the condition itself, and the formulas that constrain the results of its non-linear
-    /// operations.
-    pub formulas: Vec<LinearFormula>,
+    /// The linear constraints for the condition itself, and for the results of its non-linear operations.
+    pub constraints: Vec<LinearConstraint>,
     variables: FxHashMap<Atom, Variable>,
     /// The 0-or-1 variable for each Boolean symbolic variable. The map is ordered, so that conditions that differ only
     /// in the numbering of their variables give the same problem.
     boolean_variables: BTreeMap<SymbolicVariable, Variable>,
     variable_count: Variable,
     product_count: usize,
-    /// The non-linear operations whose results the formulas only approximate.
+    /// The non-linear operations whose results the constraints only approximate.
     inexact_operations: Vec<InexactOperation>,
 }
 
@@ -70,15 +69,15 @@ impl Problem {
     /// Converts a condition to a linear problem. Returns `None` on overflow.
     pub(super) fn new(condition: &Condition) -> Option<Self> {
         let mut problem = Problem {
-            formulas: Vec::new(),
+            constraints: Vec::new(),
             variables: FxHashMap::default(),
             boolean_variables: BTreeMap::new(),
             variable_count: 0,
             product_count: 0,
             inexact_operations: Vec::new(),
         };
-        let formula = problem.formula(condition)?;
-        problem.formulas.push(formula);
+        let constraint = problem.constraint(condition)?;
+        problem.constraints.push(constraint);
         problem.link_booleans()?;
         Some(problem)
     }
@@ -115,7 +114,7 @@ impl Problem {
             return None;
         }
         let mut special_case = Problem {
-            formulas: self.formulas.clone(),
+            constraints: self.constraints.clone(),
             variables: self.variables.clone(),
             boolean_variables: self.boolean_variables.clone(),
             inexact_operations: Vec::new(),
@@ -127,7 +126,7 @@ impl Problem {
             let mut number = 1_i64;
             for (_, row) in operands.iter().enumerate().filter(|(index, _)| *index != free_index) {
                 let value = value_of(row, values)?;
-                special_case.formulas.push(Zero(row.clone().checked_add_constant(value.checked_neg()?)?));
+                special_case.constraints.push(Zero(row.clone().checked_add_constant(value.checked_neg()?)?));
                 number = number.checked_mul(value)?;
             }
             let (operand, divisor) = (operands.get(free_index)?, Row::constant(number));
@@ -138,7 +137,7 @@ impl Problem {
                 Operation::Modulo if number != 0 => special_case.modulo_constraints(result, operand, &divisor)?,
                 _ => return None,
             };
-            special_case.formulas.extend(constraints);
+            special_case.constraints.extend(constraints);
         }
         Some(special_case)
     }
@@ -151,12 +150,12 @@ impl Problem {
             let (boolean, number) = (Row::atom(boolean), Row::atom(number));
             let true_case = All(vec![at_least(&boolean, 1)?, not_zero(&number)?]);
             let false_case = All(vec![at_most(&boolean, 0)?, Zero(number)]);
-            self.formulas.push(Any(vec![true_case, false_case]));
+            self.constraints.push(Any(vec![true_case, false_case]));
         }
         Some(())
     }
 
-    fn formula(&mut self, condition: &Condition) -> Option<LinearFormula> {
+    fn constraint(&mut self, condition: &Condition) -> Option<LinearConstraint> {
         Some(match condition {
             Condition::True => All(Vec::new()),
             Condition::False => Any(Vec::new()),
@@ -172,13 +171,13 @@ impl Problem {
                 let boolean = self.boolean_row(*variable)?;
                 if *value { at_least(&boolean, 1)? } else { at_most(&boolean, 0)? }
             }
-            Condition::All(conjuncts) => All(self.formulas_of(conjuncts)?),
-            Condition::Any(alternatives) => Any(self.formulas_of(alternatives)?),
+            Condition::All(conjuncts) => All(self.constraints_of(conjuncts)?),
+            Condition::Any(alternatives) => Any(self.constraints_of(alternatives)?),
         })
     }
 
-    fn formulas_of(&mut self, conditions: &[Condition]) -> Option<Vec<LinearFormula>> {
-        conditions.iter().map(|condition| self.formula(condition)).collect()
+    fn constraints_of(&mut self, conditions: &[Condition]) -> Option<Vec<LinearConstraint>> {
+        conditions.iter().map(|condition| self.constraint(condition)).collect()
     }
 
     fn row(&mut self, term: &Term) -> Option<Row> {
@@ -198,7 +197,7 @@ impl Problem {
         let variable = self.fresh_variable();
         self.boolean_variables.insert(symbolic_variable, variable);
         let row = Row::atom(variable);
-        self.formulas.extend([at_least(&row, 0)?, at_most(&row, 1)?]);
+        self.constraints.extend([at_least(&row, 0)?, at_most(&row, 1)?]);
         Some(row)
     }
 
@@ -248,17 +247,17 @@ impl Problem {
             }
             _ => Vec::new(),
         };
-        self.formulas.extend(constraints);
+        self.constraints.extend(constraints);
         Some(())
     }
 
     /// Returns the constraints for a remainder: `result = left - right * q`, where `q` is a fresh variable for the
     /// quotient.
-    fn remainder_constraints(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
+    fn remainder_constraints(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearConstraint>> {
         let Some(divisor) = right.as_constant() else {
             let positive_divisor = at_least(right, 1)?;
             let below_divisor = NotNegative(minus(right, result)?.checked_add_constant(-1)?);
-            let case = |sign: i64| -> Option<LinearFormula> {
+            let case = |sign: i64| -> Option<LinearConstraint> {
                 let (left, result) = (left.clone().checked_mul(sign)?, result.clone().checked_mul(sign)?);
                 let upper = NotNegative(minus(right, &result)?.checked_add_constant(-1)?);
                 let within_dividend = NotNegative(minus(&left, &result)?);
@@ -273,7 +272,7 @@ impl Problem {
         Some(vec![Zero(balance), remainder_range(result, left, divisor)?])
     }
 
-    fn modulo_constraints(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
+    fn modulo_constraints(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearConstraint>> {
         let Some(divisor) = right.as_constant() else {
             let below_divisor = NotNegative(minus(right, result)?.checked_add_constant(-1)?);
             let constraints = All(vec![at_least(right, 1)?, NotNegative(result.clone()), below_divisor]);
@@ -306,21 +305,21 @@ fn minus(left: &Row, right: &Row) -> Option<Row> {
     left.clone().checked_add_multiple(right, -1)
 }
 
-fn not_zero(row: &Row) -> Option<LinearFormula> {
+fn not_zero(row: &Row) -> Option<LinearConstraint> {
     Some(Any(vec![at_least(row, 1)?, at_most(row, -1)?]))
 }
 
-fn at_most(row: &Row, upper_bound: i64) -> Option<LinearFormula> {
+fn at_most(row: &Row, upper_bound: i64) -> Option<LinearConstraint> {
     Some(NotNegative(Row::constant(upper_bound).checked_add_multiple(row, -1)?))
 }
 
-fn at_least(row: &Row, lower_bound: i64) -> Option<LinearFormula> {
+fn at_least(row: &Row, lower_bound: i64) -> Option<LinearConstraint> {
     Some(NotNegative(row.clone().checked_add_constant(lower_bound.checked_neg()?)?))
 }
 
 /// Returns the constraints that make `result` the maximum (`sign` 1) or minimum (`sign` -1) of `operands`: the result
 /// bounds every operand and equals one of them.
-fn extremum_constraints(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearFormula>> {
+fn extremum_constraints(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearConstraint>> {
     let mut constraints = Vec::new();
     let mut one_of = Vec::new();
     for operand in operands {
@@ -334,7 +333,7 @@ fn extremum_constraints(result: &Row, operands: &[Row], sign: i64) -> Option<Vec
 
 /// Returns the constraints that make `result` the truncated quotient `left / right`. The constraints are exact for a
 /// constant divisor. Otherwise they only place the result between 0 and the dividend.
-fn quotient_constraints(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
+fn quotient_constraints(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearConstraint>> {
     let Some(divisor) = right.as_constant() else {
         let within_dividend = NotNegative(minus(left, result)?);
         let constraints = All(vec![NotNegative(result.clone()), within_dividend]);
@@ -345,7 +344,7 @@ fn quotient_constraints(result: &Row, left: &Row, right: &Row) -> Option<Vec<Lin
 }
 
 /// Returns the constraint that a remainder has the sign of the dividend, and is smaller in magnitude than the divisor.
-fn remainder_range(remainder: &Row, dividend: &Row, divisor: i64) -> Option<LinearFormula> {
+fn remainder_range(remainder: &Row, dividend: &Row, divisor: i64) -> Option<LinearConstraint> {
     let limit = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
     let positive_case = vec![at_least(dividend, 0)?, at_least(remainder, 0)?, at_most(remainder, limit)?];
     let negative_case = vec![at_most(dividend, 0)?, at_most(remainder, 0)?, at_least(remainder, limit.checked_neg()?)?];
@@ -354,10 +353,10 @@ fn remainder_range(remainder: &Row, dividend: &Row, divisor: i64) -> Option<Line
 
 /// Returns linear constraints that approximate `result = left * right`. The product is 0 if a factor is 0, and
 /// `(left - 1) * (right - 1)` is not negative if both factors are positive.
-fn product_constraints(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
+fn product_constraints(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearConstraint>> {
     let growth = NotNegative(minus(&minus(result, left)?, right)?.checked_add_constant(1)?);
     let growth = Any(vec![at_most(left, 0)?, at_most(right, 0)?, growth]);
-    let zero_rule = |factor: &Row| -> Option<LinearFormula> {
+    let zero_rule = |factor: &Row| -> Option<LinearConstraint> {
         let both_zero = All(vec![Zero(factor.clone()), Zero(result.clone())]);
         Some(Any(vec![at_least(factor, 1)?, at_most(factor, -1)?, both_zero]))
     };

@@ -8,7 +8,7 @@ use super::answer::{Effort, Model, Preference, Satisfiable, checked_model, prefe
 use super::bounds::VariableBounds;
 use super::conjunction::{Alternatives, Conjunction};
 use super::elimination::{EliminationOutcome, eliminate};
-use super::linear::{LinearFormula, Problem, Variable, value_of};
+use super::linear::{LinearConstraint, Problem, Variable, value_of};
 
 /// The maximum number of conjunctions examined for one query.
 const MAX_CASES: u32 = 100;
@@ -75,7 +75,7 @@ fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
         if bounds.is_empty {
             return false;
         }
-        let mut forced_formulas = Vec::new();
+        let mut forced_constraints = Vec::new();
         let mut open_choices = Vec::new();
         for mut disjunction in std::mem::take(&mut conjunction.disjunctions) {
             if disjunction.iter().any(|alternative| bounds.decide(alternative) == Some(true)) {
@@ -84,15 +84,15 @@ fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
             disjunction.retain(|alternative| bounds.decide(alternative) != Some(false));
             match disjunction.len() {
                 0 => return false,
-                1 => forced_formulas.extend(disjunction.pop()),
+                1 => forced_constraints.extend(disjunction.pop()),
                 _ => open_choices.push(disjunction),
             }
         }
         conjunction.disjunctions = open_choices;
-        if forced_formulas.is_empty() {
+        if forced_constraints.is_empty() {
             return true;
         }
-        if !forced_formulas.iter().all(|formula| conjunction.assume(formula)) {
+        if !forced_constraints.iter().all(|constraint| conjunction.assume(constraint)) {
             return false;
         }
     }
@@ -131,7 +131,7 @@ impl<'p> ModelSearch<'p> {
 
     fn start(&mut self) -> CaseOutcome {
         let mut conjunction = Conjunction::default();
-        if !self.problem.formulas.iter().all(|formula| conjunction.assume(formula)) {
+        if !self.problem.constraints.iter().all(|constraint| conjunction.assume(constraint)) {
             return CaseOutcome::Impossible;
         }
         match self.solve(conjunction) {
@@ -213,18 +213,18 @@ impl<'p> ModelSearch<'p> {
 /// Returns the index of the next disjunction to split into cases. This is the shortest disjunction that `values`
 /// violate, or the shortest of all if `values` is `None`.
 fn next_disjunction(disjunctions: &[Alternatives<'_>], values: Option<&[i64]>) -> Option<usize> {
-    let is_broken = |disjunction: &[&LinearFormula]| {
+    let is_broken = |disjunction: &[&LinearConstraint]| {
         values.is_some_and(|values| !disjunction.iter().any(|alternative| holds(alternative, values)))
     };
     (0..disjunctions.len()).min_by_key(|&index| (!is_broken(&disjunctions[index]), disjunctions[index].len()))
 }
 
-/// Whether a formula holds for these values of its variables.
-fn holds(formula: &LinearFormula, values: &[i64]) -> bool {
-    match formula {
-        LinearFormula::All(conjuncts) => conjuncts.iter().all(|conjunct| holds(conjunct, values)),
-        LinearFormula::Any(alternatives) => alternatives.iter().any(|alternative| holds(alternative, values)),
-        LinearFormula::NotNegative(row) => value_of(row, values).is_some_and(|value| value >= 0),
-        LinearFormula::Zero(row) => value_of(row, values) == Some(0),
+/// Whether a constraint holds for these values of its variables.
+fn holds(constraint: &LinearConstraint, values: &[i64]) -> bool {
+    match constraint {
+        LinearConstraint::All(conjuncts) => conjuncts.iter().all(|conjunct| holds(conjunct, values)),
+        LinearConstraint::Any(alternatives) => alternatives.iter().any(|alternative| holds(alternative, values)),
+        LinearConstraint::NotNegative(row) => value_of(row, values).is_some_and(|value| value >= 0),
+        LinearConstraint::Zero(row) => value_of(row, values) == Some(0),
     }
 }

@@ -9,7 +9,7 @@ use camfort_math::symbolic::Condition;
 use camfort_source::limits;
 
 use super::answer::{Satisfiable, checked_model};
-use super::linear::{LinearFormula, Problem, Row};
+use super::linear::{LinearConstraint, Problem, Row};
 use crate::z3::require_headroom;
 
 /// The resource limit of one query, in Z3's own unit. Reaching the limit takes a few milliseconds.
@@ -37,8 +37,8 @@ fn decide_in_this_context(problem: &Problem, condition: &Condition) -> Satisfiab
     let mut limit = Params::new();
     limit.set_u32("rlimit", RESOURCES);
     solver.set_params(&limit);
-    for formula in &problem.formulas {
-        solver.assert(encode_formula(formula, &variables));
+    for constraint in &problem.constraints {
+        solver.assert(encode_constraint(constraint, &variables));
     }
     match solver.check() {
         SatResult::Unsat => Satisfiable::No,
@@ -56,15 +56,15 @@ fn decide_in_this_context(problem: &Problem, condition: &Condition) -> Satisfiab
     }
 }
 
-fn encode_formula(formula: &LinearFormula, variables: &[Int]) -> Bool {
-    let encode_all = |operands: &[LinearFormula]| {
-        operands.iter().map(|operand| encode_formula(operand, variables)).collect::<Vec<Bool>>()
+fn encode_constraint(constraint: &LinearConstraint, variables: &[Int]) -> Bool {
+    let encode_all = |operands: &[LinearConstraint]| {
+        operands.iter().map(|operand| encode_constraint(operand, variables)).collect::<Vec<Bool>>()
     };
-    match formula {
-        LinearFormula::All(conjuncts) => Bool::and(&encode_all(conjuncts)),
-        LinearFormula::Any(alternatives) => Bool::or(&encode_all(alternatives)),
-        LinearFormula::NotNegative(row) => encode_row(row, variables).ge(Int::from_i64(0)),
-        LinearFormula::Zero(row) => encode_row(row, variables).eq(Int::from_i64(0)),
+    match constraint {
+        LinearConstraint::All(conjuncts) => Bool::and(&encode_all(conjuncts)),
+        LinearConstraint::Any(alternatives) => Bool::or(&encode_all(alternatives)),
+        LinearConstraint::NotNegative(row) => encode_row(row, variables).ge(Int::from_i64(0)),
+        LinearConstraint::Zero(row) => encode_row(row, variables).eq(Int::from_i64(0)),
     }
 }
 
