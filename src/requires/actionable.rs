@@ -10,7 +10,7 @@ use camfort_syntax::{Name, NameTable, Reference, StatementId, StatementKind, act
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
-use crate::backward::{Formula, FormulaVariable, Kind, Type, VariableRoot};
+use crate::backward::{Kind, StateTerm, TermVariable, Type, VariableRoot};
 
 /// The customary names of status variables. A name also matches with added digits, or with a prefix that ends with an
 /// underscore.
@@ -70,22 +70,22 @@ impl GlobalInputs {
     /// Returns whether a condition is exact, and depends only on dummy arguments and namelist variables. The condition
     /// may also test the MPI rank of the process, because parallel programs often validate their input on one process
     /// only.
-    pub fn is_actionable(&self, condition: &Formula) -> bool {
+    pub fn is_actionable(&self, condition: &StateTerm) -> bool {
         !self.uses(condition, ValueSource::Internal)
             && (self.uses(condition, ValueSource::Argument) || self.uses_namelist(condition))
     }
 
     /// Returns whether a namelist variable occurs in a condition.
-    pub fn uses_namelist(&self, condition: &Formula) -> bool {
+    pub fn uses_namelist(&self, condition: &StateTerm) -> bool {
         self.uses(condition, ValueSource::Namelist)
     }
 
-    fn uses(&self, condition: &Formula, source: ValueSource) -> bool {
+    fn uses(&self, condition: &StateTerm, source: ValueSource) -> bool {
         condition.any_node(&mut |node| self.source(node) == Some(source))
     }
 
     /// Returns the `ValueSource` of a node that is a variable or an unknown value, and `None` for any other node.
-    fn source(&self, node: &Formula) -> Option<ValueSource> {
+    fn source(&self, node: &StateTerm) -> Option<ValueSource> {
         let variable = match node.kind() {
             Kind::Value(variable) => variable,
             Kind::Input(_) => return Some(ValueSource::Namelist),
@@ -114,7 +114,7 @@ fn rank_argument(names: &NameTable, call: &Reference) -> Option<Name> {
     Some(rank.reference()?.as_name()?.name)
 }
 
-fn is_status_code(variable: &FormulaVariable) -> bool {
+fn is_status_code(variable: &TermVariable) -> bool {
     let last_word = variable.name.rsplit('_').next().unwrap_or_default();
     matches!(variable.type_, Type::Integer(_))
         && variable.rank == 0

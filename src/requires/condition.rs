@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::backward::text::text;
-use crate::backward::{Formula, FormulaOperator, FormulaSubscript, Kind};
+use crate::backward::{Kind, StateTerm, TermOperator, TermSubscript};
 
 /// A condition, or an expression inside one. Every node has a `kind`. The text of the whole condition is given
 /// separately.
@@ -73,26 +73,26 @@ pub(super) enum SubscriptRecord {
 }
 
 impl ConditionRecord {
-    pub(super) fn new(formula: &Formula) -> Self {
-        record(formula, &mut Vec::new())
+    pub(super) fn new(term: &StateTerm) -> Self {
+        record(term, &mut Vec::new())
     }
 }
 
-/// Converts a formula to its JSON record. `counters` holds the number and name of the counter of each enclosing
+/// Converts a term to its JSON record. `counters` holds the number and name of the counter of each enclosing
 /// `forAll`.
-fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionRecord {
-    let mut convert = |operand: &Formula| Box::new(record(operand, counters));
-    match formula.kind() {
+fn record(term: &StateTerm, counters: &mut Vec<(u32, String)>) -> ConditionRecord {
+    let mut convert = |operand: &StateTerm| Box::new(record(operand, counters));
+    match term.kind() {
         Kind::Integer(value) => ConditionRecord::Constant { value: (*value).into() },
         Kind::Real(value) => ConditionRecord::Constant { value: value.value().into() },
         Kind::Logical(value) => ConditionRecord::Constant { value: (*value).into() },
         Kind::Text(value) => ConditionRecord::Constant { value: value.to_string().into() },
-        Kind::Value(_) | Kind::Component(..) | Kind::Input(_) => ConditionRecord::Variable { text: text(formula) },
+        Kind::Value(_) | Kind::Component(..) | Kind::Input(_) => ConditionRecord::Variable { text: text(term) },
         Kind::Element(array, subscripts) => {
             let array = convert(array);
-            let subscript = |subscript: &FormulaSubscript| match subscript {
-                FormulaSubscript::Index(index) => SubscriptRecord::Index { index: convert(index) },
-                FormulaSubscript::Section(first, last, step) => SubscriptRecord::Section {
+            let subscript = |subscript: &TermSubscript| match subscript {
+                TermSubscript::Index(index) => SubscriptRecord::Index { index: convert(index) },
+                TermSubscript::Section(first, last, step) => SubscriptRecord::Section {
                     first: first.as_ref().map(&mut convert),
                     last: last.as_ref().map(&mut convert),
                     step: step.as_ref().map(&mut convert),
@@ -105,7 +105,7 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
             first: first.as_ref().map(&mut convert),
             last: last.as_ref().map(&mut convert),
         },
-        Kind::Unknown(_) => ConditionRecord::Unknown { text: text(formula) },
+        Kind::Unknown(_) => ConditionRecord::Unknown { text: text(term) },
         Kind::BoundVariable(number) => {
             let counter = counters.iter().rfind(|(id, _)| id == number);
             ConditionRecord::Counter { name: counter.map(|(_, name)| name.clone()).unwrap_or_default() }
@@ -146,13 +146,13 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
     }
 }
 
-fn operator_symbol(operator: FormulaOperator) -> &'static str {
+fn operator_symbol(operator: TermOperator) -> &'static str {
     match operator {
-        FormulaOperator::Add => "+",
-        FormulaOperator::Subtract => "-",
-        FormulaOperator::Multiply => "*",
-        FormulaOperator::Divide => "/",
-        FormulaOperator::Power => "**",
-        FormulaOperator::Concatenate => "//",
+        TermOperator::Add => "+",
+        TermOperator::Subtract => "-",
+        TermOperator::Multiply => "*",
+        TermOperator::Divide => "/",
+        TermOperator::Power => "**",
+        TermOperator::Concatenate => "//",
     }
 }

@@ -2,7 +2,7 @@
 
 use camfort_semantics::names::{Resolved, Shape, SymbolId, SymbolType, TypeComponent};
 
-use crate::backward::{Type, formula_type};
+use crate::backward::{Type, term_type};
 
 /// A Fortran type, reduced to the properties that JSON Schema can express.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,7 +43,7 @@ impl SchemaType {
                 let data_components = table.components.iter().filter(|member| !member.is_procedure);
                 ElementType::Object(data_components.map(component).collect())
             }
-            None => ElementType::Intrinsic(type_.map_or(Type::Other, formula_type)),
+            None => ElementType::Intrinsic(type_.map_or(Type::Other, term_type)),
         };
         let lower_bounds = shape.iter().flat_map(|shape| &shape.bounds).map(|bounds| bounds.lower).collect();
         SchemaType { base, lower_bounds, extents: (0..rank).map(extent).collect() }

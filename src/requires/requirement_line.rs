@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 
 use super::findings::format_location;
 use crate::backward::text::text;
-use crate::backward::{Formula, Kind, Requirement, SourceLocation, Undecided};
+use crate::backward::{Kind, Requirement, SourceLocation, StateTerm, Undecided};
 
 /// The maximum printed length of an approximate condition. If a failure point has several longer conditions, only their
 /// number is printed.
@@ -38,12 +38,12 @@ impl<'p> RequirementLine<'p> {
         let mut lines: Vec<RequirementLine<'p>> = Vec::new();
         let mut line_indices: HashMap<LineKey<'_>, usize> = HashMap::new();
         for &requirement in requirements {
-            let formula = requirement.displayed_condition();
-            let condition = format!("{}{}", text(&formula), omission_suffix(&requirement.condition, &formula));
+            let term = requirement.displayed_condition();
+            let condition = format!("{}{}", text(&term), omission_suffix(&requirement.condition, &term));
             let is_exact = !requirement.condition.has_unknown();
             let length = condition.chars().count();
             let is_printed = is_exact || length <= MAX_LENGTH;
-            let atoms = atom_count(&formula);
+            let atoms = atom_count(&term);
             let printed_text = is_printed.then(|| condition.clone());
             let key = (is_exact, printed_text, &requirement.location, requirement.message.as_deref());
             let index = *line_indices.entry(key).or_insert(lines.len());
@@ -111,7 +111,7 @@ impl<'p> RequirementLine<'p> {
 
 /// Returns the suffix ` .or. ?` or ` .and. ?` if `displayed_condition` omits operands of `condition`, or else an empty
 /// string.
-fn omission_suffix(condition: &Formula, displayed_condition: &Formula) -> &'static str {
+fn omission_suffix(condition: &StateTerm, displayed_condition: &StateTerm) -> &'static str {
     match condition.kind() {
         Kind::Any(_) if condition != displayed_condition => " .or. ?",
         Kind::All(_) if condition != displayed_condition => " .and. ?",
@@ -120,7 +120,7 @@ fn omission_suffix(condition: &Formula, displayed_condition: &Formula) -> &'stat
 }
 
 /// Counts the atomic conditions in a condition.
-fn atom_count(condition: &Formula) -> usize {
+fn atom_count(condition: &StateTerm) -> usize {
     match condition.kind() {
         Kind::All(operands) | Kind::Any(operands) => operands.iter().map(atom_count).sum(),
         Kind::Not(operand) => atom_count(operand),

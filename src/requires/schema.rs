@@ -12,7 +12,7 @@ use super::data_type::{ElementType, SchemaType};
 use super::entry::ProcedureRequirements;
 use crate::backward::text::text;
 use crate::backward::{
-    Formula, FormulaSubscript, Kind, Real, RelationalOperator, Requirement, SignedRelation, Type, VariableRoot, all,
+    Kind, Real, RelationalOperator, Requirement, SignedRelation, StateTerm, TermSubscript, Type, VariableRoot, all,
     any, as_section, build, not,
 };
 
@@ -84,7 +84,7 @@ struct PropertyPath {
     /// The names of the nested JSON properties that lead to the value, outermost first.
     steps: Vec<String>,
     /// The value that the namelist variable has before the READ, if that value is constant.
-    default: Option<Formula>,
+    default: Option<StateTerm>,
 }
 
 impl PropertyNames<'_> {
@@ -113,7 +113,7 @@ impl PropertyNames<'_> {
 
     /// Converts a condition to a JSON Schema, or returns `None` if no schema keyword can express the condition.
     /// `is_alternative` is set inside a disjunction, where an absent value must not satisfy the schema.
-    fn condition_schema(&self, condition: &Formula, is_alternative: bool) -> Option<Value> {
+    fn condition_schema(&self, condition: &StateTerm, is_alternative: bool) -> Option<Value> {
         match condition.kind() {
             Kind::Logical(true) => Some(json!({})),
             Kind::Logical(false) => Some(json!({ "not": {} })),
@@ -153,22 +153,22 @@ impl PropertyNames<'_> {
     }
 
     /// Converts a disjunction to JSON Schema, merging the alternatives that compare one value with strings.
-    fn disjunction_schema(&self, disjuncts: &[Formula]) -> Option<Value> {
+    fn disjunction_schema(&self, disjuncts: &[StateTerm]) -> Option<Value> {
         let mut schemas: Vec<Value> = Vec::new();
-        let mut merged_values: Vec<Formula> = Vec::new();
+        let mut merged_values: Vec<StateTerm> = Vec::new();
         for disjunct in disjuncts {
             if let Some(value) = compared_operand(disjunct) {
                 if merged_values.contains(value) {
                     continue;
                 }
-                let equalities: Vec<&Formula> =
+                let equalities: Vec<&StateTerm> =
                     disjuncts.iter().filter(|candidate| compared_operand(candidate) == Some(value)).collect();
                 if equalities.len() > 1 {
                     merged_values.push(value.clone());
                     let constants: Option<Vec<Value>> =
                         equalities.iter().map(|equality| right_constant(equality)).collect();
                     let is_satisfied_by =
-                        |default: &Formula| equalities.iter().any(|equality| holds_for(equality, default));
+                        |default: &StateTerm| equalities.iter().any(|equality| holds_for(equality, default));
                     schemas.push(self.value_schema(value, equality_schema(constants?), true, is_satisfied_by)?);
                     continue;
                 }
@@ -181,8 +181,8 @@ impl PropertyNames<'_> {
     fn comparison_schema(
         &self,
         signed_relation: SignedRelation,
-        left: &Formula,
-        right: &Formula,
+        left: &StateTerm,
+        right: &StateTerm,
         is_alternative: bool,
     ) -> Option<Value> {
         let relation = signed_relation.without_nan();
@@ -193,7 +193,7 @@ impl PropertyNames<'_> {
             return None;
         }
         let schema = relation_schema(relation, constant_to_json(right, left.type_())?);
-        let is_satisfied_by = |default: &Formula| {
+        let is_satisfied_by = |default: &StateTerm| {
             build::signed_comparison(signed_relation, default.clone(), right.clone()).is_logical(true)
         };
         self.value_schema(left, schema, is_alternative, is_satisfied_by)
@@ -204,12 +204,12 @@ impl PropertyNames<'_> {
         &self,
         relation: RelationalOperator,
         name: &str,
-        arguments: &[Formula],
-        right: &Formula,
+        arguments: &[StateTerm],
+        right: &StateTerm,
         is_alternative: bool,
     ) -> Option<Value> {
         let [operand] = arguments else { return None };
-        let compare = |relation, bound: Formula| build::compare(relation, operand.clone(), bound);
+        let compare = |relation, bound: StateTerm| build::compare(relation, operand.clone(), bound);
         let both_signs =
             || [compare(relation, right.clone()), compare(relation.reversed(), build::negative(right.clone()))];
         match (name, relation) {
@@ -221,7 +221,8 @@ impl PropertyNames<'_> {
             }
             ("minval", RelationalOperator::Greater | RelationalOperator::GreaterEqual)
             | ("maxval", RelationalOperator::Less | RelationalOperator::LessEqual) => {
-                let mask = Formula::new(Kind::Compare(SignedRelation::plain(relation), operand.clone(), right.clone()));
+                let mask =
+                    StateTerm::new(Kind::Compare(SignedRelation::plain(relation), operand.clone(), right.clone()));
                 self.elements_schema(&mask)
             }
             ("size", _) => {
@@ -242,7 +243,7 @@ impl PropertyNames<'_> {
     }
 
     /// Converts a condition on each element of a whole array to a schema.
-    fn elements_schema(&self, mask: &Formula) -> Option<Value> {
+    fn elements_schema(&self, mask: &StateTerm) -> Option<Value> {
         let Kind::Compare(relation, array, right) = mask.kind() else { return None };
         let path = self.path(array)?;
         let mut schema = relation_schema(relation.without_nan(), constant_to_json(right, array.type_())?);
@@ -255,10 +256,10 @@ impl PropertyNames<'_> {
     /// Wraps the schema of one value in object schemas, so that it applies at the value's path in the document.
     fn value_schema(
         &self,
-        value: &Formula,
+        value: &StateTerm,
         schema: Value,
         is_alternative: bool,
-        is_satisfied_by: impl Fn(&Formula) -> bool,
+        is_satisfied_by: impl Fn(&StateTerm) -> bool,
     ) -> Option<Value> {
         if let Kind::Element(array, subscripts) = value.kind() {
             return self.element_schema(array, subscripts, schema);
@@ -269,12 +270,12 @@ impl PropertyNames<'_> {
     }
 
     /// Applies a schema to the element of an argument that constant subscripts select.
-    fn element_schema(&self, array: &Formula, subscripts: &[FormulaSubscript], mut schema: Value) -> Option<Value> {
+    fn element_schema(&self, array: &StateTerm, subscripts: &[TermSubscript], mut schema: Value) -> Option<Value> {
         let steps = self.path(array)?.steps;
         let [name] = &steps[..] else { return None };
         let argument = self.procedure.arguments.iter().find(|argument| argument.name == *name)?;
         for (dimension, subscript) in subscripts.iter().enumerate().rev() {
-            let FormulaSubscript::Index(index) = subscript else { return None };
+            let TermSubscript::Index(index) = subscript else { return None };
             let position = index.as_integer()?.checked_sub((*argument.type_.lower_bounds.get(dimension)?)?)?;
             let items = prefix_items(usize::try_from(position).ok()?, schema)?;
             schema = json!({ "prefixItems": items });
@@ -283,7 +284,7 @@ impl PropertyNames<'_> {
     }
 
     /// Returns the path of a variable in the JSON document, or `None` if the document does not contain the variable.
-    fn path(&self, value: &Formula) -> Option<PropertyPath> {
+    fn path(&self, value: &StateTerm) -> Option<PropertyPath> {
         match value.kind() {
             Kind::Value(variable) => {
                 let VariableRoot::Dummy(_) = variable.root else { return None };
@@ -311,7 +312,7 @@ impl PropertyNames<'_> {
 
 /// Returns a comparison with MAX or MIN as comparisons with their arguments: `x >= 1 .and. x >= n` for
 /// `x >= max(1, n)`.
-fn expanded(condition: &Formula) -> Option<Formula> {
+fn expanded(condition: &StateTerm) -> Option<StateTerm> {
     use RelationalOperator::{Greater, GreaterEqual};
     let Kind::Compare(relation, left, right) = condition.kind() else { return None };
     let relation = Some(relation.without_nan()).filter(|relation| relation.is_ordering())?;
@@ -328,7 +329,7 @@ fn expanded(condition: &Formula) -> Option<Formula> {
 }
 
 /// Returns the least and the greatest size or length that is in the given relation to an integer.
-fn count_range(relation: RelationalOperator, bound: &Formula) -> Option<(i64, Option<i64>)> {
+fn count_range(relation: RelationalOperator, bound: &StateTerm) -> Option<(i64, Option<i64>)> {
     let bound = bound.as_integer()?;
     let (minimum, maximum) = match relation {
         RelationalOperator::Equal => (bound, Some(bound)),
@@ -374,26 +375,26 @@ fn nested_schema(steps: &[String], mut schema: Value, is_required: bool) -> Valu
 }
 
 /// Returns `x` if a condition has the form `x == constant`.
-fn compared_operand(condition: &Formula) -> Option<&Formula> {
+fn compared_operand(condition: &StateTerm) -> Option<&StateTerm> {
     let Kind::Compare(relation, left, right) = condition.kind() else { return None };
     (relation.without_nan() == RelationalOperator::Equal && build::is_constant(right)).then_some(left)
 }
 
-fn right_constant(condition: &Formula) -> Option<Value> {
+fn right_constant(condition: &StateTerm) -> Option<Value> {
     let Kind::Compare(_, left, right) = condition.kind() else { return None };
     constant_to_json(right, left.type_())
 }
 
 /// Returns whether a comparison with a constant is true after its left operand is replaced by `value`.
-fn holds_for(condition: &Formula, value: &Formula) -> bool {
+fn holds_for(condition: &StateTerm, value: &StateTerm) -> bool {
     let Kind::Compare(relation, _, right) = condition.kind() else { return false };
     build::signed_comparison(*relation, value.clone(), right.clone()).is_logical(true)
 }
 
 /// Converts a constant to JSON, for comparison with a value of the given type. A single-precision number becomes the
 /// shortest decimal that converts back to the same number, so that `0.1` in the source equals `0.1` in the input.
-fn constant_to_json(formula: &Formula, type_: Type) -> Option<Value> {
-    match formula.kind() {
+fn constant_to_json(term: &StateTerm, type_: Type) -> Option<Value> {
+    match term.kind() {
         Kind::Integer(value) => Some((*value).into()),
         Kind::Logical(value) => Some((*value).into()),
         Kind::Text(value) => Some(value.to_string().into()),

@@ -10,57 +10,54 @@ use std::sync::Arc;
 use camfort_syntax::intrinsics::{ArithmeticOperation, compare_strings};
 
 use super::connect::{all, any, implies, not};
-use super::formula::{
-    ComponentReference, Formula, FormulaOperator, FormulaSubscript, FormulaVariable, Kind, Real, Type,
-};
 use super::linear::Linear;
 use super::relation::{RelationalOperator, SignedRelation};
+use super::term::{ComponentReference, Kind, Real, StateTerm, TermOperator, TermSubscript, TermVariable, Type};
 
-pub fn integer(value: i64) -> Formula {
-    Formula::new(Kind::Integer(value))
+pub fn integer(value: i64) -> StateTerm {
+    StateTerm::new(Kind::Integer(value))
 }
 
-pub fn real(value: f64, kind: u8) -> Formula {
-    Formula::new(Kind::Real(Real::new(value, kind)))
+pub fn real(value: f64, kind: u8) -> StateTerm {
+    StateTerm::new(Kind::Real(Real::new(value, kind)))
 }
 
-pub fn logical(value: bool) -> Formula {
-    Formula::new(Kind::Logical(value))
+pub fn logical(value: bool) -> StateTerm {
+    StateTerm::new(Kind::Logical(value))
 }
 
 /// Builds a character constant. Trailing blanks are ignored.
-pub fn text(value: &str) -> Formula {
-    Formula::new(Kind::Text(Arc::from(value.trim_end_matches(' '))))
+pub fn text(value: &str) -> StateTerm {
+    StateTerm::new(Kind::Text(Arc::from(value.trim_end_matches(' '))))
 }
 
-pub fn value(variable: Arc<FormulaVariable>) -> Formula {
-    Formula::new(Kind::Value(variable))
+pub fn value(variable: Arc<TermVariable>) -> StateTerm {
+    StateTerm::new(Kind::Value(variable))
 }
 
 /// Builds the component reference `object%member`.
-pub fn component(object: Formula, member: Arc<ComponentReference>) -> Formula {
-    Formula::new(Kind::Component(object, member))
+pub fn component(object: StateTerm, member: Arc<ComponentReference>) -> StateTerm {
+    StateTerm::new(Kind::Component(object, member))
 }
 
 /// Builds the array element or section `array(subscripts)`.
-pub fn element(array: Formula, subscripts: Vec<FormulaSubscript>) -> Formula {
-    if let (Kind::Array(elements), [FormulaSubscript::Index(index)]) = (array.kind(), subscripts.as_slice())
+pub fn element(array: StateTerm, subscripts: Vec<TermSubscript>) -> StateTerm {
+    if let (Kind::Array(elements), [TermSubscript::Index(index)]) = (array.kind(), subscripts.as_slice())
         && let Some(position) = index.as_integer().and_then(|index| usize::try_from(index).ok()?.checked_sub(1))
         && let Some(element) = elements.get(position)
     {
         return element.clone();
     }
-    let is_whole_dimension =
-        |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Section(None, None, None));
+    let is_whole_dimension = |subscript: &TermSubscript| matches!(subscript, TermSubscript::Section(None, None, None));
     if subscripts.iter().all(is_whole_dimension) {
         return array;
     }
-    Formula::new(Kind::Element(array, subscripts))
+    StateTerm::new(Kind::Element(array, subscripts))
 }
 
 /// Builds `string(first:last)`. An absent bound stands for the start or the end of the string.
-pub fn substring(string: Formula, first: Option<Formula>, last: Option<Formula>) -> Formula {
-    let position = |bound: &Option<Formula>| u32::try_from(bound.as_ref()?.as_integer()?).ok();
+pub fn substring(string: StateTerm, first: Option<StateTerm>, last: Option<StateTerm>) -> StateTerm {
+    let position = |bound: &Option<StateTerm>| u32::try_from(bound.as_ref()?.as_integer()?).ok();
     match (string.kind(), position(&first), position(&last)) {
         // A constant cannot keep its trailing blanks.
         (Kind::Text(value), Some(first @ 1..), Some(last))
@@ -71,27 +68,27 @@ pub fn substring(string: Formula, first: Option<Formula>, last: Option<Formula>)
         }
         (Kind::Substring(whole, start, end), ..) => {
             let offset =
-                start.clone().map_or(integer(0), |start| arithmetic(FormulaOperator::Subtract, start, integer(1)));
-            let shifted = |bound| arithmetic(FormulaOperator::Add, offset.clone(), bound);
+                start.clone().map_or(integer(0), |start| arithmetic(TermOperator::Subtract, start, integer(1)));
+            let shifted = |bound| arithmetic(TermOperator::Add, offset.clone(), bound);
             substring(whole.clone(), first.map(shifted).or(start.clone()), last.map(shifted).or(end.clone()))
         }
         (_, Some(1), length @ Some(_)) if string.type_() == Type::Character(length) => string,
-        _ => Formula::new(Kind::Substring(string, first, last)),
+        _ => StateTerm::new(Kind::Substring(string, first, last)),
     }
 }
 
 /// Builds `-operand`.
-pub fn negative(operand: Formula) -> Formula {
+pub fn negative(operand: StateTerm) -> StateTerm {
     match operand.kind() {
         Kind::Integer(value) if let Some(negation) = value.checked_neg() => integer(negation),
         Kind::Real(number) => real(-number.value(), number.kind),
         Kind::Negative(operand) => operand.clone(),
-        _ => Formula::new(Kind::Negative(operand)),
+        _ => StateTerm::new(Kind::Negative(operand)),
     }
 }
 
 /// Builds an arithmetic operation or a concatenation.
-pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> Formula {
+pub fn arithmetic(operator: TermOperator, left: StateTerm, right: StateTerm) -> StateTerm {
     let folded_value = match (left.kind(), right.kind()) {
         (Kind::Integer(left), Kind::Integer(right)) => fold_integers(operator, *left, *right).map(integer),
         (Kind::Real(_) | Kind::Integer(_), Kind::Real(_) | Kind::Integer(_)) => fold_reals(operator, &left, &right),
@@ -101,44 +98,44 @@ pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> F
     if let Some(value) = folded_value {
         return value;
     }
-    let formula = Formula::new(Kind::Arithmetic(operator, left, right));
-    if let Kind::Arithmetic(FormulaOperator::Add | FormulaOperator::Subtract, left, right) = formula.kind()
+    let term = StateTerm::new(Kind::Arithmetic(operator, left, right));
+    if let Kind::Arithmetic(TermOperator::Add | TermOperator::Subtract, left, right) = term.kind()
         && left.is_integer_scalar()
         && right.is_integer_scalar()
-        && let Some(sum) = Linear::new(&formula)
-        && (sum.terms.len() < 2 || sum.terms.len() < count_terms(&formula))
+        && let Some(sum) = Linear::new(&term)
+        && (sum.terms.len() < 2 || sum.terms.len() < count_summands(&term))
     {
-        return sum.to_formula();
+        return sum.to_term();
     }
-    formula
+    term
 }
 
 /// Counts the terms of a sum as it is written, including constants.
-fn count_terms(sum: &Formula) -> usize {
+fn count_summands(sum: &StateTerm) -> usize {
     match sum.kind() {
-        Kind::Arithmetic(FormulaOperator::Add | FormulaOperator::Subtract, left, right) => {
-            count_terms(left) + count_terms(right)
+        Kind::Arithmetic(TermOperator::Add | TermOperator::Subtract, left, right) => {
+            count_summands(left) + count_summands(right)
         }
-        Kind::Negative(operand) => count_terms(operand),
+        Kind::Negative(operand) => count_summands(operand),
         _ => 1,
     }
 }
 
-fn fold_integers(operator: FormulaOperator, left: i64, right: i64) -> Option<i64> {
+fn fold_integers(operator: TermOperator, left: i64, right: i64) -> Option<i64> {
     let operation = match operator {
-        FormulaOperator::Add => ArithmeticOperation::Add,
-        FormulaOperator::Subtract => ArithmeticOperation::Subtract,
-        FormulaOperator::Multiply => ArithmeticOperation::Multiply,
-        FormulaOperator::Divide => ArithmeticOperation::Divide,
-        FormulaOperator::Power => ArithmeticOperation::Power,
-        FormulaOperator::Concatenate => return None,
+        TermOperator::Add => ArithmeticOperation::Add,
+        TermOperator::Subtract => ArithmeticOperation::Subtract,
+        TermOperator::Multiply => ArithmeticOperation::Multiply,
+        TermOperator::Divide => ArithmeticOperation::Divide,
+        TermOperator::Power => ArithmeticOperation::Power,
+        TermOperator::Concatenate => return None,
     };
     operation.apply(left, right)
 }
 
 /// Returns the value of an integer or real constant.
-pub fn numeric_value(formula: &Formula) -> Option<f64> {
-    match formula.kind() {
+pub fn numeric_value(term: &StateTerm) -> Option<f64> {
+    match term.kind() {
         // Larger integers may not be exact as reals.
         Kind::Integer(value) if value.unsigned_abs() <= 1 << 53 => Some(*value as f64),
         Kind::Real(real) => Some(real.value()),
@@ -146,7 +143,7 @@ pub fn numeric_value(formula: &Formula) -> Option<f64> {
     }
 }
 
-fn fold_reals(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<Formula> {
+fn fold_reals(operator: TermOperator, left: &StateTerm, right: &StateTerm) -> Option<StateTerm> {
     let kind = match (left.type_(), right.type_()) {
         (Type::Real(left_kind), Type::Real(right_kind)) => left_kind.max(right_kind),
         (Type::Real(kind), _) | (_, Type::Real(kind)) => kind,
@@ -158,37 +155,35 @@ fn fold_reals(operator: FormulaOperator, left: &Formula, right: &Formula) -> Opt
     let (left_value, right_value) = (numeric_value(left)?, numeric_value(right)?);
     // Rounding a 64-bit result to 32 bits gives the correctly rounded result, except for powers (Figueroa 1995).
     let result = match operator {
-        FormulaOperator::Add => left_value + right_value,
-        FormulaOperator::Subtract => left_value - right_value,
-        FormulaOperator::Multiply => left_value * right_value,
-        FormulaOperator::Divide => left_value / right_value,
-        FormulaOperator::Power if right.as_integer() == Some(2) => left_value * left_value,
-        FormulaOperator::Power | FormulaOperator::Concatenate => return None,
+        TermOperator::Add => left_value + right_value,
+        TermOperator::Subtract => left_value - right_value,
+        TermOperator::Multiply => left_value * right_value,
+        TermOperator::Divide => left_value / right_value,
+        TermOperator::Power if right.as_integer() == Some(2) => left_value * left_value,
+        TermOperator::Power | TermOperator::Concatenate => return None,
     };
     result.is_finite().then(|| real(result, kind))
 }
 
 /// Simplifies an integer operation with an identity operand, such as `x + 0` or `x * 1`.
-fn simplify_identity(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<Formula> {
+fn simplify_identity(operator: TermOperator, left: &StateTerm, right: &StateTerm) -> Option<StateTerm> {
     let is_integer = matches!((left.type_(), right.type_()), (Type::Integer(_), Type::Integer(_)));
     match (operator, left.as_integer(), right.as_integer()) {
-        (FormulaOperator::Multiply | FormulaOperator::Divide | FormulaOperator::Power, _, Some(1)) => {
-            Some(left.clone())
-        }
-        (FormulaOperator::Multiply, Some(1), _) => Some(right.clone()),
-        (FormulaOperator::Add | FormulaOperator::Subtract, _, Some(0)) if is_integer => Some(left.clone()),
-        (FormulaOperator::Add, Some(0), _) if is_integer => Some(right.clone()),
+        (TermOperator::Multiply | TermOperator::Divide | TermOperator::Power, _, Some(1)) => Some(left.clone()),
+        (TermOperator::Multiply, Some(1), _) => Some(right.clone()),
+        (TermOperator::Add | TermOperator::Subtract, _, Some(0)) if is_integer => Some(left.clone()),
+        (TermOperator::Add, Some(0), _) if is_integer => Some(right.clone()),
         _ => None,
     }
 }
 
 /// Builds a reference to an intrinsic function.
-pub fn call(name: &str, arguments: Vec<Formula>) -> Formula {
-    super::intrinsic::fold(name, &arguments).unwrap_or_else(|| Formula::new(Kind::Call(Arc::from(name), arguments)))
+pub fn call(name: &str, arguments: Vec<StateTerm>) -> StateTerm {
+    super::intrinsic::fold(name, &arguments).unwrap_or_else(|| StateTerm::new(Kind::Call(Arc::from(name), arguments)))
 }
 
 /// Builds `merge(when_true, when_false, condition)`.
-pub fn merge(condition: &Formula, when_true: &Formula, when_false: &Formula) -> Formula {
+pub fn merge(condition: &StateTerm, when_true: &StateTerm, when_false: &StateTerm) -> StateTerm {
     if when_true == when_false || condition.is_logical(true) {
         return when_true.clone();
     }
@@ -198,30 +193,30 @@ pub fn merge(condition: &Formula, when_true: &Formula, when_false: &Formula) -> 
     if when_true.type_() == Type::Logical && when_true.rank() == 0 && condition.rank() == 0 {
         return logical_choice(condition, when_true, when_false);
     }
-    Formula::new(Kind::Call(Arc::from("merge"), vec![when_true.clone(), when_false.clone(), condition.clone()]))
+    StateTerm::new(Kind::Call(Arc::from("merge"), vec![when_true.clone(), when_false.clone(), condition.clone()]))
 }
 
 /// Builds the logical expression `(condition and when_true) or (not condition and when_false)`.
-pub fn logical_choice(condition: &Formula, when_true: &Formula, when_false: &Formula) -> Formula {
+pub fn logical_choice(condition: &StateTerm, when_true: &StateTerm, when_false: &StateTerm) -> StateTerm {
     if when_true == when_false || condition.is_logical(true) {
         return when_true.clone();
     }
     if condition.is_logical(false) {
         return when_false.clone();
     }
-    let is_common = |conjunct: &&Formula| when_false.conjuncts().contains(conjunct);
-    let common_conjuncts: Vec<Formula> = when_true.conjuncts().iter().filter(is_common).cloned().collect();
+    let is_common = |conjunct: &&StateTerm| when_false.conjuncts().contains(conjunct);
+    let common_conjuncts: Vec<StateTerm> = when_true.conjuncts().iter().filter(is_common).cloned().collect();
     if !common_conjuncts.is_empty() && !when_true.is_logical(true) {
-        let rest = |conjuncts: &[Formula]| {
+        let rest = |conjuncts: &[StateTerm]| {
             all(conjuncts.iter().filter(|conjunct| !common_conjuncts.contains(conjunct)).cloned())
         };
         let (true_rest, false_rest) = (rest(when_true.conjuncts()), rest(when_false.conjuncts()));
         return all(common_conjuncts.iter().cloned().chain([logical_choice(condition, &true_rest, &false_rest)]));
     }
-    let is_shared = |disjunct: &&Formula| when_false.disjuncts().contains(disjunct);
-    let shared_disjuncts: Vec<Formula> = when_true.disjuncts().iter().filter(is_shared).cloned().collect();
+    let is_shared = |disjunct: &&StateTerm| when_false.disjuncts().contains(disjunct);
+    let shared_disjuncts: Vec<StateTerm> = when_true.disjuncts().iter().filter(is_shared).cloned().collect();
     if !shared_disjuncts.is_empty() && !when_true.is_logical(false) {
-        let rest = |disjuncts: &[Formula]| {
+        let rest = |disjuncts: &[StateTerm]| {
             any(disjuncts.iter().filter(|disjunct| !shared_disjuncts.contains(disjunct)).cloned())
         };
         let (true_rest, false_rest) = (rest(when_true.disjuncts()), rest(when_false.disjuncts()));
@@ -241,12 +236,12 @@ pub fn logical_choice(condition: &Formula, when_true: &Formula, when_false: &For
     all([any([negation, when_true.clone()]), any([condition.clone(), when_false.clone()])])
 }
 
-pub fn compare(relation: RelationalOperator, left: Formula, right: Formula) -> Formula {
+pub fn compare(relation: RelationalOperator, left: StateTerm, right: StateTerm) -> StateTerm {
     signed_comparison(SignedRelation::plain(relation), left, right)
 }
 
 /// Builds a comparison whose operator may be negated.
-pub fn signed_comparison(relation: SignedRelation, left: Formula, right: Formula) -> Formula {
+pub fn signed_comparison(relation: SignedRelation, left: StateTerm, right: StateTerm) -> StateTerm {
     if let Some(ordering) = constant_ordering(&left, &right) {
         return logical(relation.holds(Some(ordering)));
     }
@@ -265,18 +260,18 @@ pub fn signed_comparison(relation: SignedRelation, left: Formula, right: Formula
             }
             let (relation, left, right) =
                 if is_constant(&left) { (relation.reversed(), right, left) } else { (relation, left, right) };
-            Formula::new(Kind::Compare(SignedRelation::plain(relation), left, right))
+            StateTerm::new(Kind::Compare(SignedRelation::plain(relation), left, right))
         }
     }
 }
 
-/// Returns whether a formula is a constant number or string.
-pub fn is_constant(formula: &Formula) -> bool {
-    matches!(formula.kind(), Kind::Integer(_) | Kind::Real(_) | Kind::Text(_) | Kind::Logical(_))
+/// Returns whether a term is a constant number or string.
+pub fn is_constant(term: &StateTerm) -> bool {
+    matches!(term.kind(), Kind::Integer(_) | Kind::Real(_) | Kind::Text(_) | Kind::Logical(_))
 }
 
-/// Returns the ordering of two formulas, if both are constants.
-pub fn constant_ordering(left: &Formula, right: &Formula) -> Option<Ordering> {
+/// Returns the ordering of two terms, if both are constants.
+pub fn constant_ordering(left: &StateTerm, right: &StateTerm) -> Option<Ordering> {
     match (left.kind(), right.kind()) {
         (Kind::Integer(left), Kind::Integer(right)) => Some(left.cmp(right)),
         (Kind::Text(left), Kind::Text(right)) => Some(compare_strings(left.as_bytes(), right.as_bytes())),
@@ -290,8 +285,8 @@ pub fn constant_ordering(left: &Formula, right: &Formula) -> Option<Ordering> {
 }
 
 /// Moves a comparison inside a MERGE: `merge(a, b, mask) < c` becomes a choice between `a < c` and `b < c`.
-fn lift_choice(relation: SignedRelation, left: &Formula, right: &Formula) -> Option<Formula> {
-    let merge_arguments = |side: &Formula| {
+fn lift_choice(relation: SignedRelation, left: &StateTerm, right: &StateTerm) -> Option<StateTerm> {
+    let merge_arguments = |side: &StateTerm| {
         let arguments = side.as_merge()?;
         (side.rank() == 0 && side.size() < 40).then(|| arguments.clone())
     };
@@ -306,8 +301,8 @@ fn lift_choice(relation: SignedRelation, left: &Formula, right: &Formula) -> Opt
 
 /// Builds a comparison of integers. If one variable remains after simplification, it is compared with a number.
 /// Otherwise both sides stay as written.
-fn compare_integers(relation: RelationalOperator, left: Formula, right: Formula) -> Formula {
-    let plain_comparison = |left, right| Formula::new(Kind::Compare(SignedRelation::plain(relation), left, right));
+fn compare_integers(relation: RelationalOperator, left: StateTerm, right: StateTerm) -> StateTerm {
+    let plain_comparison = |left, right| StateTerm::new(Kind::Compare(SignedRelation::plain(relation), left, right));
     let Some(difference) = Linear::difference(&left, &right) else { return plain_comparison(left, right) };
     match difference.terms.as_slice() {
         [] => logical(relation.holds(Some(difference.constant.cmp(&0)))),
@@ -316,18 +311,21 @@ fn compare_integers(relation: RelationalOperator, left: Formula, right: Formula)
         [(minuend, 1), (subtrahend, -1)] | [(subtrahend, -1), (minuend, 1)] if difference.constant == 0 => {
             plain_comparison(minuend.clone(), subtrahend.clone())
         }
-        _ if is_constant(&left) => Formula::new(Kind::Compare(SignedRelation::plain(relation.reversed()), right, left)),
+        _ if is_constant(&left) => {
+            StateTerm::new(Kind::Compare(SignedRelation::plain(relation.reversed()), right, left))
+        }
         _ => plain_comparison(left, right),
     }
 }
 
 /// Solves the comparison of `factor * atom + constant` with 0 for `atom`.
-fn solve_for_atom(relation: RelationalOperator, atom: &Formula, factor: i64, constant: i64) -> Option<Formula> {
+fn solve_for_atom(relation: RelationalOperator, atom: &StateTerm, factor: i64, constant: i64) -> Option<StateTerm> {
     let relation = if factor < 0 { relation.reversed() } else { relation };
     let bound = constant.checked_neg()?;
     let (bound, factor) = if factor < 0 { (bound.checked_neg()?, factor.checked_neg()?) } else { (bound, factor) };
     let compare_with = |bound: i64| {
-        let comparison = || Formula::new(Kind::Compare(SignedRelation::plain(relation), atom.clone(), integer(bound)));
+        let comparison =
+            || StateTerm::new(Kind::Compare(SignedRelation::plain(relation), atom.clone(), integer(bound)));
         decide_by_range(relation, atom, bound).unwrap_or_else(comparison)
     };
     let (floor, is_divisible) = (bound.div_euclid(factor), bound % factor == 0);
@@ -341,7 +339,7 @@ fn solve_for_atom(relation: RelationalOperator, atom: &Formula, factor: i64, con
 
 /// Evaluates a comparison of `atom` with `bound` if the possible values of `atom` determine the result. For example,
 /// `size(a) >= 0` is always true.
-fn decide_by_range(relation: RelationalOperator, atom: &Formula, bound: i64) -> Option<Formula> {
+fn decide_by_range(relation: RelationalOperator, atom: &StateTerm, bound: i64) -> Option<StateTerm> {
     let is_variable = matches!(atom.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..) | Kind::Input(_));
     let is_extent = matches!(atom.kind(), Kind::Call(name, _) if matches!(&**name, "size" | "len" | "len_trim"));
     let (minimum, maximum) = match atom.type_() {
@@ -364,7 +362,7 @@ fn decide_by_range(relation: RelationalOperator, atom: &Formula, bound: i64) -> 
 /// Builds a comparison of reals. A constant term moves to the other side only if that side is 0, as in `x - c > 0`.
 /// This is safe despite rounding, because a difference is 0 only for equal numbers. A unary minus also moves to the
 /// other side.
-fn compare_reals(relation: SignedRelation, left: Formula, right: Formula) -> Formula {
+fn compare_reals(relation: SignedRelation, left: StateTerm, right: StateTerm) -> StateTerm {
     if is_constant(&left) && !is_constant(&right) {
         return compare_reals(relation.reversed(), right, left);
     }
@@ -375,10 +373,9 @@ fn compare_reals(relation: SignedRelation, left: Formula, right: Formula) -> For
         return compare_reals(relation.reversed(), operand.clone(), negative(right));
     }
     if numeric_value(&right) == Some(0.0)
-        && let Kind::Arithmetic(operator @ (FormulaOperator::Add | FormulaOperator::Subtract), first, second) =
-            left.kind()
+        && let Kind::Arithmetic(operator @ (TermOperator::Add | TermOperator::Subtract), first, second) = left.kind()
     {
-        let (is_sum, first, second) = (*operator == FormulaOperator::Add, first.clone(), second.clone());
+        let (is_sum, first, second) = (*operator == TermOperator::Add, first.clone(), second.clone());
         if numeric_value(&second).is_some() {
             return compare_reals(relation, first, if is_sum { negative(second) } else { second });
         }
@@ -389,5 +386,5 @@ fn compare_reals(relation: SignedRelation, left: Formula, right: Formula) -> For
     }
     let relation =
         if relation.relation.is_ordering() { relation } else { SignedRelation::plain(relation.without_nan()) };
-    Formula::new(Kind::Compare(relation, left, right))
+    StateTerm::new(Kind::Compare(relation, left, right))
 }

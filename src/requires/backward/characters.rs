@@ -4,9 +4,9 @@ use camfort_source::limits;
 
 use super::build;
 use super::connect::{all, any};
-use super::formula::{Formula, FormulaOperator, Kind, Type};
 use super::relation::RelationalOperator;
 use super::substitute::substitute;
+use super::term::{Kind, StateTerm, TermOperator, Type};
 
 /// The maximum number of characters that a rewritten condition lists.
 const MAX_LISTED_CHARACTERS: usize = 8;
@@ -16,7 +16,7 @@ const MAX_SIZE: u32 = 200;
 
 /// Rewrites each test of a character's code as a short list of the characters that pass or fail the test. This makes a
 /// case-insensitive comparison of letters readable.
-pub(super) fn rewrite_character_codes(condition: &Formula) -> Formula {
+pub(super) fn rewrite_character_codes(condition: &StateTerm) -> StateTerm {
     if !condition.has_character_code() {
         return condition.clone();
     }
@@ -30,7 +30,7 @@ pub(super) fn rewrite_character_codes(condition: &Formula) -> Formula {
 }
 
 /// Returns the character whose code an expression computes: `c` for `iachar(c)`.
-fn character_of_code(node: &Formula) -> Option<&Formula> {
+fn character_of_code(node: &StateTerm) -> Option<&StateTerm> {
     match node.kind() {
         Kind::Call(name, arguments) if matches!(&**name, "ichar" | "iachar") => arguments.first(),
         _ => None,
@@ -38,8 +38,8 @@ fn character_of_code(node: &Formula) -> Option<&Formula> {
 }
 
 /// Returns the character whose code a condition tests, if the condition depends on nothing else.
-fn sole_tested_character(condition: &Formula) -> Option<Formula> {
-    let mut character: Option<Formula> = None;
+fn sole_tested_character(condition: &StateTerm) -> Option<StateTerm> {
+    let mut character: Option<StateTerm> = None;
     let mut is_only = true;
     condition.any_node(&mut |node| {
         if let Some(operand) = character_of_code(node) {
@@ -48,8 +48,8 @@ fn sole_tested_character(condition: &Formula) -> Option<Formula> {
         }
         false
     });
-    let is_variable = |formula: &Formula| {
-        matches!(formula.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..) | Kind::Substring(..))
+    let is_variable = |term: &StateTerm| {
+        matches!(term.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..) | Kind::Substring(..))
     };
     let character = character.filter(|character| is_variable(character) && is_only)?;
     let rest = substitute(condition, &mut |node| (*node == character).then(|| build::text("")));
@@ -60,14 +60,14 @@ fn sole_tested_character(condition: &Formula) -> Option<Formula> {
 }
 
 /// Rewrites a condition on one character as the list of characters for which it holds, or for which it fails.
-fn as_character_list(condition: &Formula, character: &Formula) -> Option<Formula> {
+fn as_character_list(condition: &StateTerm, character: &StateTerm) -> Option<StateTerm> {
     let (mut passing_codes, mut failing_codes) = (Vec::new(), Vec::new());
     for code in 0..=255_u8 {
         let codes =
             if evaluate_for_code(condition, character, code)? != 0 { &mut passing_codes } else { &mut failing_codes };
         codes.push(code);
     }
-    let comparisons = |codes: &[u8], relation: RelationalOperator| -> Option<Vec<Formula>> {
+    let comparisons = |codes: &[u8], relation: RelationalOperator| -> Option<Vec<StateTerm>> {
         let is_printable = |code: &u8| code.is_ascii_graphic() || *code == b' ';
         if codes.len() > MAX_LISTED_CHARACTERS || !codes.iter().all(is_printable) {
             return None;
@@ -81,17 +81,17 @@ fn as_character_list(condition: &Formula, character: &Formula) -> Option<Formula
 }
 
 /// Evaluates an integer or logical expression (1 for true) when `character` has the given code. It runs 256 times per
-/// condition, so it computes directly and builds no formulas.
-fn evaluate_for_code(formula: &Formula, character: &Formula, code: u8) -> Option<i64> {
-    let evaluate = |operand: &Formula| evaluate_for_code(operand, character, code);
-    let is_integer = |operand: &Formula| matches!(operand.type_(), Type::Integer(_));
-    match formula.kind() {
+/// condition, so it computes directly and builds no terms.
+fn evaluate_for_code(term: &StateTerm, character: &StateTerm, code: u8) -> Option<i64> {
+    let evaluate = |operand: &StateTerm| evaluate_for_code(operand, character, code);
+    let is_integer = |operand: &StateTerm| matches!(operand.type_(), Type::Integer(_));
+    match term.kind() {
         Kind::Integer(value) => Some(*value),
         Kind::Logical(value) => Some(i64::from(*value)),
         Kind::All(conjuncts) => conjuncts.iter().map(evaluate).find(|value| *value != Some(1)).unwrap_or(Some(1)),
         Kind::Any(disjuncts) => disjuncts.iter().map(evaluate).find(|value| *value != Some(0)).unwrap_or(Some(0)),
-        Kind::Arithmetic(FormulaOperator::Add, left, right) => evaluate(left)?.checked_add(evaluate(right)?),
-        Kind::Arithmetic(FormulaOperator::Subtract, left, right) => evaluate(left)?.checked_sub(evaluate(right)?),
+        Kind::Arithmetic(TermOperator::Add, left, right) => evaluate(left)?.checked_add(evaluate(right)?),
+        Kind::Arithmetic(TermOperator::Subtract, left, right) => evaluate(left)?.checked_sub(evaluate(right)?),
         Kind::Compare(comparison, left, right) if is_integer(left) && is_integer(right) => {
             Some(comparison.holds(Some(evaluate(left)?.cmp(&evaluate(right)?))).into())
         }
@@ -102,9 +102,9 @@ fn evaluate_for_code(formula: &Formula, character: &Formula, code: u8) -> Option
         {
             Some(comparison.holds(Some(code.cmp(literal_code))).into())
         }
-        _ if character_of_code(formula) == Some(character) => Some(code.into()),
+        _ if character_of_code(term) == Some(character) => Some(code.into()),
         _ => {
-            let value = substitute(formula, &mut |node| {
+            let value = substitute(term, &mut |node| {
                 if character_of_code(node) == Some(character) {
                     return Some(build::integer(code.into()));
                 }

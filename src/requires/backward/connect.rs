@@ -6,11 +6,11 @@ use std::sync::Arc;
 use camfort_source::limits;
 
 use super::build::{arithmetic, call, compare, constant_ordering, integer, logical};
-use super::formula::{Formula, FormulaOperator, Kind, QuantifiedRange, Type};
 use super::linear::Linear;
 use super::relation::RelationalOperator::{self, Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual};
 use super::relation::SignedRelation;
 use super::substitute::replace;
+use super::term::{Kind, QuantifiedRange, StateTerm, TermOperator, Type};
 
 /// The limit on the product of two conditions' sizes in a test for implication. Larger pairs are only tested for being
 /// negations of each other.
@@ -19,31 +19,31 @@ const MAX_PAIR: u64 = 1_000;
 /// The maximum number of operands of an `and` or `or` that are compared pairwise.
 const MAX_COMPARED: usize = 40;
 
-pub fn not(condition: &Formula) -> Formula {
+pub fn not(condition: &StateTerm) -> StateTerm {
     match condition.kind() {
         Kind::Logical(value) => logical(!value),
         Kind::Not(operand) => operand.clone(),
         // The conjunction is simplified, so the disjunction of its negations is too.
-        Kind::All(conjuncts) => Formula::new(Kind::Any(conjuncts.iter().map(not).collect())),
-        Kind::Any(disjuncts) => Formula::new(Kind::All(disjuncts.iter().map(not).collect())),
+        Kind::All(conjuncts) => StateTerm::new(Kind::Any(conjuncts.iter().map(not).collect())),
+        Kind::Any(disjuncts) => StateTerm::new(Kind::All(disjuncts.iter().map(not).collect())),
         Kind::Compare(relation, left, right) => {
-            Formula::new(Kind::Compare(complement(*relation, left, right), left.clone(), right.clone()))
+            StateTerm::new(Kind::Compare(complement(*relation, left, right), left.clone(), right.clone()))
         }
         // `equivalent` would find nothing to simplify, and its own call of `not` would double the work at each level.
-        Kind::Equivalent(left, right) => Formula::new(match (is_atomic(left), is_atomic(right)) {
+        Kind::Equivalent(left, right) => StateTerm::new(match (is_atomic(left), is_atomic(right)) {
             (true, false) => Kind::Equivalent(left.clone(), not(right)),
             _ => Kind::Equivalent(not(left), right.clone()),
         }),
         Kind::Call(name, arguments) if arguments.len() == 1 && matches!(&**name, "all" | "any") => {
             call(if &**name == "all" { "any" } else { "all" }, vec![not(&arguments[0])])
         }
-        _ => Formula::new(Kind::Not(condition.clone())),
+        _ => StateTerm::new(Kind::Not(condition.clone())),
     }
 }
 
 /// Returns the comparison that is true exactly when the given one is false.
-fn complement(signed_relation: SignedRelation, left: &Formula, right: &Formula) -> SignedRelation {
-    let is_real = |side: &Formula| matches!(side.type_(), Type::Real(_));
+fn complement(signed_relation: SignedRelation, left: &StateTerm, right: &StateTerm) -> SignedRelation {
+    let is_real = |side: &StateTerm| matches!(side.type_(), Type::Real(_));
     if signed_relation.relation.is_ordering() && (is_real(left) || is_real(right)) {
         SignedRelation { is_negated: !signed_relation.is_negated, ..signed_relation }
     } else {
@@ -52,12 +52,12 @@ fn complement(signed_relation: SignedRelation, left: &Formula, right: &Formula) 
 }
 
 /// Returns whether a condition is atomic, like a logical variable: neither a comparison nor a logical operation.
-fn is_atomic(formula: &Formula) -> bool {
-    !matches!(formula.kind(), Kind::Compare(..) | Kind::Not(_) | Kind::All(_) | Kind::Any(_) | Kind::Equivalent(..))
+fn is_atomic(term: &StateTerm) -> bool {
+    !matches!(term.kind(), Kind::Compare(..) | Kind::Not(_) | Kind::All(_) | Kind::Any(_) | Kind::Equivalent(..))
 }
 
 /// Builds `left .eqv. right`.
-pub fn equivalent(left: &Formula, right: &Formula) -> Formula {
+pub fn equivalent(left: &StateTerm, right: &StateTerm) -> StateTerm {
     match (left.kind(), right.kind()) {
         (Kind::Logical(true), _) => right.clone(),
         (Kind::Logical(false), _) => not(right),
@@ -66,17 +66,17 @@ pub fn equivalent(left: &Formula, right: &Formula) -> Formula {
         _ if left == right => logical(true),
         _ if not(left) == *right => logical(false),
         (Kind::Not(left_operand), Kind::Not(right_operand)) => equivalent(left_operand, right_operand),
-        _ => Formula::new(Kind::Equivalent(left.clone(), right.clone())),
+        _ => StateTerm::new(Kind::Equivalent(left.clone(), right.clone())),
     }
 }
 
 /// Returns whether the first condition syntactically implies the second.
-pub fn implies(left: &Formula, right: &Formula) -> bool {
+pub fn implies(left: &StateTerm, right: &StateTerm) -> bool {
     entails((left, true), (right, true))
 }
 
-/// A condition with a sign: `(c, false)` represents `.not. c` without building that formula.
-pub(super) type SignedCondition<'f> = (&'f Formula, bool);
+/// A condition with a sign: `(c, false)` represents `.not. c` without building that term.
+pub(super) type SignedCondition<'f> = (&'f StateTerm, bool);
 
 /// Returns whether the first signed condition syntactically implies the second.
 pub(super) fn entails(
@@ -106,8 +106,8 @@ pub(super) fn entails(
 }
 
 /// Splits a signed conjunction or disjunction into its operands. The flag is `true` for a conjunction.
-fn split_junction((formula, polarity): SignedCondition<'_>) -> Option<(bool, &[Formula])> {
-    match formula.kind() {
+fn split_junction((term, polarity): SignedCondition<'_>) -> Option<(bool, &[StateTerm])> {
+    match term.kind() {
         Kind::All(operands) => Some((polarity, operands)),
         Kind::Any(operands) => Some((!polarity, operands)),
         _ => None,
@@ -115,7 +115,7 @@ fn split_junction((formula, polarity): SignedCondition<'_>) -> Option<(bool, &[F
 }
 
 /// Returns whether one condition is the result of applying [`not`] to the other.
-fn is_negation(condition: &Formula, candidate: &Formula) -> bool {
+fn is_negation(condition: &StateTerm, candidate: &StateTerm) -> bool {
     match (condition.kind(), candidate.kind()) {
         (Kind::Not(operand), _) => operand == candidate,
         (_, Kind::Not(operand)) => operand == condition,
@@ -167,7 +167,7 @@ fn inclusive_bound(relation: RelationalOperator, bound: i64) -> (RelationalOpera
 
 /// Merges two comparisons of the same value with the same number: `x >= c` and `x /= c` gives `x > c`, and `x < c` or
 /// `x == c` gives `x <= c`.
-fn merge_comparisons(is_conjunction: bool, first: &Formula, second: &Formula) -> Option<Formula> {
+fn merge_comparisons(is_conjunction: bool, first: &StateTerm, second: &StateTerm) -> Option<StateTerm> {
     let Kind::Compare(first, left, bound) = first.kind() else { return None };
     let Kind::Compare(second, right, limit) = second.kind() else { return None };
     if left != right || bound != limit || first.is_negated || second.is_negated {
@@ -180,7 +180,7 @@ fn merge_comparisons(is_conjunction: bool, first: &Formula, second: &Formula) ->
         (false, Less, Equal) | (false, Equal, Less) => LessEqual,
         _ => return None,
     };
-    Some(Formula::new(Kind::Compare(SignedRelation::plain(relation), left.clone(), bound.clone())))
+    Some(StateTerm::new(Kind::Compare(SignedRelation::plain(relation), left.clone(), bound.clone())))
 }
 
 /// Returns whether a comparison of some value `x` with a constant `a` implies a comparison of `x` with a constant `b`.
@@ -203,17 +203,17 @@ fn comparison_implies(premise: SignedRelation, conclusion: SignedRelation, order
     }
 }
 
-pub fn all(conjuncts: impl IntoIterator<Item = Formula>) -> Formula {
+pub fn all(conjuncts: impl IntoIterator<Item = StateTerm>) -> StateTerm {
     build_junction(true, conjuncts)
 }
 
-pub fn any(disjuncts: impl IntoIterator<Item = Formula>) -> Formula {
+pub fn any(disjuncts: impl IntoIterator<Item = StateTerm>) -> StateTerm {
     build_junction(false, disjuncts)
 }
 
-fn build_junction(is_conjunction: bool, formulas: impl IntoIterator<Item = Formula>) -> Formula {
-    let mut operands: Vec<Formula> = Vec::new();
-    for operand in formulas {
+fn build_junction(is_conjunction: bool, terms: impl IntoIterator<Item = StateTerm>) -> StateTerm {
+    let mut operands: Vec<StateTerm> = Vec::new();
+    for operand in terms {
         match operand.kind() {
             Kind::Logical(value) if *value == is_conjunction => {}
             Kind::Logical(_) => return logical(!is_conjunction),
@@ -234,17 +234,17 @@ fn build_junction(is_conjunction: bool, formulas: impl IntoIterator<Item = Formu
     match operands.len() {
         0 => logical(is_conjunction),
         1 => operands.remove(0),
-        _ => Formula::new(if is_conjunction { Kind::All(operands) } else { Kind::Any(operands) }),
+        _ => StateTerm::new(if is_conjunction { Kind::All(operands) } else { Kind::Any(operands) }),
     }
 }
 
 /// Drops the redundant operands of a conjunction or disjunction. Returns `None` if two operands determine the result,
 /// as in `a and not a`.
-fn without_redundant_operands(is_conjunction: bool, operands: Vec<Formula>) -> Option<Vec<Formula>> {
-    if Formula::are_unrelated(&operands) {
+fn without_redundant_operands(is_conjunction: bool, operands: Vec<StateTerm>) -> Option<Vec<StateTerm>> {
+    if StateTerm::are_unrelated(&operands) {
         return Some(operands);
     }
-    let decides_result = |first: &Formula, second: &Formula| {
+    let decides_result = |first: &StateTerm, second: &StateTerm| {
         first.may_be_related(second)
             && if is_conjunction {
                 entails((first, true), (second, false))
@@ -253,14 +253,14 @@ fn without_redundant_operands(is_conjunction: bool, operands: Vec<Formula>) -> O
             }
     };
     // `a` and (`not a` or `b`) is `a` and `b`; dually.
-    let mut shortened_operands: Option<Vec<Formula>> = None;
+    let mut shortened_operands: Option<Vec<StateTerm>> = None;
     for (position, junction) in operands.iter().enumerate() {
         let Some((false, nested_operands)) = split_junction((junction, is_conjunction)) else { continue };
-        let is_decided = |operand: &Formula| {
+        let is_decided = |operand: &StateTerm| {
             operands[..position].iter().chain(&operands[position + 1..]).any(|sibling| decides_result(operand, sibling))
         };
         if nested_operands.iter().any(is_decided) {
-            let remaining_operands: Vec<Formula> =
+            let remaining_operands: Vec<StateTerm> =
                 nested_operands.iter().filter(|operand| !is_decided(operand)).cloned().collect();
             shortened_operands.get_or_insert_with(|| operands.clone())[position] =
                 build_junction(!is_conjunction, remaining_operands);
@@ -286,10 +286,10 @@ fn without_redundant_operands(is_conjunction: bool, operands: Vec<Formula>) -> O
             }
         }
     }
-    let subsumes = |first: &Formula, second: &Formula| {
+    let subsumes = |first: &StateTerm, second: &StateTerm| {
         if is_conjunction { implies(first, second) } else { implies(second, first) }
     };
-    let mut essential_operands: Vec<Formula> = Vec::with_capacity(operands.len());
+    let mut essential_operands: Vec<StateTerm> = Vec::with_capacity(operands.len());
     for (position, operand) in operands.iter().enumerate() {
         if operands[..position].iter().any(|earlier_part| decides_result(earlier_part, operand)) {
             return None;
@@ -310,10 +310,10 @@ fn without_redundant_operands(is_conjunction: bool, operands: Vec<Formula>) -> O
 
 /// Builds the condition that `body` holds for every value of the loop counter `variable`. `range` holds the counter's
 /// first value, last value and step.
-pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formula) -> Formula {
+pub fn for_all(variable: &StateTerm, name: &str, range: [StateTerm; 3], body: &StateTerm) -> StateTerm {
     let [first, last, step] = &range;
     let is_empty = || not(&loop_runs(first, last, step));
-    let uses_counter = |formula: &Formula| formula.contains(variable);
+    let uses_counter = |term: &StateTerm| term.contains(variable);
     if !uses_counter(body) {
         return any([is_empty(), body.clone()]);
     }
@@ -339,16 +339,19 @@ pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formu
         _ => {}
     }
     let number = body.max_quantifier_id() + 1;
-    let body = replace(body, variable, &Formula::new(Kind::BoundVariable(number)));
+    let body = replace(body, variable, &StateTerm::new(Kind::BoundVariable(number)));
     if body.is_logical(true) {
         return body;
     }
     let [first, last, step] = range;
-    Formula::new(Kind::ForAll(Arc::new(QuantifiedRange { id: number, name: Arc::from(name), first, last, step }), body))
+    StateTerm::new(Kind::ForAll(
+        Arc::new(QuantifiedRange { id: number, name: Arc::from(name), first, last, step }),
+        body,
+    ))
 }
 
 /// Builds the condition that a DO loop with these bounds runs at least once.
-pub(super) fn loop_runs(first: &Formula, last: &Formula, step: &Formula) -> Formula {
+pub(super) fn loop_runs(first: &StateTerm, last: &StateTerm, step: &StateTerm) -> StateTerm {
     let ends_are = |relation| compare(relation, first.clone(), last.clone());
     let step_is = |relation| compare(relation, step.clone(), integer(0));
     match step.as_integer() {
@@ -359,33 +362,33 @@ pub(super) fn loop_runs(first: &Formula, last: &Formula, step: &Formula) -> Form
 }
 
 /// Returns the counter's value in the last iteration of a non-empty loop, or `None` if that value is unknown.
-pub(super) fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Option<Formula> {
+pub(super) fn last_value(first: &StateTerm, last: &StateTerm, step: &StateTerm) -> Option<StateTerm> {
     let step = step.as_integer()?;
     if step.abs() == 1 {
         return Some(last.clone());
     }
     let size = integer(step.checked_abs()?);
     let distance = if step > 0 { (last, first) } else { (first, last) };
-    let distance = arithmetic(FormulaOperator::Subtract, distance.0.clone(), distance.1.clone());
-    let steps = arithmetic(FormulaOperator::Divide, distance, size.clone());
-    let displacement = arithmetic(FormulaOperator::Multiply, size, steps);
-    let operator = if step > 0 { FormulaOperator::Add } else { FormulaOperator::Subtract };
+    let distance = arithmetic(TermOperator::Subtract, distance.0.clone(), distance.1.clone());
+    let steps = arithmetic(TermOperator::Divide, distance, size.clone());
+    let displacement = arithmetic(TermOperator::Multiply, size, steps);
+    let operator = if step > 0 { TermOperator::Add } else { TermOperator::Subtract };
     Some(arithmetic(operator, first.clone(), displacement))
 }
 
 /// Returns the value of a loop counter at which an integer inequality is hardest to satisfy. The inequality must be
 /// linear in the counter.
 fn worst_case_counter(
-    variable: &Formula,
+    variable: &StateTerm,
     relation: RelationalOperator,
-    left: &Formula,
-    right: &Formula,
-    range: &[Formula; 3],
-) -> Option<Formula> {
+    left: &StateTerm,
+    right: &StateTerm,
+    range: &[StateTerm; 3],
+) -> Option<StateTerm> {
     let [first, last, step] = range;
     let difference = Linear::difference(left, right)?;
     let factor = difference.coefficient(variable);
-    let is_in_other_atom = |atom: &Formula| atom != variable && atom.contains(variable);
+    let is_in_other_atom = |atom: &StateTerm| atom != variable && atom.contains(variable);
     if factor == 0 || difference.terms.iter().any(|(atom, _)| is_in_other_atom(atom)) {
         return None;
     }

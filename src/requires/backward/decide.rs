@@ -15,18 +15,18 @@ use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
 use super::build::numeric_value;
-use super::formula::{Formula, FormulaOperator, Kind, Type};
 use super::relation::{RelationalOperator, SignedRelation};
+use super::term::{Kind, StateTerm, TermOperator, Type};
 
 /// The maximum size of a condition that is sent to the solver.
 const MAX_SIZE: u32 = 400;
 
-/// A satisfiability solver for formulas.
+/// A satisfiability solver for expressions.
 #[derive(Debug)]
 pub(super) struct Decider {
     solver: RefCell<ConditionSolver>,
-    /// The cached answer for each formula that has been decided.
-    cache: RefCell<FxHashMap<Formula, Option<bool>>>,
+    /// The cached answer for each expression that has been decided.
+    cache: RefCell<FxHashMap<StateTerm, Option<bool>>>,
 }
 
 impl Decider {
@@ -37,47 +37,47 @@ impl Decider {
     }
 
     /// Returns whether a condition is proved to be unsatisfiable.
-    pub(super) fn is_unsatisfiable(&self, formula: &Formula) -> bool {
-        self.satisfiability(formula) == Some(false)
+    pub(super) fn is_unsatisfiable(&self, expression: &StateTerm) -> bool {
+        self.satisfiability(expression) == Some(false)
     }
 
     /// Returns whether a condition is proved to be satisfiable.
-    pub(super) fn is_satisfiable(&self, formula: &Formula) -> bool {
-        self.satisfiability(formula) == Some(true)
+    pub(super) fn is_satisfiable(&self, expression: &StateTerm) -> bool {
+        self.satisfiability(expression) == Some(true)
     }
 
-    fn satisfiability(&self, formula: &Formula) -> Option<bool> {
-        if let Kind::Logical(value) = formula.kind() {
+    fn satisfiability(&self, expression: &StateTerm) -> Option<bool> {
+        if let Kind::Logical(value) = expression.kind() {
             return Some(*value);
         }
-        if limits::exceeds!(formula.size(), MAX_SIZE) {
+        if limits::exceeds!(expression.size(), MAX_SIZE) {
             return None;
         }
-        if let Some(cached_answer) = self.cache.borrow().get(formula) {
+        if let Some(cached_answer) = self.cache.borrow().get(expression) {
             return *cached_answer;
         }
-        let mut encoding = Encoding::new(formula);
-        let condition = encoding.condition(formula, true);
+        let mut encoding = Encoding::new(expression);
+        let condition = encoding.condition(expression, true);
         let answer = self.solver.borrow_mut().can_hold(&[condition]);
-        self.cache.borrow_mut().insert(formula.clone(), answer);
+        self.cache.borrow_mut().insert(expression.clone(), answer);
         answer
     }
 }
 
-/// The mapping from parts of a formula to symbolic variables.
+/// The mapping from parts of an expression to symbolic variables.
 #[derive(Default)]
 struct Encoding {
-    variables: FxHashMap<Formula, SymbolicVariable>,
+    variables: FxHashMap<StateTerm, SymbolicVariable>,
     /// The index of each string literal that occurs in a comparison.
-    string_indices: FxHashMap<Formula, i64>,
+    string_indices: FxHashMap<StateTerm, i64>,
     /// The constants that each real expression is compared with, in order.
-    compared_constants: FxHashMap<Formula, Vec<f64>>,
+    compared_constants: FxHashMap<StateTerm, Vec<f64>>,
 }
 
 impl Encoding {
-    fn new(formula: &Formula) -> Self {
+    fn new(expression: &StateTerm) -> Self {
         let mut encoding = Encoding::default();
-        formula.any_node(&mut |node| {
+        expression.any_node(&mut |node| {
             if let Kind::Compare(_, left, right) = node.kind()
                 && !is_integer_comparison(left, right)
                 && let Some(value) = numeric_value(right)
@@ -95,18 +95,18 @@ impl Encoding {
         encoding
     }
 
-    fn symbolic_variable(&mut self, formula: &Formula) -> SymbolicVariable {
+    fn symbolic_variable(&mut self, expression: &StateTerm) -> SymbolicVariable {
         let next = SymbolicVariable(u32::try_from(self.variables.len()).unwrap_or(u32::MAX));
-        *self.variables.entry(formula.clone()).or_insert(next)
+        *self.variables.entry(expression.clone()).or_insert(next)
     }
 
-    /// Encodes a formula, or its negation, as a condition for the solver.
-    fn condition(&mut self, formula: &Formula, polarity: bool) -> Condition {
-        match formula.kind() {
+    /// Encodes an expression, or its negation, as a condition for the solver.
+    fn condition(&mut self, expression: &StateTerm, polarity: bool) -> Condition {
+        match expression.kind() {
             Kind::Logical(value) if *value == polarity => Condition::True,
             Kind::Logical(_) => Condition::False,
             Kind::All(operands) | Kind::Any(operands) => {
-                let is_conjunction = matches!(formula.kind(), Kind::All(_)) == polarity;
+                let is_conjunction = matches!(expression.kind(), Kind::All(_)) == polarity;
                 let conditions: Vec<Condition> =
                     operands.iter().map(|operand| self.condition(operand, polarity)).collect();
                 if is_conjunction { Condition::all(conditions) } else { Condition::any(conditions) }
@@ -124,13 +124,19 @@ impl Encoding {
                     }
                     _ => None,
                 };
-                let condition = comparison.unwrap_or_else(|| Condition::Logical(self.symbolic_variable(formula), true));
+                let condition =
+                    comparison.unwrap_or_else(|| Condition::Logical(self.symbolic_variable(expression), true));
                 if polarity { condition } else { condition.not() }
             }
         }
     }
 
-    fn comparison(&mut self, signed_relation: SignedRelation, left: &Formula, right: &Formula) -> Option<Condition> {
+    fn comparison(
+        &mut self,
+        signed_relation: SignedRelation,
+        left: &StateTerm,
+        right: &StateTerm,
+    ) -> Option<Condition> {
         if is_integer_comparison(left, right) {
             let (left, right) = (self.term(left)?, self.term(right)?);
             return compare_terms(signed_relation.without_nan(), &left, &right);
@@ -154,14 +160,14 @@ impl Encoding {
             };
             return Some(if signed_relation.is_negated { condition.not() } else { condition });
         }
-        let is_numeric = |side: &Formula| matches!(side.type_(), Type::Real(_) | Type::Integer(_));
+        let is_numeric = |side: &StateTerm| matches!(side.type_(), Type::Real(_) | Type::Integer(_));
         if !is_numeric(left) || !is_numeric(right) {
             return None;
         }
         // -1, 0 and 1 mean less, equal and greater. Any other value means unordered.
         let (signed_relation, left, right) =
             if left > right { (signed_relation.reversed(), right, left) } else { (signed_relation, left, right) };
-        let operands = Formula::new(Kind::Array(vec![left.clone(), right.clone()]));
+        let operands = StateTerm::new(Kind::Array(vec![left.clone(), right.clone()]));
         let ordering = variable_term(self.symbolic_variable(&operands));
         let has_ordering = |value: i64| Condition::equal(&ordering, &constant(value));
         let condition = match signed_relation.relation {
@@ -176,26 +182,26 @@ impl Encoding {
     }
 
     /// Encodes an integer expression as a term for the solver.
-    fn term(&mut self, formula: &Formula) -> Option<Term> {
-        match formula.kind() {
+    fn term(&mut self, expression: &StateTerm) -> Option<Term> {
+        match expression.kind() {
             Kind::Integer(value) => Some(constant(*value)),
             Kind::Arithmetic(operator, left, right) => {
                 let (left_term, right_term) = (self.term(left)?, self.term(right)?);
                 match operator {
-                    FormulaOperator::Add => symbolic::sum(&left_term, &right_term),
-                    FormulaOperator::Subtract => symbolic::difference(&left_term, &right_term),
-                    FormulaOperator::Multiply => symbolic::product(&left_term, &right_term),
-                    FormulaOperator::Divide => symbolic::quotient(&left_term, &right_term),
-                    FormulaOperator::Power | FormulaOperator::Concatenate => {
-                        Some(variable_term(self.symbolic_variable(formula)))
+                    TermOperator::Add => symbolic::sum(&left_term, &right_term),
+                    TermOperator::Subtract => symbolic::difference(&left_term, &right_term),
+                    TermOperator::Multiply => symbolic::product(&left_term, &right_term),
+                    TermOperator::Divide => symbolic::quotient(&left_term, &right_term),
+                    TermOperator::Power | TermOperator::Concatenate => {
+                        Some(variable_term(self.symbolic_variable(expression)))
                     }
                 }
             }
             Kind::Negative(operand) => self.term(operand)?.checked_mul(-1),
             Kind::Call(name, arguments) => {
                 let is_supported = matches!(&**name, "mod" | "modulo" | "min" | "max" | "abs");
-                if !is_supported || !arguments.iter().all(Formula::is_integer_scalar) {
-                    return Some(variable_term(self.symbolic_variable(formula)));
+                if !is_supported || !arguments.iter().all(StateTerm::is_integer_scalar) {
+                    return Some(variable_term(self.symbolic_variable(expression)));
                 }
                 let terms: Vec<Term> = arguments.iter().map(|argument| self.term(argument)).collect::<Option<_>>()?;
                 match (&**name, terms.as_slice()) {
@@ -207,12 +213,12 @@ impl Encoding {
                     _ => None,
                 }
             }
-            _ => Some(variable_term(self.symbolic_variable(formula))),
+            _ => Some(variable_term(self.symbolic_variable(expression))),
         }
     }
 }
 
-fn is_integer_comparison(left: &Formula, right: &Formula) -> bool {
+fn is_integer_comparison(left: &StateTerm, right: &StateTerm) -> bool {
     matches!((left.type_(), right.type_()), (Type::Integer(_), Type::Integer(_)))
 }
 

@@ -3,8 +3,8 @@
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::{DimensionSpec, Intent};
 
-use super::formula::{Formula, Type, VariableRoot};
 use super::procedure::{CalleeDummy, ProcedureContract};
+use super::term::{StateTerm, Type, VariableRoot};
 use super::unit::{BackwardUnit, declared_extents};
 
 /// Returns a contract with the dummy arguments of a unit and the variables that it may change.
@@ -57,8 +57,8 @@ fn describe_dummy(unit: &BackwardUnit<'_>, name: &str, symbol: Option<SymbolId>)
     let bounds = variable.and_then(|variable| variable.shape.as_ref()).map(|shape| &shape.bounds);
     CalleeDummy {
         name: name.to_owned(),
-        type_: value.as_ref().map_or(Type::Other, Formula::type_),
-        rank: value.as_ref().map_or(0, Formula::rank),
+        type_: value.as_ref().map_or(Type::Other, StateTerm::type_),
+        rank: value.as_ref().map_or(0, StateTerm::rank),
         intent,
         is_optional: variable.is_some_and(|variable| variable.is_optional),
         is_changed: name != "*" && is_changeable && symbol.is_none_or(is_written),

@@ -1,12 +1,12 @@
 //! Designators: variables and their parts, and the overlap between two of them.
 
 use super::build;
-use super::formula::{Formula, FormulaSubscript, Kind, VariableRoot};
 use super::inquiries::substitute_values;
 use super::relation::RelationalOperator;
+use super::term::{Kind, StateTerm, TermSubscript, VariableRoot};
 
 /// Returns the variable at the root of a designator: `a` for `a(i)%b`.
-pub fn root_variable(designator: &Formula) -> Option<VariableRoot> {
+pub fn root_variable(designator: &StateTerm) -> Option<VariableRoot> {
     match designator.kind() {
         Kind::Value(variable) => Some(variable.root.clone()),
         Kind::Component(parent, _) | Kind::Element(parent, _) | Kind::Substring(parent, ..) => root_variable(parent),
@@ -15,7 +15,7 @@ pub fn root_variable(designator: &Formula) -> Option<VariableRoot> {
 }
 
 /// Like [`root_variable`], but returns `None` for a substring, which changes with its parent string.
-pub(super) fn root_unless_substring(node: &Formula) -> Option<VariableRoot> {
+pub(super) fn root_unless_substring(node: &StateTerm) -> Option<VariableRoot> {
     if matches!(node.kind(), Kind::Substring(..)) { None } else { root_variable(node) }
 }
 
@@ -25,9 +25,9 @@ pub(super) enum Overlap {
     None,
     /// The designator lies within the changed designator, as `a%b(i)` lies within `a`. The list holds the additional
     /// subscripts and components, and is empty if the designators are equal.
-    Inside(Vec<Formula>),
+    Inside(Vec<StateTerm>),
     /// The two designators denote the same storage if this condition holds, and are otherwise disjoint.
-    SameIf(Formula),
+    SameIf(StateTerm),
     /// The two designators may overlap.
     Partial,
 }
@@ -35,14 +35,14 @@ pub(super) enum Overlap {
 /// Applies `change` to each reference to the variable `root` or to a part of it. Inquiries such as `size(a)` are
 /// unchanged.
 pub(super) fn substitute_variable(
-    formula: &Formula,
+    term: &StateTerm,
     root: &VariableRoot,
-    change: &mut dyn FnMut(&Formula) -> Option<Formula>,
-) -> Formula {
-    if !formula.may_mention(root) {
-        return formula.clone();
+    change: &mut dyn FnMut(&StateTerm) -> Option<StateTerm>,
+) -> StateTerm {
+    if !term.may_mention(root) {
+        return term.clone();
     }
-    substitute_values(formula, &mut |node| {
+    substitute_values(term, &mut |node| {
         if !node.may_mention(root) {
             return Some(node.clone());
         }
@@ -51,7 +51,7 @@ pub(super) fn substitute_variable(
 }
 
 /// Returns the prefixes of a designator that end in a subscript list or a component: `a(i)` and `a(i)%b` for `a(i)%b`.
-pub(super) fn prefixes(designator: &Formula) -> Vec<Formula> {
+pub(super) fn prefixes(designator: &StateTerm) -> Vec<StateTerm> {
     let mut steps = Vec::new();
     let mut prefix = designator.clone();
     while let Kind::Component(parent, _) | Kind::Element(parent, _) | Kind::Substring(parent, ..) = prefix.kind() {
@@ -64,7 +64,7 @@ pub(super) fn prefixes(designator: &Formula) -> Vec<Formula> {
 }
 
 /// Returns how `designator` overlaps `target`.
-pub(super) fn overlap(target: &Formula, designator: &Formula) -> Overlap {
+pub(super) fn overlap(target: &StateTerm, designator: &StateTerm) -> Overlap {
     if root_variable(target) != root_variable(designator) {
         return Overlap::None;
     }
@@ -98,7 +98,7 @@ pub(super) fn overlap(target: &Formula, designator: &Formula) -> Overlap {
 }
 
 /// Returns the condition under which two subscript lists select the same element, if it can be expressed.
-fn same_element_condition(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Option<Formula> {
+fn same_element_condition(left: &[TermSubscript], right: &[TermSubscript]) -> Option<StateTerm> {
     if left == right {
         return Some(build::logical(true));
     }
@@ -109,9 +109,7 @@ fn same_element_condition(left: &[FormulaSubscript], right: &[FormulaSubscript])
     let mut is_known = true;
     for subscripts in left.iter().zip(right) {
         match subscripts {
-            (FormulaSubscript::Index(left), FormulaSubscript::Index(right))
-                if left.rank() == 0 && right.rank() == 0 =>
-            {
+            (TermSubscript::Index(left), TermSubscript::Index(right)) if left.rank() == 0 && right.rank() == 0 => {
                 let equality = build::compare(RelationalOperator::Equal, left.clone(), right.clone());
                 if equality.is_logical(false) {
                     return Some(equality);
@@ -126,7 +124,7 @@ fn same_element_condition(left: &[FormulaSubscript], right: &[FormulaSubscript])
 
 /// Returns the value that an assignment gives to a part of its target: `y%b` for `x%b` after `x = y`. `steps` holds the
 /// subscripts and components that select the part, and `rank` is the rank of the target.
-pub(super) fn assigned_part(value: &Formula, steps: &[Formula], rank: u8) -> Option<Formula> {
+pub(super) fn assigned_part(value: &StateTerm, steps: &[StateTerm], rank: u8) -> Option<StateTerm> {
     let mut part = value.clone();
     for step in steps {
         part = match step.kind() {

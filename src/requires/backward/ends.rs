@@ -7,8 +7,8 @@ use camfort_syntax::StatementKind;
 use super::build;
 use super::connect::{all, any, not};
 use super::failure::{Failures, NormalEnd};
-use super::formula::Formula;
 use super::procedure::NormalStop;
+use super::term::StateTerm;
 use super::unit::{BackwardUnit, Callee};
 
 /// Returns the statements of a unit that may end the program without a failure.
@@ -25,7 +25,7 @@ pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<N
             });
             matching_failure.map_or(build::logical(false), |failure| not(&failure.condition))
         };
-        let mut add = |is_in_action, continues_if: Formula, no_return_if| {
+        let mut add = |is_in_action, continues_if: StateTerm, no_return_if| {
             if !continues_if.is_logical(true) {
                 ends.push(NormalEnd { position, is_in_action, continues_if, no_return_if });
             }
@@ -52,7 +52,7 @@ pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<N
 }
 
 /// Returns the condition under which a callee does not end the program, or `None` if the callee never ends the program.
-fn callee_continues(unit: &BackwardUnit<'_>, callee: &Callee<'_>) -> Option<Formula> {
+fn callee_continues(unit: &BackwardUnit<'_>, callee: &Callee<'_>) -> Option<StateTerm> {
     let id = callee.site.statement;
     match &callee.contract.as_ref()?.termination {
         NormalStop::Never => None,
@@ -72,8 +72,8 @@ impl Failures {
         &self,
         unit: &BackwardUnit<'_>,
         position: FlowPosition,
-        mut precondition: Formula,
-    ) -> Formula {
+        mut precondition: StateTerm,
+    ) -> StateTerm {
         let first = self.normal_ends.partition_point(|end| end.position < position);
         for end in self.normal_ends[first..].iter().take_while(|end| end.position == position) {
             // If it fails anyway, the following code imposes no condition.

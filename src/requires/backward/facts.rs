@@ -6,56 +6,57 @@ use oxc_index::{IndexVec, index_vec};
 
 use super::build::{logical, merge};
 use super::connect::{all, implies, not};
-use super::formula::{Formula, Kind, Type};
 use super::propagate::{BackwardAnalysis, Propagation};
 use super::results::known_choices;
 use super::substitute::are_same_nodes;
+use super::term::{Kind, StateTerm, Type};
 use super::unit::edge_conditions;
 
 const MAX_FACT_SIZE: u32 = 5;
 /// The maximum number of facts that are recorded for one block.
 const MAX_FACTS: usize = 12;
 
-/// The size up to which a formula is not simplified with facts from branch conditions.
+/// The size up to which a term is not simplified with facts from branch conditions.
 const MAX_UNSIMPLIFIED_SIZE: u32 = 12;
 
 /// The facts on each outgoing edge of a block, paired with the edge's target block.
-type EdgeFacts = Vec<(BlockId, Vec<Formula>)>;
+type EdgeFacts = Vec<(BlockId, Vec<StateTerm>)>;
 
-/// Simplifies the disjunctions and MERGE calls in `formula`, assuming that `fact` holds. A plain conjunct stays even if
+/// Simplifies the disjunctions and MERGE calls in `term`, assuming that `fact` holds. A plain conjunct stays even if
 /// `fact` implies it: other paths may need the same conjunct, and shared conjuncts are recognised only if they are
 /// identical.
-fn simplify_assuming(fact: &Formula, formula: &Formula) -> Formula {
-    if !fact.may_be_related(formula) {
-        return formula.clone();
+fn simplify_assuming(fact: &StateTerm, term: &StateTerm) -> StateTerm {
+    if !fact.may_be_related(term) {
+        return term.clone();
     }
-    match formula.kind() {
+    match term.kind() {
         Kind::Any(disjuncts) if disjuncts.iter().any(|disjunct| implies(fact, disjunct)) => logical(true),
         Kind::All(conjuncts) => {
-            let new_parts: Vec<Formula> = conjuncts.iter().map(|conjunct| simplify_assuming(fact, conjunct)).collect();
-            if are_same_nodes(&new_parts, conjuncts) { formula.clone() } else { all(new_parts) }
+            let new_parts: Vec<StateTerm> =
+                conjuncts.iter().map(|conjunct| simplify_assuming(fact, conjunct)).collect();
+            if are_same_nodes(&new_parts, conjuncts) { term.clone() } else { all(new_parts) }
         }
-        _ if formula.rank() == 0 => match formula.as_merge() {
+        _ if term.rank() == 0 => match term.as_merge() {
             Some([when_true, _, mask]) if implies(fact, mask) => simplify_assuming(fact, when_true),
             Some([_, when_false, mask]) if implies(fact, &not(mask)) => simplify_assuming(fact, when_false),
             Some([when_true, when_false, mask]) => {
                 merge(mask, &simplify_assuming(fact, when_true), &simplify_assuming(fact, when_false))
             }
-            None => formula.clone(),
+            None => term.clone(),
         },
-        _ => formula.clone(),
+        _ => term.clone(),
     }
 }
 
 impl BackwardAnalysis<'_> {
     /// Returns the facts on entry to each block.
-    fn compute_facts(&self) -> IndexVec<BlockId, Vec<Formula>> {
+    fn compute_facts(&self) -> IndexVec<BlockId, Vec<StateTerm>> {
         let control = &self.unit.flow.control;
-        let mut entry_facts: IndexVec<BlockId, Vec<Formula>> = index_vec![Vec::new(); control.blocks.len()];
+        let mut entry_facts: IndexVec<BlockId, Vec<StateTerm>> = index_vec![Vec::new(); control.blocks.len()];
         // The facts on the outgoing edges of each visited block.
         let mut exit_facts: IndexVec<BlockId, EdgeFacts> = index_vec![Vec::new(); control.blocks.len()];
         for block in control.reverse_postorder() {
-            let mut common_facts: Option<Vec<Formula>> = (block.index() == 0).then(Vec::new);
+            let mut common_facts: Option<Vec<StateTerm>> = (block.index() == 0).then(Vec::new);
             let mut has_back_edge = false;
             for predecessor in control.predecessors(block) {
                 let edge_facts = exit_facts[predecessor].iter().find(|(target, _)| *target == block);
@@ -77,8 +78,8 @@ impl BackwardAnalysis<'_> {
     }
 
     /// Returns the facts on each outgoing edge of a block, given the block's `entry_facts`.
-    fn facts_after(&self, block: BlockId, entry_facts: &[Formula]) -> EdgeFacts {
-        let surviving_facts: Vec<Formula> =
+    fn facts_after(&self, block: BlockId, entry_facts: &[StateTerm]) -> EdgeFacts {
+        let surviving_facts: Vec<StateTerm> =
             entry_facts.iter().filter(|fact| self.block_preserves(block, fact)).cloned().collect();
         let control = &self.unit.flow.control;
         let last = control.blocks[block].last;
@@ -87,7 +88,7 @@ impl BackwardAnalysis<'_> {
             return targets.into_iter().map(|target| (target, surviving_facts.clone())).collect();
         }
         let conditions = edge_conditions(self.unit.lowering, last, &targets);
-        let with_condition = |(target, condition): (BlockId, Formula)| {
+        let with_condition = |(target, condition): (BlockId, StateTerm)| {
             let mut facts = surviving_facts.clone();
             for fact in condition.conjuncts() {
                 if is_simple(fact) && !facts.contains(fact) {
@@ -100,12 +101,12 @@ impl BackwardAnalysis<'_> {
     }
 
     /// Returns whether a fact that holds at the start of a block still holds at its end.
-    fn block_preserves(&self, block: BlockId, fact: &Formula) -> bool {
+    fn block_preserves(&self, block: BlockId, fact: &StateTerm) -> bool {
         self.statements_preserve(self.unit.flow.control.blocks[block].positions(), fact)
     }
 
     /// Returns whether a fact still holds after the statements at `positions`.
-    fn statements_preserve(&self, mut positions: impl Iterator<Item = FlowPosition>, fact: &Formula) -> bool {
+    fn statements_preserve(&self, mut positions: impl Iterator<Item = FlowPosition>, fact: &StateTerm) -> bool {
         positions.all(|position| {
             let counter = self.unit.changes.loop_variable_at(position).map(|symbol| self.unit.variables.root(symbol));
             !self.unit.statements.may_affect(position, fact) && counter.is_none_or(|root| !fact.may_mention(&root))
@@ -113,7 +114,7 @@ impl BackwardAnalysis<'_> {
     }
 
     /// Returns whether the loop with this header preserves a fact in every iteration.
-    fn loop_preserves(&self, header: BlockId, fact: &Formula) -> bool {
+    fn loop_preserves(&self, header: BlockId, fact: &StateTerm) -> bool {
         let Some(blocks) = self.loops.blocks(header) else { return false };
         blocks.ones().all(|block| self.block_preserves(BlockId::new(block), fact))
     }
@@ -122,7 +123,7 @@ impl BackwardAnalysis<'_> {
 impl Propagation<'_> {
     /// Simplifies the precondition of a statement with the facts on entry to its block. If `precondition` is a
     /// non-logical value instead of a condition, also replaces its partly unknown alternatives with one unknown value.
-    pub(super) fn simplify_with_facts(&self, position: FlowPosition, mut precondition: Formula) -> Formula {
+    pub(super) fn simplify_with_facts(&self, position: FlowPosition, mut precondition: StateTerm) -> StateTerm {
         if precondition.size() <= MAX_UNSIMPLIFIED_SIZE {
             return precondition;
         }
@@ -148,8 +149,8 @@ impl Propagation<'_> {
 
 /// Returns whether a condition is simple enough to record as a fact: small, and built from variables and numeric
 /// constants.
-fn is_simple(fact: &Formula) -> bool {
-    let is_complex = &mut |node: &Formula| matches!(node.kind(), Kind::Call(..) | Kind::Input(_) | Kind::ForAll(..));
+fn is_simple(fact: &StateTerm) -> bool {
+    let is_complex = &mut |node: &StateTerm| matches!(node.kind(), Kind::Call(..) | Kind::Input(_) | Kind::ForAll(..));
     let is_condition = matches!(fact.kind(), Kind::Compare(..) | Kind::Value(_) | Kind::Not(_));
     is_condition
         && fact.size() <= MAX_FACT_SIZE

@@ -3,8 +3,8 @@
 use camfort_semantics::flow::FlowPosition;
 use rustc_hash::FxHashMap;
 
-use super::formula::{Formula, SourceLocation};
 use super::procedure::{Requirement, Undecided, UndecidedReason};
+use super::term::{SourceLocation, StateTerm};
 
 /// A point where the program may fail, with the condition that must hold there to avoid the failure.
 #[derive(Clone, Debug)]
@@ -14,7 +14,7 @@ pub(super) struct Failure {
     /// Whether the failure is in the action of a one-line IF rather than in the IF's condition.
     pub is_in_action: bool,
     /// The condition that avoids the failure, in terms of the values at the statement.
-    pub condition: Formula,
+    pub condition: StateTerm,
     pub location: SourceLocation,
     /// The message that the program prints when it fails.
     pub message: Option<String>,
@@ -27,7 +27,7 @@ pub(super) struct Failure {
 
 impl Failure {
     /// Builds the requirement that `condition` holds, with this failure's location and message.
-    pub(super) fn requirement(&self, condition: Formula) -> Requirement {
+    pub(super) fn requirement(&self, condition: StateTerm) -> Requirement {
         let Failure { location, message, call_chain, has_ambiguous_callee, .. } = self.clone();
         Requirement { condition, location, message, call_chain, has_ambiguous_callee }
     }
@@ -46,9 +46,9 @@ pub(super) struct NormalEnd {
     /// Whether the program ends in the action of a one-line IF rather than in the IF's condition.
     pub is_in_action: bool,
     /// The condition under which the statement does not end the program.
-    pub continues_if: Formula,
+    pub continues_if: StateTerm,
     /// For a call, the condition under which the callee does not return, ignoring failures.
-    pub no_return_if: Option<Formula>,
+    pub no_return_if: Option<StateTerm>,
 }
 
 /// The failures of a unit, by statement.

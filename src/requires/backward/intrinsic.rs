@@ -5,15 +5,15 @@ use camfort_syntax::intrinsics;
 
 use super::build::{arithmetic, compare, integer, logical, merge, numeric_value, real, text};
 use super::connect::{all, any};
-use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 use super::relation::RelationalOperator;
 use super::substitute::substitute;
+use super::term::{Kind, StateTerm, TermOperator, TermSubscript, Type};
 
 /// The maximum number of elements of an array that is expanded element by element.
 const MAX_ELEMENTS: usize = 32;
 
 /// Simplifies a reference to an intrinsic function, or returns `None` if no simplification applies.
-pub(super) fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
+pub(super) fn fold(name: &str, arguments: &[StateTerm]) -> Option<StateTerm> {
     match (name, arguments) {
         ("merge", [when_true, when_false, mask]) if matches!(mask.kind(), Kind::Logical(_)) => {
             Some(merge(mask, when_true, when_false))
@@ -51,13 +51,13 @@ pub(super) fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
 }
 
 /// Evaluates a function whose arguments are all integer constants.
-fn fold_integer_call(name: &str, arguments: &[Formula]) -> Option<Formula> {
-    let values: Vec<i64> = arguments.iter().map(Formula::as_integer).collect::<Option<_>>()?;
+fn fold_integer_call(name: &str, arguments: &[StateTerm]) -> Option<StateTerm> {
+    let values: Vec<i64> = arguments.iter().map(StateTerm::as_integer).collect::<Option<_>>()?;
     intrinsics::function(name)?.evaluation?.evaluate_scalars(&values).map(integer)
 }
 
 /// Returns the smallest or the largest of some constants.
-fn fold_min_max(name: &str, arguments: &[Formula]) -> Option<Formula> {
+fn fold_min_max(name: &str, arguments: &[StateTerm]) -> Option<StateTerm> {
     let mut extremum = arguments.first()?;
     for argument in arguments {
         let (value, best_value) = (numeric_value(argument)?, numeric_value(extremum)?);
@@ -69,7 +69,7 @@ fn fold_min_max(name: &str, arguments: &[Formula]) -> Option<Formula> {
 }
 
 /// Simplifies ALL or ANY of a mask that is a scalar or an array constructor.
-fn fold_all_any(is_conjunction: bool, mask: &Formula) -> Option<Formula> {
+fn fold_all_any(is_conjunction: bool, mask: &StateTerm) -> Option<StateTerm> {
     if mask.rank() == 0 {
         return Some(mask.clone());
     }
@@ -79,13 +79,13 @@ fn fold_all_any(is_conjunction: bool, mask: &Formula) -> Option<Formula> {
 }
 
 /// Returns the number of elements of an array expression in which every array is an array constructor.
-fn element_count(formula: &Formula) -> Option<usize> {
-    if formula.rank() == 0 {
+fn element_count(term: &StateTerm) -> Option<usize> {
+    if term.rank() == 0 {
         return None;
     }
     let mut count = None;
     let mut is_known = true;
-    substitute(formula, &mut |node| match node.kind() {
+    substitute(term, &mut |node| match node.kind() {
         Kind::Array(elements) => {
             is_known &= count.is_none_or(|count| count == elements.len());
             count = Some(elements.len());
@@ -108,9 +108,9 @@ fn element_count(formula: &Formula) -> Option<usize> {
 }
 
 /// Returns the element at `index` of an elementwise array expression.
-fn element_at(formula: &Formula, index: usize) -> Option<Formula> {
+fn element_at(term: &StateTerm, index: usize) -> Option<StateTerm> {
     let mut is_in_bounds = true;
-    let element = substitute(formula, &mut |node| match node.kind() {
+    let element = substitute(term, &mut |node| match node.kind() {
         Kind::Array(elements) => {
             let element = elements.get(index).cloned();
             is_in_bounds &= element.is_some();
@@ -121,13 +121,13 @@ fn element_at(formula: &Formula, index: usize) -> Option<Formula> {
     is_in_bounds.then_some(element)
 }
 
-fn size(array: &Formula) -> Option<Formula> {
+fn size(array: &StateTerm) -> Option<StateTerm> {
     match array.kind() {
         Kind::Array(elements) => i64::try_from(elements.len()).ok().map(integer),
         Kind::Element(_, subscripts) => {
             let mut product = integer(1);
             for subscript in subscripts {
-                product = arithmetic(FormulaOperator::Multiply, product, extent_of_subscript(subscript)?);
+                product = arithmetic(TermOperator::Multiply, product, extent_of_subscript(subscript)?);
             }
             Some(product)
         }
@@ -135,31 +135,31 @@ fn size(array: &Formula) -> Option<Formula> {
     }
 }
 
-fn extent(array: &Formula, dimension: i64) -> Option<Formula> {
+fn extent(array: &StateTerm, dimension: i64) -> Option<StateTerm> {
     let index = usize::try_from(dimension).ok()?.checked_sub(1)?;
     match array.kind() {
         Kind::Element(_, subscripts) => {
-            let adds_dimension = |subscript: &&FormulaSubscript| match subscript {
-                FormulaSubscript::Index(index) => index.rank() > 0,
-                FormulaSubscript::Section(..) => true,
+            let adds_dimension = |subscript: &&TermSubscript| match subscript {
+                TermSubscript::Index(index) => index.rank() > 0,
+                TermSubscript::Section(..) => true,
             };
             extent_of_subscript(subscripts.iter().filter(adds_dimension).nth(index)?)
         }
         _ if array.rank() == 1 && index == 0 => {
-            Some(size(array).unwrap_or_else(|| Formula::new(Kind::Call("size".into(), vec![array.clone()]))))
+            Some(size(array).unwrap_or_else(|| StateTerm::new(Kind::Call("size".into(), vec![array.clone()]))))
         }
         _ => None,
     }
 }
 
 /// Returns the number of indices that a subscript selects.
-pub(super) fn extent_of_subscript(subscript: &FormulaSubscript) -> Option<Formula> {
+pub(super) fn extent_of_subscript(subscript: &TermSubscript) -> Option<StateTerm> {
     match subscript {
-        FormulaSubscript::Index(index) if index.rank() == 0 => Some(integer(1)),
-        FormulaSubscript::Index(index) => size(index),
-        FormulaSubscript::Section(Some(first), Some(last), None) => {
-            let length = arithmetic(FormulaOperator::Subtract, last.clone(), first.clone());
-            let length = arithmetic(FormulaOperator::Add, length, integer(1));
+        TermSubscript::Index(index) if index.rank() == 0 => Some(integer(1)),
+        TermSubscript::Index(index) => size(index),
+        TermSubscript::Section(Some(first), Some(last), None) => {
+            let length = arithmetic(TermOperator::Subtract, last.clone(), first.clone());
+            let length = arithmetic(TermOperator::Add, length, integer(1));
             let is_non_negative = compare(RelationalOperator::GreaterEqual, length.clone(), integer(0));
             Some(if is_non_negative == logical(true) {
                 length
@@ -167,6 +167,6 @@ pub(super) fn extent_of_subscript(subscript: &FormulaSubscript) -> Option<Formul
                 super::build::call("max", vec![length, integer(0)])
             })
         }
-        FormulaSubscript::Section(..) => None,
+        TermSubscript::Section(..) => None,
     }
 }

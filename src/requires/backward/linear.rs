@@ -5,25 +5,25 @@ use camfort_semantics::sums::{Arithmetic, Operation, linear_sum};
 use camfort_source::limits;
 
 use super::build::{arithmetic, integer, negative};
-use super::formula::{Formula, FormulaOperator, Kind};
+use super::term::{Kind, StateTerm, TermOperator};
 
 /// A linear sum `c1*x1 + c2*x2 + ... + constant` with non-zero coefficients. The terms are in source order.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Linear {
     /// The terms, each with its coefficient.
-    pub terms: Vec<(Formula, i64)>,
+    pub terms: Vec<(StateTerm, i64)>,
     pub constant: i64,
 }
 
 /// The maximum number of terms in a sum that is analysed.
 const MAX_TERMS: usize = 12;
 
-impl Arithmetic for Formula {
+impl Arithmetic for StateTerm {
     fn operation(&self) -> Operation<'_, Self> {
         match self.kind() {
-            Kind::Arithmetic(FormulaOperator::Add, left, right) => Operation::sum([(left, 1), (right, 1)]),
-            Kind::Arithmetic(FormulaOperator::Subtract, left, right) => Operation::sum([(left, 1), (right, -1)]),
-            Kind::Arithmetic(FormulaOperator::Multiply, left, right) => Operation::product([left, right]),
+            Kind::Arithmetic(TermOperator::Add, left, right) => Operation::sum([(left, 1), (right, 1)]),
+            Kind::Arithmetic(TermOperator::Subtract, left, right) => Operation::sum([(left, 1), (right, -1)]),
+            Kind::Arithmetic(TermOperator::Multiply, left, right) => Operation::product([left, right]),
             Kind::Negative(operand) => Operation::sum([(operand, -1)]),
             _ => Operation::Operand,
         }
@@ -32,60 +32,60 @@ impl Arithmetic for Formula {
 
 impl Linear {
     /// Converts an integer expression to a sum. Returns `None` for any other expression, or on overflow.
-    pub(super) fn new(formula: &Formula) -> Option<Linear> {
+    pub(super) fn new(expression: &StateTerm) -> Option<Linear> {
         let mut atoms = Vec::new();
-        let sum = numbered_sum(formula, &mut atoms)?;
+        let sum = numbered_sum(expression, &mut atoms)?;
         Some(Linear::from_numbered(&sum, &atoms))
     }
 
-    pub(super) fn difference(left: &Formula, right: &Formula) -> Option<Linear> {
+    pub(super) fn difference(left: &StateTerm, right: &StateTerm) -> Option<Linear> {
         let mut atoms = Vec::new();
         let sum = numbered_sum(left, &mut atoms)?.checked_add_multiple(&numbered_sum(right, &mut atoms)?, -1)?;
         Some(Linear::from_numbered(&sum, &atoms))
     }
 
-    fn from_numbered(sum: &Affine<usize>, atoms: &[&Formula]) -> Linear {
+    fn from_numbered(sum: &Affine<usize>, atoms: &[&StateTerm]) -> Linear {
         let terms = sum.terms().map(|(&index, factor)| (atoms[index].clone(), factor)).collect();
         Linear { terms, constant: sum.constant_term() }
     }
 
-    pub(super) fn coefficient(&self, atom: &Formula) -> i64 {
+    pub(super) fn coefficient(&self, atom: &StateTerm) -> i64 {
         self.terms.iter().find(|(candidate, _)| candidate == atom).map_or(0, |(_, factor)| *factor)
     }
 
-    pub(super) fn to_formula(&self) -> Formula {
-        let mut result: Option<Formula> = None;
-        let operation = |operator, left, right| Formula::new(Kind::Arithmetic(operator, left, right));
+    pub(super) fn to_term(&self) -> StateTerm {
+        let mut result: Option<StateTerm> = None;
+        let operation = |operator, left, right| StateTerm::new(Kind::Arithmetic(operator, left, right));
         // Positive terms come first: `n - k`, not `-k + n`.
         let (positive_terms, negative_terms): (Vec<_>, Vec<_>) = self.terms.iter().partition(|(_, factor)| *factor > 0);
         for (atom, factor) in positive_terms {
             let term = scaled(atom, *factor);
-            result = Some(result.map_or(term.clone(), |sum| operation(FormulaOperator::Add, sum, term)));
+            result = Some(result.map_or(term.clone(), |sum| operation(TermOperator::Add, sum, term)));
         }
         if result.is_none() && self.constant != 0 && !negative_terms.is_empty() {
             let subtract =
-                |sum, (atom, factor): &(Formula, i64)| operation(FormulaOperator::Subtract, sum, scaled(atom, -factor));
+                |sum, (atom, factor): &(StateTerm, i64)| operation(TermOperator::Subtract, sum, scaled(atom, -factor));
             return negative_terms.into_iter().fold(integer(self.constant), subtract);
         }
         for (atom, factor) in negative_terms {
             let term = scaled(atom, factor.saturating_neg());
             result = Some(match result {
-                Some(sum) => operation(FormulaOperator::Subtract, sum, term),
+                Some(sum) => operation(TermOperator::Subtract, sum, term),
                 None => negative(term),
             });
         }
         match (result, self.constant) {
             (None, constant) => integer(constant),
             (Some(sum), 0) => sum,
-            (Some(sum), constant) if constant > 0 => operation(FormulaOperator::Add, sum, integer(constant)),
-            (Some(sum), constant) => operation(FormulaOperator::Subtract, sum, integer(constant.saturating_neg())),
+            (Some(sum), constant) if constant > 0 => operation(TermOperator::Add, sum, integer(constant)),
+            (Some(sum), constant) => operation(TermOperator::Subtract, sum, integer(constant.saturating_neg())),
         }
     }
 }
 
 /// Converts an expression to a sum over indices into `atoms`, so that the terms keep their source order.
-fn numbered_sum<'f>(formula: &'f Formula, atoms: &mut Vec<&'f Formula>) -> Option<Affine<usize>> {
-    linear_sum(formula, &Formula::as_integer, &mut |atom| {
+fn numbered_sum<'f>(expression: &'f StateTerm, atoms: &mut Vec<&'f StateTerm>) -> Option<Affine<usize>> {
+    linear_sum(expression, &StateTerm::as_integer, &mut |atom| {
         let index = atoms.iter().position(|&candidate| candidate == atom).unwrap_or_else(|| {
             atoms.push(atom);
             atoms.len() - 1
@@ -94,6 +94,6 @@ fn numbered_sum<'f>(formula: &'f Formula, atoms: &mut Vec<&'f Formula>) -> Optio
     })
 }
 
-fn scaled(atom: &Formula, factor: i64) -> Formula {
-    if factor == 1 { atom.clone() } else { arithmetic(FormulaOperator::Multiply, integer(factor), atom.clone()) }
+fn scaled(atom: &StateTerm, factor: i64) -> StateTerm {
+    if factor == 1 { atom.clone() } else { arithmetic(TermOperator::Multiply, integer(factor), atom.clone()) }
 }

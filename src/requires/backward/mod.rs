@@ -1,7 +1,7 @@
 //! The weakest-precondition engine behind `requires`. It computes the condition on entry to a procedure under which a
 //! given condition holds at a statement.
 //!
-//! A condition is a [`Formula`]: a Fortran expression over the values of variables at one program point. It is
+//! A condition is a [`StateTerm`]: a Fortran expression over the values of variables at one program point. It is
 //! propagated backward, statement by statement. An assignment substitutes its right side for the variable, a branch
 //! adds an implication, a loop adds a quantifier, and a call substitutes the callee's known results. Anything that is
 //! not modelled becomes an unknown value, tagged with its source location.
@@ -20,7 +20,6 @@ mod ends;
 mod facts;
 mod failure;
 mod file;
-mod formula;
 mod inert;
 mod inquiries;
 mod intrinsic;
@@ -34,6 +33,7 @@ mod sections;
 mod sources;
 mod substitute;
 mod summary;
+mod term;
 #[cfg(test)]
 mod tests;
 pub mod text;
@@ -44,13 +44,13 @@ mod unit;
 pub use connect::{all, any, equivalent, for_all, implies, not};
 pub use designator::root_variable;
 pub use file::{FileConditions, Options, PreconditionSummary};
-pub use formula::{
-    ComponentReference, Formula, FormulaOperator, FormulaSubscript, FormulaVariable, Kind, NamelistInput,
-    QuantifiedRange, Real, SourceLocation, Type, Unknown, VariableRoot,
-};
 pub use procedure::{CalleeDummy, NormalStop, ProcedureContract, Requirement, Undecided, UndecidedReason};
 pub use relation::{RelationalOperator, SignedRelation};
 pub use sections::as_section;
 pub use substitute::{replace, substitute};
 pub use summary::{FailingCall, UnitRequirements};
-pub use unit::formula_type;
+pub use term::{
+    ComponentReference, Kind, NamelistInput, QuantifiedRange, Real, SourceLocation, StateTerm, TermOperator,
+    TermSubscript, TermVariable, Type, Unknown, VariableRoot,
+};
+pub use unit::term_type;

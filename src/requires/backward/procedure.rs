@@ -6,7 +6,7 @@ use std::sync::Arc;
 use camfort_syntax::Intent;
 use serde::{Deserialize, Serialize};
 
-use super::formula::{Formula, SourceLocation, Type, VariableRoot};
+use super::term::{SourceLocation, StateTerm, Type, VariableRoot};
 
 /// The requirements and effects of a procedure, as its callers see them. It does not refer to any syntax tree.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -29,9 +29,9 @@ pub struct ProcedureContract {
     /// Whether the procedure may change anything that is not local.
     pub may_change_anything: bool,
     /// The value that each argument or non-local variable has when the procedure returns.
-    pub returned_values: BTreeMap<Formula, Formula>,
+    pub returned_values: BTreeMap<StateTerm, StateTerm>,
     /// The result of a function.
-    pub result: Option<Formula>,
+    pub result: Option<StateTerm>,
     /// Whether the procedure only checks and reports, as an assertion or an abort routine does.
     pub only_reports: bool,
     /// Whether the procedure ends the program on every path, normally or not, without computing a result.
@@ -48,7 +48,7 @@ pub enum NormalStop {
     #[default]
     Never,
     /// The procedure may end the program unless this condition is true on entry.
-    Unless(Formula),
+    Unless(StateTerm),
     /// The procedure may end the program normally, under an unknown condition.
     Possible,
 }
@@ -99,7 +99,7 @@ pub struct CalleeDummy {
     /// Whether the dummy argument is a string that sees an unknown number of the actual argument's characters.
     pub has_computed_length: bool,
     /// The extent of each dimension of a declared shape, in terms of the entry values, where it is known.
-    pub extents: Vec<Option<Formula>>,
+    pub extents: Vec<Option<StateTerm>>,
 }
 
 /// A failure point whose condition could not be computed.
@@ -146,7 +146,7 @@ impl UndecidedReason {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Requirement {
     /// The condition, in terms of the values on entry.
-    pub condition: Formula,
+    pub condition: StateTerm,
     pub location: SourceLocation,
     /// The message that the program prints when it fails.
     pub message: Option<String>,

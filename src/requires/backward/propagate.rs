@@ -1,11 +1,11 @@
 //! Propagates conditions and values backward from one point of a unit to its entry.
 //!
-//! The precondition of a block is a formula over the values at its start. If it holds there, the target condition holds
+//! The precondition of a block is a term over the values at its start. If it holds there, the target condition holds
 //! whenever control reaches the target statement. It is computed from the preconditions of the block's successors. A
 //! path that always fails elsewhere imposes no condition ([`Precondition`] is `None`), so each of several consecutive
 //! checks is analysed as if the earlier checks had passed.
 //!
-//! Each loop is processed once. A counted loop yields one formula for all values of its counter. Any other loop yields
+//! Each loop is processed once. A counted loop yields one term for all values of its counter. Any other loop yields
 //! a fixed point.
 
 use std::cell::{Cell, OnceCell, RefCell};
@@ -21,21 +21,21 @@ use rustc_hash::FxHashMap;
 use super::build;
 use super::connect::all;
 use super::failure::{Failure, Failures};
-use super::formula::Formula;
 use super::procedure::UndecidedReason;
+use super::term::StateTerm;
 use super::unit::{BackwardUnit, LoopChanges, edge_conditions};
 
 /// The precondition at a point, or `None` if all paths from there fail elsewhere.
-pub(super) type Precondition = Option<Formula>;
+pub(super) type Precondition = Option<StateTerm>;
 
 /// The condition or value that is propagated backward to the entry of a unit.
 #[derive(Clone, Debug)]
 pub(super) struct Goal {
     /// The target statement's position, whether the target is the action of a one-line IF, and the condition that must
     /// hold there.
-    pub target: Option<(FlowPosition, bool, Formula)>,
+    pub target: Option<(FlowPosition, bool, StateTerm)>,
     /// The condition that must hold, or the value that is wanted, when the unit returns.
-    pub at_return: Formula,
+    pub at_return: StateTerm,
     /// Whether paths that fail at another statement are considered too. By default they impose no condition.
     pub covers_all_paths: bool,
     /// Whether to give up, instead of dropping parts of a condition that has grown too large.
@@ -44,7 +44,7 @@ pub(super) struct Goal {
 
 impl Goal {
     /// Creates the goal that a condition holds whenever a statement is executed.
-    pub(super) fn for_condition(position: FlowPosition, is_in_action: bool, condition: Formula) -> Self {
+    pub(super) fn for_condition(position: FlowPosition, is_in_action: bool, condition: StateTerm) -> Self {
         let target = Some((position, is_in_action, condition));
         Goal { target, at_return: build::logical(true), covers_all_paths: false, is_all_or_nothing: false }
     }
@@ -55,7 +55,7 @@ impl Goal {
     }
 
     /// Creates the goal of computing the value that an expression has when the unit returns.
-    pub(super) fn for_value(value: Formula) -> Self {
+    pub(super) fn for_value(value: StateTerm) -> Self {
         Goal { target: None, at_return: value, covers_all_paths: false, is_all_or_nothing: false }
     }
 
@@ -67,15 +67,15 @@ impl Goal {
     }
 }
 
-/// The size beyond which the large parts of a formula are dropped.
+/// The size beyond which the large parts of a term are dropped.
 const MAX_SIZE: u32 = 800;
 
-/// The stricter limit on formula size that applies once the propagation of a goal has used much of its work budget.
+/// The stricter limit on term size that applies once the propagation of a goal has used much of its work budget.
 const MAX_LATE_SIZE: u32 = 100;
 
-/// The maximum total number of formula nodes that are propagated through blocks for one goal.
+/// The maximum total number of term nodes that are propagated through blocks for one goal.
 const MAX_WORK: u64 = 60_000;
-/// The maximum total number of formula nodes that are propagated through blocks for all goals of a unit.
+/// The maximum total number of term nodes that are propagated through blocks for all goals of a unit.
 const MAX_WORK_OF_UNIT: u64 = 300_000;
 
 /// The maximum recursion depth over blocks.
@@ -97,7 +97,7 @@ pub(super) struct BackwardAnalysis<'u> {
     /// A cache that maps a block to all blocks from which it is reachable.
     reaching_blocks: RefCell<FxHashMap<BlockId, Rc<FixedBitSet>>>,
     /// The facts on entry to each block. They are computed on first use.
-    pub(super) facts: OnceCell<IndexVec<BlockId, Vec<Formula>>>,
+    pub(super) facts: OnceCell<IndexVec<BlockId, Vec<StateTerm>>>,
     /// For each position, the nearest statement at or before it that can change a condition.
     pub(super) last_active: OnceCell<IndexVec<FlowPosition, FlowPosition>>,
 }
@@ -117,9 +117,9 @@ pub(super) struct Propagation<'b> {
     /// The reason why part of the condition became unknown, if a size limit or the control flow caused that.
     pub(super) loss_reason: Option<UndecidedReason>,
     /// The placeholder that is used where the wanted value cannot be computed.
-    pub(super) unknown_placeholder: OnceCell<Formula>,
+    pub(super) unknown_placeholder: OnceCell<StateTerm>,
     /// The placeholder for values on paths where the unit fails.
-    pub(super) failure_placeholder: OnceCell<Formula>,
+    pub(super) failure_placeholder: OnceCell<StateTerm>,
     /// The unknown value that stands for the precondition of an irreducible loop. It is never negated, so all
     /// irreducible loops can share it.
     pub(super) irreducible_precondition: Precondition,
@@ -328,7 +328,7 @@ impl Propagation<'_> {
         let mut next = Some(basic_block.last);
         while let Some(position) = next {
             next = self.previous_statement(position, basic_block.first);
-            let size = precondition.as_ref().map_or(0, Formula::size);
+            let size = precondition.as_ref().map_or(0, StateTerm::size);
             precondition = self.statement_precondition(position, precondition);
             if self.goal.target.as_ref().is_some_and(|(target, ..)| *target != position) {
                 precondition = precondition
@@ -336,8 +336,9 @@ impl Propagation<'_> {
             }
             precondition =
                 precondition.map(|precondition| unit.statements.before_implicit_effects(precondition, position));
-            let may_shrink =
-                |precondition: &Formula| position == basic_block.first || precondition.size() > size.max(MAX_SIZE / 4);
+            let may_shrink = |precondition: &StateTerm| {
+                position == basic_block.first || precondition.size() > size.max(MAX_SIZE / 4)
+            };
             precondition = precondition.map(|precondition| {
                 if may_shrink(&precondition) { self.simplify_with_facts(position, precondition) } else { precondition }
             });
@@ -352,7 +353,7 @@ impl Propagation<'_> {
                 precondition = self.without_large_parts(&large_condition, size_limit / 2, position);
             }
         }
-        self.work += u64::from(precondition.as_ref().map_or(1, Formula::size));
+        self.work += u64::from(precondition.as_ref().map_or(1, StateTerm::size));
         let work_limit = if self.goal.target.is_some() { MAX_WORK + MAX_WORK / 4 } else { MAX_WORK };
         self.has_given_up |= limits::exceeds!(self.work, work_limit);
         precondition
@@ -368,9 +369,9 @@ impl Propagation<'_> {
     }
 
     /// Drops the largest parts of a condition until its size is at most `max_size`. The smaller parts stay exact.
-    fn without_large_parts(&mut self, condition: &Formula, max_size: u32, position: FlowPosition) -> Precondition {
+    fn without_large_parts(&mut self, condition: &StateTerm, max_size: u32, position: FlowPosition) -> Precondition {
         let unknown_part = self.give_up(UndecidedReason::TooLarge, position)?;
-        let mut sizes: Vec<u32> = condition.conjuncts().iter().map(Formula::size).collect();
+        let mut sizes: Vec<u32> = condition.conjuncts().iter().map(StateTerm::size).collect();
         sizes.sort_unstable();
         let mut total = 0;
         let fitting_sizes = sizes.iter().take_while(|&&size| {
@@ -464,15 +465,15 @@ impl Propagation<'_> {
         })
     }
 
-    fn is_affected(&self, position: FlowPosition, formula: &Formula) -> bool {
-        !build::is_constant(formula) && self.analysis.unit.statements.may_affect(position, formula)
+    fn is_affected(&self, position: FlowPosition, term: &StateTerm) -> bool {
+        !build::is_constant(term) && self.analysis.unit.statements.may_affect(position, term)
     }
 }
 
 /// Combines the preconditions of several paths into one precondition. Each path comes with the condition under which it
 /// is taken. Paths without a precondition are omitted.
-pub(super) fn combine_paths(paths: Vec<(Formula, Precondition)>) -> Precondition {
-    let mut paths: Vec<(Formula, Formula)> =
+pub(super) fn combine_paths(paths: Vec<(StateTerm, Precondition)>) -> Precondition {
+    let mut paths: Vec<(StateTerm, StateTerm)> =
         paths.into_iter().filter_map(|(condition, precondition)| Some((condition, precondition?))).collect();
     // Make a path without a precondition the default case, so that the others keep their own conditions.
     paths.sort_by_key(|(_, precondition)| precondition.is_logical(true));

@@ -7,8 +7,8 @@ use fixedbitset::FixedBitSet;
 use super::build;
 use super::designator::root_variable;
 use super::failure::Failures;
-use super::formula::{Type, VariableRoot};
 use super::procedure::{CalleeDummy, ProcedureContract};
+use super::term::{Type, VariableRoot};
 use super::unit::BackwardUnit;
 
 /// Returns whether a unit is a procedure that only checks and reports.

@@ -2,28 +2,28 @@
 //! becomes `a(1:n) > 0`.
 
 use super::build::{arithmetic, element};
-use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange};
 use super::linear::Linear;
+use super::term::{Kind, QuantifiedRange, StateTerm, TermOperator, TermSubscript};
 
 /// Rewrites the body of a quantifier with sections in place of elements, such as `a(1:n)` for `a(i)`, if that is
 /// equivalent.
-pub fn as_section(counter: &QuantifiedRange, body: &Formula) -> Option<Formula> {
+pub fn as_section(counter: &QuantifiedRange, body: &StateTerm) -> Option<StateTerm> {
     if counter.step.as_integer() != Some(1) {
         return None;
     }
     let result = section(counter, body)?;
-    let uses_counter = result.contains(&Formula::new(Kind::BoundVariable(counter.id)));
+    let uses_counter = result.contains(&StateTerm::new(Kind::BoundVariable(counter.id)));
     (result.rank() > 0 && !uses_counter).then_some(result)
 }
 
 /// Rewrites an elementwise expression in terms of sections. Returns `None` if it is not elementwise.
-fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
-    let bound = Formula::new(Kind::BoundVariable(counter.id));
-    if !formula.contains(&bound) {
-        return (formula.rank() == 0).then(|| formula.clone());
+fn section(counter: &QuantifiedRange, term: &StateTerm) -> Option<StateTerm> {
+    let bound = StateTerm::new(Kind::BoundVariable(counter.id));
+    if !term.contains(&bound) {
+        return (term.rank() == 0).then(|| term.clone());
     }
-    let recurse = |operand: &Formula| section(counter, operand);
-    match formula.kind() {
+    let recurse = |operand: &StateTerm| section(counter, operand);
+    match term.kind() {
         Kind::Element(array, subscripts) => {
             let is_varying = |&dimension: &usize| {
                 let mut uses_counter = false;
@@ -36,20 +36,20 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
             if array.contains(&bound) {
                 return None;
             }
-            let FormulaSubscript::Index(index) = &subscripts[dimension] else { return None };
+            let TermSubscript::Index(index) = &subscripts[dimension] else { return None };
             let mut new_subscripts = subscripts.clone();
             new_subscripts[dimension] = triplet(counter, &bound, array, dimension, index)?;
             Some(element(array.clone(), new_subscripts))
         }
         Kind::Component(object, member) => Some(super::build::component(recurse(object)?, member.clone())),
         Kind::Compare(relation, left, right) => {
-            Some(Formula::new(Kind::Compare(*relation, recurse(left)?, recurse(right)?)))
+            Some(StateTerm::new(Kind::Compare(*relation, recurse(left)?, recurse(right)?)))
         }
         Kind::Arithmetic(operator, left, right) => Some(arithmetic(*operator, recurse(left)?, recurse(right)?)),
-        Kind::Negative(operand) => Some(Formula::new(Kind::Negative(recurse(operand)?))),
-        Kind::Not(operand) => Some(Formula::new(Kind::Not(recurse(operand)?))),
-        Kind::All(conjuncts) => Some(Formula::new(Kind::All(conjuncts.iter().map(recurse).collect::<Option<_>>()?))),
-        Kind::Any(disjuncts) => Some(Formula::new(Kind::Any(disjuncts.iter().map(recurse).collect::<Option<_>>()?))),
+        Kind::Negative(operand) => Some(StateTerm::new(Kind::Negative(recurse(operand)?))),
+        Kind::Not(operand) => Some(StateTerm::new(Kind::Not(recurse(operand)?))),
+        Kind::All(conjuncts) => Some(StateTerm::new(Kind::All(conjuncts.iter().map(recurse).collect::<Option<_>>()?))),
+        Kind::Any(disjuncts) => Some(StateTerm::new(Kind::Any(disjuncts.iter().map(recurse).collect::<Option<_>>()?))),
         // `all(table(i, :) <= 100.0)` for all `i`.
         Kind::Call(name, arguments) => match (&**name, arguments.as_slice()) {
             ("all", [mask]) => section_of_mask(counter, mask),
@@ -62,42 +62,41 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
 }
 
 /// Replaces the counter in an array comparison with a section: `a(i,:) > 0` for all `i` becomes `a(1:n,:) > 0`.
-fn section_of_mask(counter: &QuantifiedRange, mask: &Formula) -> Option<Formula> {
-    let bound = Formula::new(Kind::BoundVariable(counter.id));
+fn section_of_mask(counter: &QuantifiedRange, mask: &StateTerm) -> Option<StateTerm> {
+    let bound = StateTerm::new(Kind::BoundVariable(counter.id));
     let Kind::Compare(relation, left, right) = mask.kind() else { return None };
     if right.rank() != 0 || right.contains(&bound) {
         return None;
     }
     let Kind::Element(array, subscripts) = left.kind() else { return None };
-    let is_counter =
-        |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Index(index) if *index == bound);
+    let is_counter = |subscript: &TermSubscript| matches!(subscript, TermSubscript::Index(index) if *index == bound);
     let dimension = subscripts.iter().position(is_counter)?;
     let mut new_subscripts = subscripts.clone();
     new_subscripts[dimension] = triplet(counter, &bound, array, dimension, &bound)?;
     let left = element(array.clone(), new_subscripts);
-    (!left.contains(&bound)).then(|| Formula::new(Kind::Compare(*relation, left, right.clone())))
+    (!left.contains(&bound)).then(|| StateTerm::new(Kind::Compare(*relation, left, right.clone())))
 }
 
 /// Returns the triplet that covers all values of a subscript, if the subscript changes by 1 in each iteration.
 fn triplet(
     counter: &QuantifiedRange,
-    bound: &Formula,
-    array: &Formula,
+    bound: &StateTerm,
+    array: &StateTerm,
     dimension: usize,
-    index: &Formula,
-) -> Option<FormulaSubscript> {
+    index: &StateTerm,
+) -> Option<TermSubscript> {
     let sum = Linear::new(index)?;
     if sum.coefficient(bound) != 1 {
         return None;
     }
-    let end = |value: &Formula| {
-        let distance = arithmetic(FormulaOperator::Subtract, index.clone(), bound.clone());
-        let end_value = arithmetic(FormulaOperator::Add, value.clone(), distance);
-        Linear::new(&end_value).map_or(end_value, |sum| sum.to_formula())
+    let end = |value: &StateTerm| {
+        let distance = arithmetic(TermOperator::Subtract, index.clone(), bound.clone());
+        let end_value = arithmetic(TermOperator::Add, value.clone(), distance);
+        Linear::new(&end_value).map_or(end_value, |sum| sum.to_term())
     };
     let (first, last) = (end(&counter.first), end(&counter.last));
-    let is_extent = |formula: &Formula| {
-        let Kind::Call(name, arguments) = formula.kind() else { return false };
+    let is_extent = |term: &StateTerm| {
+        let Kind::Call(name, arguments) = term.kind() else { return false };
         match (&**name, arguments.as_slice()) {
             ("size", [argument]) => argument == array && array.rank() == 1,
             ("size", [argument, dim]) => argument == array && dim.as_integer() == i64::try_from(dimension + 1).ok(),
@@ -105,7 +104,7 @@ fn triplet(
         }
     };
     if first.as_integer() == Some(1) && is_extent(&last) {
-        return Some(FormulaSubscript::Section(None, None, None));
+        return Some(TermSubscript::Section(None, None, None));
     }
-    Some(FormulaSubscript::Section(Some(first), Some(last), None))
+    Some(TermSubscript::Section(Some(first), Some(last), None))
 }

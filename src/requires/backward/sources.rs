@@ -13,11 +13,11 @@ use super::build;
 use super::connect::any;
 use super::ends::normal_ends;
 use super::failure::{Failure, Failures};
-use super::formula::{Formula, Kind, SourceLocation, Type};
 use super::procedure::{Requirement, UndecidedReason};
 use super::propagate::BackwardAnalysis;
 use super::relation::RelationalOperator;
 use super::reporting::has_path_out;
+use super::term::{Kind, SourceLocation, StateTerm, Type};
 use super::unit::{BackwardUnit, Callee};
 
 /// The maximum length of a call chain along which a requirement is propagated. Without a limit, a chain of n procedures
@@ -106,7 +106,7 @@ struct FailingStatement<'u> {
 }
 
 impl FailingStatement<'_> {
-    fn failure(&self, condition: Formula, location: SourceLocation, message: Option<String>) -> Failure {
+    fn failure(&self, condition: StateTerm, location: SourceLocation, message: Option<String>) -> Failure {
         let FailingStatement { position, is_in_action, .. } = *self;
         let call_chain = Vec::new();
         Failure { position, is_in_action, condition, location, message, call_chain, has_ambiguous_callee: false }
@@ -194,7 +194,7 @@ impl FailingStatement<'_> {
 
     /// Returns the condition under which a call does not fail, given that the configuration lists its procedure as
     /// fatal.
-    fn fatal_call_condition(&self, fatal_procedure: &FatalProcedure, procedure: &Reference) -> Option<Formula> {
+    fn fatal_call_condition(&self, fatal_procedure: &FatalProcedure, procedure: &Reference) -> Option<StateTerm> {
         let Some(fatal_argument) = &fatal_procedure.only_if else { return Some(build::logical(false)) };
         let unit = self.unit;
         let dummies = unit.changes.subroutine_call(self.id).and_then(|callee| callee.contract.as_ref());
@@ -278,9 +278,9 @@ impl FailingStatement<'_> {
     }
 }
 
-/// Returns the string that a formula denotes.
-fn string_value(formula: &Formula) -> Option<String> {
-    if let Kind::Text(text) = formula.kind() { Some(text.trim().to_owned()) } else { None }
+/// Returns the string that a term denotes.
+fn string_value(term: &StateTerm) -> Option<String> {
+    if let Kind::Text(text) = term.kind() { Some(text.trim().to_owned()) } else { None }
 }
 
 /// Returns whether the expression at a span is evaluated whenever its statement is executed. Evaluation may be skipped

@@ -4,51 +4,51 @@ use std::sync::Arc;
 
 use super::build::{arithmetic, call, component, element, merge, negative, signed_comparison, substring};
 use super::connect::{all, any, equivalent, for_all, not};
-use super::formula::{Formula, FormulaSubscript, Kind, NamelistInput};
+use super::term::{Kind, NamelistInput, StateTerm, TermSubscript};
 
 /// Replaces the nodes for which `change` returns a value, without descending into the replacements. The other nodes are
 /// rebuilt, which simplifies them.
-pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<Formula>) -> Formula {
-    if let Some(replacement) = change(formula) {
+pub fn substitute(term: &StateTerm, change: &mut dyn FnMut(&StateTerm) -> Option<StateTerm>) -> StateTerm {
+    if let Some(replacement) = change(term) {
         return replacement;
     }
-    let mut recurse = |child: &Formula| substitute(child, change);
-    match formula.kind() {
+    let mut recurse = |child: &StateTerm| substitute(child, change);
+    match term.kind() {
         Kind::Integer(_)
         | Kind::Real(_)
         | Kind::Logical(_)
         | Kind::Text(_)
         | Kind::Value(_)
         | Kind::Unknown(_)
-        | Kind::BoundVariable(_) => formula.clone(),
+        | Kind::BoundVariable(_) => term.clone(),
         Kind::Input(input) => {
             let previous_value = recurse(&input.previous_value);
-            Formula::new(Kind::Input(Arc::new(NamelistInput { previous_value, ..(**input).clone() })))
+            StateTerm::new(Kind::Input(Arc::new(NamelistInput { previous_value, ..(**input).clone() })))
         }
         Kind::Component(object, member) => {
-            rebuild_if_changed(formula, object, recurse(object), |object| component(object, member.clone()))
+            rebuild_if_changed(term, object, recurse(object), |object| component(object, member.clone()))
         }
         Kind::Element(array, subscripts) => {
             let mut is_unchanged = true;
-            let mut recurse = |child: &Formula| {
+            let mut recurse = |child: &StateTerm| {
                 let new_part = recurse(child);
                 is_unchanged &= new_part.is_same_node(child);
                 new_part
             };
             let (array, subscripts) =
                 (recurse(array), subscripts.iter().map(|subscript| subscript.map(&mut recurse)).collect());
-            if is_unchanged { formula.clone() } else { element(array, subscripts) }
+            if is_unchanged { term.clone() } else { element(array, subscripts) }
         }
         Kind::Substring(text, first, last) => {
             let text = recurse(text);
             let (first, last) = (first.as_ref().map(&mut recurse), last.as_ref().map(&mut recurse));
             substring(text, first, last)
         }
-        Kind::Array(elements) => Formula::new(Kind::Array(elements.iter().map(recurse).collect())),
+        Kind::Array(elements) => StateTerm::new(Kind::Array(elements.iter().map(recurse).collect())),
         Kind::Call(name, arguments) => {
-            let new_arguments: Vec<Formula> = arguments.iter().map(recurse).collect();
+            let new_arguments: Vec<StateTerm> = arguments.iter().map(recurse).collect();
             match (&**name, new_arguments.as_slice()) {
-                _ if are_same_nodes(&new_arguments, arguments) => formula.clone(),
+                _ if are_same_nodes(&new_arguments, arguments) => term.clone(),
                 ("merge", [when_true, when_false, mask]) => merge(mask, when_true, when_false),
                 _ => call(name, new_arguments),
             }
@@ -56,63 +56,68 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         Kind::Arithmetic(operator, left, right) => {
             let (new_left, new_right) = (recurse(left), recurse(right));
             let is_unchanged = new_left.is_same_node(left) && new_right.is_same_node(right);
-            if is_unchanged { formula.clone() } else { arithmetic(*operator, new_left, new_right) }
+            if is_unchanged { term.clone() } else { arithmetic(*operator, new_left, new_right) }
         }
         Kind::Compare(relation, left, right) => {
             let (new_left, new_right) = (recurse(left), recurse(right));
             let is_unchanged = new_left.is_same_node(left) && new_right.is_same_node(right);
-            if is_unchanged { formula.clone() } else { signed_comparison(*relation, new_left, new_right) }
+            if is_unchanged { term.clone() } else { signed_comparison(*relation, new_left, new_right) }
         }
         Kind::Equivalent(left, right) => equivalent(&recurse(left), &recurse(right)),
-        Kind::Negative(operand) => rebuild_if_changed(formula, operand, recurse(operand), negative),
-        Kind::Not(operand) => rebuild_if_changed(formula, operand, recurse(operand), |operand| not(&operand)),
+        Kind::Negative(operand) => rebuild_if_changed(term, operand, recurse(operand), negative),
+        Kind::Not(operand) => rebuild_if_changed(term, operand, recurse(operand), |operand| not(&operand)),
         Kind::All(operands) | Kind::Any(operands) => {
-            let new_parts: Vec<Formula> = operands.iter().map(recurse).collect();
-            match formula.kind() {
-                _ if are_same_nodes(&new_parts, operands) => formula.clone(),
+            let new_parts: Vec<StateTerm> = operands.iter().map(recurse).collect();
+            match term.kind() {
+                _ if are_same_nodes(&new_parts, operands) => term.clone(),
                 Kind::All(_) => all(new_parts),
                 _ => any(new_parts),
             }
         }
         Kind::ForAll(counter, body) => {
-            let counter_value = || Formula::new(Kind::BoundVariable(counter.id));
+            let counter_value = || StateTerm::new(Kind::BoundVariable(counter.id));
             let range = [recurse(&counter.first), recurse(&counter.last), recurse(&counter.step)];
             let new_body = recurse(body);
             let is_unchanged =
                 new_body.is_same_node(body) && are_same_nodes(&range, [&counter.first, &counter.last, &counter.step]);
-            if is_unchanged { formula.clone() } else { for_all(&counter_value(), &counter.name, range, &new_body) }
+            if is_unchanged { term.clone() } else { for_all(&counter_value(), &counter.name, range, &new_body) }
         }
     }
 }
 
-/// Returns whether the substituted formulas `new_parts` are the same nodes as `originals`.
-pub(super) fn are_same_nodes<'f>(new_parts: &[Formula], originals: impl IntoIterator<Item = &'f Formula>) -> bool {
+/// Returns whether the substituted terms `new_parts` are the same nodes as `originals`.
+pub(super) fn are_same_nodes<'f>(new_parts: &[StateTerm], originals: impl IntoIterator<Item = &'f StateTerm>) -> bool {
     new_parts.iter().zip(originals).all(|(new_part, old_part)| new_part.is_same_node(old_part))
 }
 
-fn rebuild_if_changed(formula: &Formula, old: &Formula, new: Formula, build: impl Fn(Formula) -> Formula) -> Formula {
-    if new.is_same_node(old) { formula.clone() } else { build(new) }
+fn rebuild_if_changed(
+    term: &StateTerm,
+    old: &StateTerm,
+    new: StateTerm,
+    build: impl Fn(StateTerm) -> StateTerm,
+) -> StateTerm {
+    if new.is_same_node(old) { term.clone() } else { build(new) }
 }
 
-impl FormulaSubscript {
+impl TermSubscript {
     /// Returns the subscript with `change` applied to each of its expressions.
-    pub fn map(&self, change: &mut dyn FnMut(&Formula) -> Formula) -> FormulaSubscript {
+    pub fn map(&self, change: &mut dyn FnMut(&StateTerm) -> StateTerm) -> TermSubscript {
         match self {
-            FormulaSubscript::Index(index) => FormulaSubscript::Index(change(index)),
-            FormulaSubscript::Section(first, last, step) => {
-                let mut map_optional = |expression: &Option<Formula>| expression.as_ref().map(&mut *change);
-                FormulaSubscript::Section(map_optional(first), map_optional(last), map_optional(step))
+            TermSubscript::Index(index) => TermSubscript::Index(change(index)),
+            TermSubscript::Section(first, last, step) => {
+                let mut map_optional = |expression: &Option<StateTerm>| expression.as_ref().map(&mut *change);
+                TermSubscript::Section(map_optional(first), map_optional(last), map_optional(step))
             }
         }
     }
 }
 
-/// Replaces every occurrence of `subexpression` in `formula` with `replacement`.
-pub fn replace(formula: &Formula, subexpression: &Formula, replacement: &Formula) -> Formula {
+/// Replaces every occurrence of `subexpression` in `term` with `replacement`.
+pub fn replace(term: &StateTerm, subexpression: &StateTerm, replacement: &StateTerm) -> StateTerm {
     if subexpression == replacement {
-        return formula.clone();
+        return term.clone();
     }
-    substitute(formula, &mut |node| {
+    substitute(term, &mut |node| {
         if node == subexpression {
             Some(replacement.clone())
         } else {

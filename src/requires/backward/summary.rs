@@ -20,11 +20,11 @@ use super::decide::Decider;
 use super::declared::declared_contract;
 use super::designator::root_variable;
 use super::failure::Failures;
-use super::formula::{Formula, Kind, SourceLocation, Type, VariableRoot};
 use super::procedure::{NormalStop, ProcedureContract, Requirement, Undecided, UndecidedReason};
 use super::propagate::{BackwardAnalysis, Goal, Precondition};
 use super::reporting::{always_ends, only_reports, only_stops, takes_message};
 use super::results::known_choices;
+use super::term::{Kind, SourceLocation, StateTerm, Type, VariableRoot};
 use super::unit::{BackwardUnit, substitute_initial_values};
 
 /// The result of analysing one unit.
@@ -61,7 +61,7 @@ const MAX_BLOCKS: usize = 250;
 /// The maximum number of returned values that are computed for a unit.
 const MAX_RETURNED_VALUES: usize = 24;
 
-/// The maximum size of the formula for a value that a procedure returns.
+/// The maximum size of the term for a value that a procedure returns.
 const MAX_VALUE: u32 = 120;
 
 /// The maximum size of the condition under which a procedure ends the program normally. A larger condition would make
@@ -89,7 +89,7 @@ pub(super) fn summarise(
     procedure.only_stops = only_stops(unit, failures);
     procedure.only_reports = only_reports(unit, &procedure);
     let mut seen_requirements: BTreeSet<(String, SourceLocation)> = BTreeSet::new();
-    let mut preconditions: Vec<Option<Formula>> = Vec::with_capacity(failures.all.len());
+    let mut preconditions: Vec<Option<StateTerm>> = Vec::with_capacity(failures.all.len());
     for (failure, result) in failures.all.iter().zip(failure_preconditions(&analysis, failures)) {
         let (precondition, loss_reason) = result.unwrap_or_else(|reason| {
             procedure.undecided.push(failure.undecided(reason));
@@ -150,7 +150,7 @@ pub(super) fn summarise(
         failures.all.iter().any(|failure| failure.has_ambiguous_callee && failure.condition.is_logical(false));
     let certain_requirements = procedure.requirements.iter().filter(|requirement| !requirement.has_ambiguous_callee);
     let conditions = certain_requirements.map(|requirement| &requirement.condition);
-    let exact_conditions: Vec<Formula> = conditions.filter(|condition| !condition.has_unknown()).cloned().collect();
+    let exact_conditions: Vec<StateTerm> = conditions.filter(|condition| !condition.has_unknown()).cloned().collect();
     let never_returns = (procedure.always_fails && !has_ambiguous_failure)
         || (!exact_conditions.is_empty() && decider.is_unsatisfiable(&all(exact_conditions)));
     UnitRequirements { contract: Arc::new(procedure), failing_calls, never_returns }
@@ -173,12 +173,13 @@ fn failure_preconditions(
 
 /// Removes the unknown path conditions from a condition before it is shown to the user. Returns `None` if nothing
 /// remains.
-fn displayed_condition(condition: &Formula) -> Option<Formula> {
+fn displayed_condition(condition: &StateTerm) -> Option<StateTerm> {
     if !condition.has_unknown() {
         return Some(condition.clone());
     }
-    let displayed_operands = |operands: &[Formula]| operands.iter().filter_map(displayed_condition).collect::<Vec<_>>();
-    let connect_if_any = |operands: Vec<Formula>, connect: fn(Vec<Formula>) -> Formula| {
+    let displayed_operands =
+        |operands: &[StateTerm]| operands.iter().filter_map(displayed_condition).collect::<Vec<_>>();
+    let connect_if_any = |operands: Vec<StateTerm>, connect: fn(Vec<StateTerm>) -> StateTerm| {
         (!operands.is_empty()).then(|| connect(operands))
     };
     match condition.kind() {
@@ -192,16 +193,16 @@ fn displayed_condition(condition: &Formula) -> Option<Formula> {
 
 impl Requirement {
     /// Returns the condition as it is shown to the user.
-    pub fn displayed_condition(&self) -> Formula {
+    pub fn displayed_condition(&self) -> StateTerm {
         displayed_condition(&self.condition).unwrap_or_else(|| self.condition.clone())
     }
 }
 
 /// Splits a condition into a fully known part and a part that contains unknown values, if it has both.
-fn split_known_from_unknown(condition: Formula) -> Vec<Formula> {
+fn split_known_from_unknown(condition: StateTerm) -> Vec<StateTerm> {
     let Kind::All(conjuncts) = condition.kind() else { return vec![condition] };
-    let (unknown_parts, known_parts): (Vec<Formula>, Vec<Formula>) =
-        conjuncts.iter().cloned().partition(Formula::has_unknown);
+    let (unknown_parts, known_parts): (Vec<StateTerm>, Vec<StateTerm>) =
+        conjuncts.iter().cloned().partition(StateTerm::has_unknown);
     if unknown_parts.is_empty() || known_parts.is_empty() {
         vec![condition]
     } else {
@@ -215,7 +216,7 @@ fn failing_calls(
     unit: &BackwardUnit<'_>,
     analysis: &BackwardAnalysis<'_>,
     failures: &Failures,
-    preconditions: &[Option<Formula>],
+    preconditions: &[Option<StateTerm>],
     decider: &Decider,
 ) -> Vec<FailingCall> {
     let mut calls = Vec::new();
@@ -228,7 +229,7 @@ fn failing_calls(
         let group_preconditions = &preconditions[start..start + group.len()];
         start += group.len();
         let first = &group[0];
-        let is_certain = |precondition: &&Formula| !precondition.has_unknown() && !precondition.is_logical(true);
+        let is_certain = |precondition: &&StateTerm| !precondition.has_unknown() && !precondition.is_logical(true);
         let certain_failures =
             group_preconditions.iter().zip(group).filter(|(_, failure)| !failure.has_ambiguous_callee);
         let precondition =
@@ -290,7 +291,7 @@ fn set_returned_values(unit: &BackwardUnit<'_>, analysis: &BackwardAnalysis<'_>,
         return;
     }
     let Some(&first) = unit.flow.statements.first() else { return };
-    let value_at_return = |value: &Formula| {
+    let value_at_return = |value: &StateTerm| {
         let returned_value = analysis.entry_precondition(&Goal::for_value(value.clone())).flatten()?;
         let unknown = unit.unknowns.replacement_for(value, first);
         let returned_value =
@@ -307,15 +308,15 @@ fn set_returned_values(unit: &BackwardUnit<'_>, analysis: &BackwardAnalysis<'_>,
         outputs.filter_map(|output| value_at_return(&output).map(|value| (output, value))).collect();
 }
 
-fn function_result(unit: &BackwardUnit<'_>) -> Option<Formula> {
+fn function_result(unit: &BackwardUnit<'_>) -> Option<StateTerm> {
     let symbol = unit.heading()?.result?.symbol?;
     let result = unit.variables.value(symbol);
     (result.rank() == 0 && result.type_() != Type::Other).then_some(result)
 }
 
 /// Returns the scalar variables and components that a procedure may change and whose values its callers can see.
-fn output_variables(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formula> {
-    let mut outputs: BTreeSet<Formula> = BTreeSet::new();
+fn output_variables(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<StateTerm> {
+    let mut outputs: BTreeSet<StateTerm> = BTreeSet::new();
     let is_output = |root: &VariableRoot| match root {
         VariableRoot::Dummy(position) => {
             procedure.dummies.get(*position as usize).is_some_and(|dummy| dummy.is_changed)

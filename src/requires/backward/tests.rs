@@ -10,8 +10,8 @@ use camfort_semantics::names::GlobalName;
 use camfort_solve::DecisionProcedure;
 use camfort_syntax::{StatementKind, UnitId};
 
-use super::formula::{Formula, VariableRoot};
 use super::procedure::{NormalStop, ProcedureContract, UndecidedReason};
+use super::term::{StateTerm, VariableRoot};
 use super::text::text;
 use super::{FileConditions, Options, PreconditionSummary};
 
@@ -39,7 +39,7 @@ fn subroutine(body: &str) -> String {
 }
 
 /// Prints a condition, with a mark if it depends on an unknown value.
-fn display(condition: &Formula) -> String {
+fn display(condition: &StateTerm) -> String {
     format!("{}{}", if condition.has_unknown() { "approx. " } else { "" }, text(condition))
 }
 
@@ -64,7 +64,7 @@ fn contract(source: &str) -> Arc<ProcedureContract> {
 }
 
 fn requirements_in(source: &str) -> Vec<String> {
-    let prefix = |condition: &Formula| if condition.has_unknown() { "approx. " } else { "" };
+    let prefix = |condition: &StateTerm| if condition.has_unknown() { "approx. " } else { "" };
     contract(source)
         .requirements
         .iter()

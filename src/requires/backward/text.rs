@@ -5,18 +5,16 @@ use std::sync::Arc;
 
 use camfort_syntax::print::BindingStrength;
 
-use super::formula::{
-    Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange, Real, SourceLocation, Type, Unknown,
-};
 use super::relation::SignedRelation;
 use super::sections::as_section;
+use super::term::{Kind, QuantifiedRange, Real, SourceLocation, StateTerm, TermOperator, TermSubscript, Type, Unknown};
 
-pub fn text(formula: &Formula) -> String {
-    text_and_strength(formula).0
+pub fn text(term: &StateTerm) -> String {
+    text_and_strength(term).0
 }
 
-fn text_and_strength(formula: &Formula) -> (String, BindingStrength) {
-    match formula.kind() {
+fn text_and_strength(term: &StateTerm) -> (String, BindingStrength) {
+    match term.kind() {
         Kind::Integer(value) if *value < 0 => (value.to_string(), BindingStrength::Sum),
         Kind::Integer(value) => (value.to_string(), BindingStrength::Primary),
         Kind::Real(value) => {
@@ -36,7 +34,7 @@ fn text_and_strength(formula: &Formula) -> (String, BindingStrength) {
             (format!("{}({})", text(array), subscript_texts.join(", ")), BindingStrength::Primary)
         }
         Kind::Substring(parent, first, last) => {
-            let bound = |bound: &Option<Formula>| bound.as_ref().map(text).unwrap_or_default();
+            let bound = |bound: &Option<StateTerm>| bound.as_ref().map(text).unwrap_or_default();
             (format!("{}({}:{})", text(parent), bound(first), bound(last)), BindingStrength::Primary)
         }
         Kind::Array(elements) => (format!("[{}]", comma_list(elements)), BindingStrength::Primary),
@@ -58,33 +56,33 @@ fn text_and_strength(formula: &Formula) -> (String, BindingStrength) {
 }
 
 /// Prints an operand, in parentheses if its operator binds less tightly.
-fn operand_text(formula: &Formula, minimum_strength: BindingStrength) -> String {
-    let (text, strength) = text_and_strength(formula);
+fn operand_text(term: &StateTerm, minimum_strength: BindingStrength) -> String {
+    let (text, strength) = text_and_strength(term);
     if strength < minimum_strength { format!("({text})") } else { text }
 }
 
-fn comma_list(formulas: &[Formula]) -> String {
-    formulas.iter().map(text).collect::<Vec<_>>().join(", ")
+fn comma_list(terms: &[StateTerm]) -> String {
+    terms.iter().map(text).collect::<Vec<_>>().join(", ")
 }
 
-fn joined(operands: &[Formula], operator: &str, strength: BindingStrength) -> String {
+fn joined(operands: &[StateTerm], operator: &str, strength: BindingStrength) -> String {
     operands.iter().map(|operand| operand_text(operand, strength)).collect::<Vec<_>>().join(operator)
 }
 
 /// Prints a disjunction. Its conjunctions are parenthesised for readability.
-fn disjunction(disjuncts: &[Formula]) -> String {
-    let write = |disjunct: &Formula| match disjunct.kind() {
+fn disjunction(disjuncts: &[StateTerm]) -> String {
+    let write = |disjunct: &StateTerm| match disjunct.kind() {
         Kind::All(_) => format!("({})", text(disjunct)),
         _ => operand_text(disjunct, BindingStrength::Or),
     };
     disjuncts.iter().map(write).collect::<Vec<_>>().join(" .or. ")
 }
 
-fn subscript(subscript: &FormulaSubscript) -> String {
+fn subscript(subscript: &TermSubscript) -> String {
     match subscript {
-        FormulaSubscript::Index(index) => compact_text(index),
-        FormulaSubscript::Section(first, last, step) => {
-            let bound_text = |bound: &Option<Formula>| bound.as_ref().map(compact_text).unwrap_or_default();
+        TermSubscript::Index(index) => compact_text(index),
+        TermSubscript::Section(first, last, step) => {
+            let bound_text = |bound: &Option<StateTerm>| bound.as_ref().map(compact_text).unwrap_or_default();
             let step = step.as_ref().map(|step| format!(":{}", compact_text(step))).unwrap_or_default();
             format!("{}:{}{step}", bound_text(first), bound_text(last))
         }
@@ -92,24 +90,24 @@ fn subscript(subscript: &FormulaSubscript) -> String {
 }
 
 /// Formats a sum without blanks, as in subscripts.
-fn compact_text(formula: &Formula) -> String {
-    text(formula).replace(" + ", "+").replace(" - ", "-")
+fn compact_text(term: &StateTerm) -> String {
+    text(term).replace(" + ", "+").replace(" - ", "-")
 }
 
-fn arithmetic(operator: FormulaOperator, left: &Formula, right: &Formula) -> (String, BindingStrength) {
+fn arithmetic(operator: TermOperator, left: &StateTerm, right: &StateTerm) -> (String, BindingStrength) {
     let (sign, strength, right_level) = match operator {
-        FormulaOperator::Add => (" + ", BindingStrength::Sum, BindingStrength::Product),
-        FormulaOperator::Subtract => (" - ", BindingStrength::Sum, BindingStrength::Product),
-        FormulaOperator::Multiply => ("*", BindingStrength::Product, BindingStrength::Power),
-        FormulaOperator::Divide => ("/", BindingStrength::Product, BindingStrength::Power),
-        FormulaOperator::Power => ("**", BindingStrength::Power, BindingStrength::Power),
-        FormulaOperator::Concatenate => ("//", BindingStrength::Concatenation, BindingStrength::Sum),
+        TermOperator::Add => (" + ", BindingStrength::Sum, BindingStrength::Product),
+        TermOperator::Subtract => (" - ", BindingStrength::Sum, BindingStrength::Product),
+        TermOperator::Multiply => ("*", BindingStrength::Product, BindingStrength::Power),
+        TermOperator::Divide => ("/", BindingStrength::Product, BindingStrength::Power),
+        TermOperator::Power => ("**", BindingStrength::Power, BindingStrength::Power),
+        TermOperator::Concatenate => ("//", BindingStrength::Concatenation, BindingStrength::Sum),
     };
-    let left_level = if operator == FormulaOperator::Power { BindingStrength::Primary } else { strength };
+    let left_level = if operator == TermOperator::Power { BindingStrength::Primary } else { strength };
     (format!("{}{sign}{}", operand_text(left, left_level), operand_text(right, right_level)), strength)
 }
 
-fn comparison(relation: SignedRelation, left: &Formula, right: &Formula) -> String {
+fn comparison(relation: SignedRelation, left: &StateTerm, right: &StateTerm) -> String {
     let [left, right] = [left, right].map(|side| operand_text(side, BindingStrength::Concatenation));
     format!("{left} {} {right}", relation.without_nan().symbol())
 }
@@ -132,14 +130,14 @@ fn real(literal: Real) -> String {
 }
 
 /// Prints a quantified condition as `all(…)` over array sections if possible, or else over an array constructor.
-fn for_all(counter: &QuantifiedRange, body: &Formula) -> String {
+fn for_all(counter: &QuantifiedRange, body: &StateTerm) -> String {
     if let Some(section) = as_section(counter, body) {
         return format!("all({})", text(&section));
     }
     let location = SourceLocation { file: Arc::from(Path::new("")), line: 0, column: 0 };
     let name = Unknown { id: 0, display_name: counter.name.clone(), location, type_: Type::Integer(4), rank: 0 };
-    let name = Formula::new(Kind::Unknown(Arc::new(name)));
-    let bound = Formula::new(Kind::BoundVariable(counter.id));
+    let name = StateTerm::new(Kind::Unknown(Arc::new(name)));
+    let bound = StateTerm::new(Kind::BoundVariable(counter.id));
     let body = super::substitute::replace(body, &bound, &name);
     let step = if counter.step.as_integer() == Some(1) { String::new() } else { format!(", {}", text(&counter.step)) };
     format!("all([({}, {} = {}, {}{step})])", text(&body), counter.name, text(&counter.first), text(&counter.last))

@@ -7,8 +7,8 @@ use fixedbitset::FixedBitSet;
 use super::build;
 use super::connect::{any, for_all};
 use super::designator::{root_variable, substitute_variable};
-use super::formula::{Formula, FormulaOperator, Kind, VariableRoot};
 use super::propagate::{Precondition, Propagation, combine_paths};
+use super::term::{Kind, StateTerm, TermOperator, VariableRoot};
 use super::unit::{CountedLoop, increment};
 
 /// The maximum number of fixed-point iterations for a loop that is not a counted DO loop.
@@ -28,14 +28,14 @@ impl Propagation<'_> {
         }
     }
 
-    /// Returns the variables of a formula that a loop changes.
-    fn changed_variables(&self, header: BlockId, blocks: &FixedBitSet, formula: &Formula) -> Vec<VariableRoot> {
+    /// Returns the variables of a term that a loop changes.
+    fn changed_variables(&self, header: BlockId, blocks: &FixedBitSet, term: &StateTerm) -> Vec<VariableRoot> {
         let loop_changes = self.analysis.loop_changes(header, blocks);
         let mut roots: Vec<VariableRoot> =
-            loop_changes.roots.iter().filter(|root| formula.mentions(root)).cloned().collect();
+            loop_changes.roots.iter().filter(|root| term.mentions(root)).cloned().collect();
         let changes = self.analysis.unit.changes;
-        if !loop_changes.calls.is_empty() && formula.has_shared_variable() {
-            formula.any_node(&mut |node| {
+        if !loop_changes.calls.is_empty() && term.has_shared_variable() {
+            term.any_node(&mut |node| {
                 if let Kind::Value(variable) = node.kind()
                     && variable.root.is_shared()
                     && !roots.contains(&variable.root)
@@ -112,13 +112,13 @@ impl Propagation<'_> {
         header: BlockId,
         root: &VariableRoot,
         changed_roots: &[VariableRoot],
-        count: Formula,
-    ) -> Option<Formula> {
+        count: StateTerm,
+    ) -> Option<StateTerm> {
         let unit = self.analysis.unit;
         let step = increment(unit.lowering, &self.analysis.loops, header, root, changed_roots)?;
         let variable = unit.variables.value(unit.variables.symbol_of(root)?);
-        let total_increment = build::arithmetic(FormulaOperator::Multiply, step, count);
-        Some(build::arithmetic(FormulaOperator::Add, variable, total_increment))
+        let total_increment = build::arithmetic(TermOperator::Multiply, step, count);
+        Some(build::arithmetic(TermOperator::Add, variable, total_increment))
     }
 
     /// Returns the precondition on entry to a loop other than a counted DO loop, by iterating to a fixed point.
@@ -152,7 +152,7 @@ impl Propagation<'_> {
         let control = &unit.flow.control;
         let counted_loop = CountedLoop::new(unit.lowering, header);
         let statement = unit.flow.statements[control.blocks[header].last];
-        let mut paths: Vec<(Formula, Precondition)> = Vec::new();
+        let mut paths: Vec<(StateTerm, Precondition)> = Vec::new();
         let mut leaves_early = false;
         for block in blocks.ones().map(BlockId::new) {
             let exits: Vec<BlockId> = control.successors(block).filter(|next| !blocks.contains(next.index())).collect();
@@ -189,7 +189,7 @@ impl Propagation<'_> {
     }
 
     /// Returns the precondition of the statements in a loop's header block.
-    fn header_precondition(&mut self, header: BlockId, postcondition: Formula) -> Precondition {
+    fn header_precondition(&mut self, header: BlockId, postcondition: StateTerm) -> Precondition {
         let header_block = self.analysis.unit.flow.control.blocks[header];
         let mut precondition = Some(postcondition);
         for position in header_block.positions().rev().skip(1) {

@@ -2,7 +2,7 @@
 
 use camfort_syntax::intrinsics::{self, ResultShape, ResultType};
 
-use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
+use super::term::{Kind, StateTerm, TermOperator, TermSubscript, Type};
 
 /// Returns the type and the rank of the expression whose top node is `kind`.
 pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
@@ -12,7 +12,7 @@ pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
         Kind::Logical(_) | Kind::ForAll(..) => (Type::Logical, 0),
         // A connective of masks is a mask.
         Kind::All(operands) | Kind::Any(operands) => {
-            (Type::Logical, operands.iter().map(Formula::rank).max().unwrap_or(0))
+            (Type::Logical, operands.iter().map(StateTerm::rank).max().unwrap_or(0))
         }
         Kind::Text(text) => (Type::Character(u32::try_from(text.len()).ok()), 0),
         Kind::Value(variable) => (variable.type_, variable.rank),
@@ -21,11 +21,11 @@ pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
         Kind::Component(object, member) => (member.type_, object.rank().saturating_add(member.rank)),
         Kind::Element(array, subscripts) => (array.type_(), rank_of_element(array, subscripts)),
         Kind::Substring(text, ..) => (Type::Character(None), text.rank()),
-        Kind::Array(elements) => (elements.first().map_or(Type::Other, Formula::type_), 1),
+        Kind::Array(elements) => (elements.first().map_or(Type::Other, StateTerm::type_), 1),
         Kind::Arithmetic(operator, left, right) => {
             let rank = left.rank().max(right.rank());
             let type_ = match operator {
-                FormulaOperator::Concatenate => Type::Character(None),
+                TermOperator::Concatenate => Type::Character(None),
                 _ => promoted_type(left.type_(), right.type_()),
             };
             (type_, rank)
@@ -37,10 +37,10 @@ pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
     }
 }
 
-fn rank_of_element(array: &Formula, subscripts: &[FormulaSubscript]) -> u8 {
-    let rank = |subscript: &FormulaSubscript| match subscript {
-        FormulaSubscript::Index(index) => index.rank(),
-        FormulaSubscript::Section(..) => 1,
+fn rank_of_element(array: &StateTerm, subscripts: &[TermSubscript]) -> u8 {
+    let rank = |subscript: &TermSubscript| match subscript {
+        TermSubscript::Index(index) => index.rank(),
+        TermSubscript::Section(..) => 1,
     };
     let subscript_rank: u8 = subscripts.iter().map(rank).sum();
     // In `a%b(i)`, the object `a` may be an array too.
@@ -59,9 +59,9 @@ fn promoted_type(left: Type, right: Type) -> Type {
     }
 }
 
-fn call_type_and_rank(name: &str, arguments: &[Formula]) -> (Type, u8) {
-    let first = arguments.first().map_or(Type::Other, Formula::type_);
-    let max_rank = arguments.iter().map(Formula::rank).max().unwrap_or(0);
+fn call_type_and_rank(name: &str, arguments: &[StateTerm]) -> (Type, u8) {
+    let first = arguments.first().map_or(Type::Other, StateTerm::type_);
+    let max_rank = arguments.iter().map(StateTerm::rank).max().unwrap_or(0);
     let Some(function) = intrinsics::function(name) else {
         // The inquiry functions of the module IEEE_ARITHMETIC.
         let is_test = matches!(name, "is_nan" | "ieee_is_nan" | "ieee_is_finite");
@@ -84,8 +84,8 @@ fn call_type_and_rank(name: &str, arguments: &[Formula]) -> (Type, u8) {
         ResultShape::Bounds => u8::from(!has_dim),
         ResultShape::Location | ResultShape::Packed => 1,
         ResultShape::Spread => max_rank.saturating_add(1),
-        ResultShape::MatrixProduct => arguments.iter().map(Formula::rank).min().unwrap_or(0),
-        ResultShape::Reshaped if let Some(Kind::Array(extents)) = arguments.get(1).map(Formula::kind) => {
+        ResultShape::MatrixProduct => arguments.iter().map(StateTerm::rank).min().unwrap_or(0),
+        ResultShape::Reshaped if let Some(Kind::Array(extents)) = arguments.get(1).map(StateTerm::kind) => {
             u8::try_from(extents.len()).unwrap_or(u8::MAX)
         }
         _ => max_rank,

@@ -1,15 +1,15 @@
-//! The simplification of the formulas of `requires`.
+//! The simplification of the terms of `requires`.
 
 use std::sync::Arc;
 
 use camfort_requires::backward::build::{arithmetic, call, compare, integer, value};
 use camfort_requires::backward::{
-    Formula, FormulaOperator, FormulaVariable, Kind, RelationalOperator, Type, VariableRoot, all, any, implies, not,
+    Kind, RelationalOperator, StateTerm, TermOperator, TermVariable, Type, VariableRoot, all, any, implies, not,
     substitute,
 };
 
-fn variable() -> Formula {
-    value(Arc::new(FormulaVariable {
+fn variable() -> StateTerm {
+    value(Arc::new(TermVariable {
         root: VariableRoot::Dummy(0),
         name: "n".into(),
         type_: Type::Integer(4),
@@ -24,7 +24,7 @@ fn variable() -> Formula {
 const VALUES: std::ops::RangeInclusive<i64> = -4..=4;
 
 /// Returns comparisons of multiples of `n` with constants, each with its truth for all values.
-fn comparisons() -> Vec<(Formula, Vec<bool>)> {
+fn comparisons() -> Vec<(StateTerm, Vec<bool>)> {
     type Holds = fn(&i64, &i64) -> bool;
     let relations: [(RelationalOperator, Holds); 6] = [
         (RelationalOperator::Equal, i64::eq),
@@ -37,7 +37,7 @@ fn comparisons() -> Vec<(Formula, Vec<bool>)> {
     let mut cases = Vec::new();
     for (relation, predicate) in relations {
         for (factor, bound) in [(1, 0), (1, 1), (1, 2), (-1, 1), (2, 1), (-2, 3)] {
-            let multiple = arithmetic(FormulaOperator::Multiply, integer(factor), variable());
+            let multiple = arithmetic(TermOperator::Multiply, integer(factor), variable());
             let truths = VALUES.map(|n| predicate(&(factor * n), &bound)).collect();
             cases.push((compare(relation, multiple, integer(bound)), truths));
         }
@@ -46,7 +46,7 @@ fn comparisons() -> Vec<(Formula, Vec<bool>)> {
 }
 
 /// Evaluates a condition for all values of `n`.
-fn truths(condition: &Formula) -> Vec<bool> {
+fn truths(condition: &StateTerm) -> Vec<bool> {
     let truth = |n| {
         let closed = substitute(condition, &mut |node| matches!(node.kind(), Kind::Value(_)).then(|| integer(n)));
         assert!(closed.is_logical(true) || closed.is_logical(false), "{closed:?}");
@@ -80,10 +80,10 @@ fn simplification_keeps_the_meaning_of_conditions() {
 #[test]
 fn integer_constants_are_folded_as_in_fortran() {
     let operation = |operator, left, right| arithmetic(operator, integer(left), integer(right)).as_integer();
-    assert_eq!(operation(FormulaOperator::Divide, -7, 2), Some(-3));
-    assert_eq!(operation(FormulaOperator::Divide, 1, 0), None);
-    assert_eq!(operation(FormulaOperator::Power, 2, -1), Some(0));
-    assert_eq!(operation(FormulaOperator::Power, -1, -3), Some(-1));
+    assert_eq!(operation(TermOperator::Divide, -7, 2), Some(-3));
+    assert_eq!(operation(TermOperator::Divide, 1, 0), None);
+    assert_eq!(operation(TermOperator::Power, 2, -1), Some(0));
+    assert_eq!(operation(TermOperator::Power, -1, -3), Some(-1));
     let function = |name| call(name, vec![integer(-7), integer(3)]).as_integer();
     assert_eq!([function("mod"), function("modulo")], [Some(-1), Some(2)]);
 }

@@ -6,28 +6,28 @@ use super::conversion::{converted, is_conversion_known};
 use super::statement::StatementTransformer;
 use crate::backward::build;
 use crate::backward::designator::{Overlap, assigned_part, overlap, prefixes, root_variable, substitute_variable};
-use crate::backward::formula::{Formula, Type};
 use crate::backward::inquiries::map_subscripts;
+use crate::backward::term::{StateTerm, Type};
 
 impl StatementTransformer<'_> {
-    /// Returns the precondition of an assignment for the postcondition `formula`, by substituting the value for the
+    /// Returns the precondition of an assignment for the postcondition `term`, by substituting the value for the
     /// target.
     pub(super) fn before_store(
         &self,
-        formula: &Formula,
+        term: &StateTerm,
         id: StatementId,
-        target: &Formula,
-        value: &Formula,
-    ) -> Formula {
+        target: &StateTerm,
+        value: &StateTerm,
+    ) -> StateTerm {
         let StatementTransformer { variables, unknowns, .. } = *self;
-        let Some(root) = root_variable(target).filter(|root| formula.may_mention(root)) else { return formula.clone() };
+        let Some(root) = root_variable(target).filter(|root| term.may_mention(root)) else { return term.clone() };
         let type_ = target.type_();
-        let mut old_subscript = |subscript: &Formula| self.before_store(subscript, id, target, value);
+        let mut old_subscript = |subscript: &StateTerm| self.before_store(subscript, id, target, value);
         let value = converted(value.clone(), type_);
         let is_modelled = is_conversion_known(&value, type_) && !value.has_unknown();
         let keeps_shape =
             target.rank() > value.rank() && !value.has_unknown() && !matches!(type_, Type::Character(_) | Type::Other);
-        let is_reallocated = |object: &Formula| {
+        let is_reallocated = |object: &StateTerm| {
             !keeps_shape
                 && prefixes(target).len() <= prefixes(object).len()
                 && !matches!(overlap(target, object), Overlap::None)
@@ -35,7 +35,7 @@ impl StatementTransformer<'_> {
         let has_same_bounds =
             || variables.begins_at_one(target) && (root_variable(&value).is_none() || variables.begins_at_one(&value));
         let mut replace = unknowns.replacer(id);
-        substitute_variable(&unknowns.forget_allocations(formula, id, &is_reallocated), &root, &mut |node| {
+        substitute_variable(&unknowns.forget_allocations(term, id, &is_reallocated), &root, &mut |node| {
             let old_value = map_subscripts(node, &mut old_subscript);
             let known_value = match overlap(target, &old_value) {
                 Overlap::None => Some(old_value),

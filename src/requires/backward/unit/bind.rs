@@ -1,4 +1,4 @@
-//! Translates a callee's formulas into the caller's terms at a call site.
+//! Translates terms over a callee's variables into terms over the caller's, at a call site.
 
 use std::cell::RefCell;
 
@@ -13,9 +13,9 @@ use super::variables::UnitVariables;
 use crate::backward::build;
 use crate::backward::characters::rewrite_character_codes;
 use crate::backward::designator::root_variable;
-use crate::backward::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type, VariableRoot};
 use crate::backward::procedure::{CalleeDummy, ProcedureContract};
 use crate::backward::substitute::substitute;
+use crate::backward::term::{Kind, StateTerm, TermOperator, TermSubscript, Type, VariableRoot};
 
 /// The actual arguments of one call.
 pub(crate) struct ArgumentAssociation<'c> {
@@ -23,10 +23,10 @@ pub(crate) struct ArgumentAssociation<'c> {
     statement: StatementId,
     pub(super) contract: &'c ProcedureContract,
     /// The actual argument of each dummy argument, `None` if it is absent.
-    actual_arguments: Vec<Option<Formula>>,
-    renamed_unknowns: RefCell<FxHashMap<u32, Formula>>,
+    actual_arguments: Vec<Option<StateTerm>>,
+    renamed_unknowns: RefCell<FxHashMap<u32, StateTerm>>,
     /// The placeholder values that were created for absent arguments.
-    absent_placeholders: RefCell<Vec<Formula>>,
+    absent_placeholders: RefCell<Vec<StateTerm>>,
 }
 
 impl<'c> ArgumentAssociation<'c> {
@@ -37,7 +37,7 @@ impl<'c> ArgumentAssociation<'c> {
         procedure: &'c ProcedureContract,
     ) -> Self {
         let statement = callee.site.statement;
-        let mut actual: Vec<Option<Formula>> = vec![None; procedure.dummies.len()];
+        let mut actual: Vec<Option<StateTerm>> = vec![None; procedure.dummies.len()];
         for (argument, position) in callee.site.arguments.iter().zip(callee.dummy_positions()) {
             if let Some(slot) = position.and_then(|position| actual.get_mut(position))
                 && let Some(expression) = argument.expression()
@@ -57,12 +57,12 @@ impl<'c> ArgumentAssociation<'c> {
     }
 
     /// Returns the actual argument that is associated with a dummy argument.
-    pub(crate) fn actual_argument(&self, dummy: usize) -> Option<&Formula> {
+    pub(crate) fn actual_argument(&self, dummy: usize) -> Option<&StateTerm> {
         self.actual_arguments.get(dummy)?.as_ref()
     }
 
     /// Returns the dummy arguments that are present, with their actual arguments.
-    fn associations(&self) -> impl Iterator<Item = (&CalleeDummy, &Formula)> {
+    fn associations(&self) -> impl Iterator<Item = (&CalleeDummy, &StateTerm)> {
         let arguments = self.contract.dummies.iter().zip(&self.actual_arguments);
         arguments.filter_map(|(dummy, actual)| Some((dummy, actual.as_ref()?)))
     }
@@ -84,17 +84,17 @@ impl<'c> ArgumentAssociation<'c> {
         (0..self.actual_arguments.len()).filter(is_passed)
     }
 
-    /// Translates a formula over the callee's entry values into one over the caller's values.
-    pub(crate) fn translate(&self, formula: &Formula) -> Formula {
-        let translation = rewrite_character_codes(&substitute(formula, &mut |node| self.translate_node(node)));
+    /// Translates a term over the callee's entry values into one over the caller's values.
+    pub(crate) fn translate(&self, term: &StateTerm) -> StateTerm {
+        let translation = rewrite_character_codes(&substitute(term, &mut |node| self.translate_node(node)));
         // An elemental procedure is called for each element.
-        if translation.rank() > 0 && formula.rank() == 0 && translation.type_() == Type::Logical {
+        if translation.rank() > 0 && term.rank() == 0 && translation.type_() == Type::Logical {
             return build::call("all", vec![translation]);
         }
         translation
     }
 
-    fn translate_node(&self, node: &Formula) -> Option<Formula> {
+    fn translate_node(&self, node: &StateTerm) -> Option<StateTerm> {
         match node.kind() {
             Kind::Value(variable) => match &variable.root {
                 VariableRoot::Dummy(position) => Some(self.dummy_value(*position as usize, node)),
@@ -145,7 +145,7 @@ impl<'c> ArgumentAssociation<'c> {
     }
 
     /// Returns the value of a dummy argument in the caller's terms.
-    fn dummy_value(&self, position: usize, node: &Formula) -> Formula {
+    fn dummy_value(&self, position: usize, node: &StateTerm) -> StateTerm {
         let Some(dummy) = self.contract.dummies.get(position) else { return self.unknown_for(node) };
         match self.actual_argument(position) {
             Some(actual) if dummy.rank == 0 && actual.rank() > 0 && root_variable(actual).is_none() => actual.clone(),
@@ -164,17 +164,17 @@ impl<'c> ArgumentAssociation<'c> {
     }
 
     /// Returns the part of an array that a dummy argument with a declared shape covers, if that is known.
-    fn visible_elements(&self, dummy: &CalleeDummy, actual: &Formula) -> Option<Formula> {
+    fn visible_elements(&self, dummy: &CalleeDummy, actual: &StateTerm) -> Option<StateTerm> {
         if self.equal_extent_count(dummy, actual) == usize::from(dummy.rank) {
             return Some(actual.clone());
         }
         let [Some(extent)] = &dummy.extents[..] else { return None };
-        let section = FormulaSubscript::Section(Some(build::integer(1)), Some(self.translate(extent)), None);
+        let section = TermSubscript::Section(Some(build::integer(1)), Some(self.translate(extent)), None);
         self.lowering.variables.begins_at_one(actual).then(|| build::element(actual.clone(), vec![section]))
     }
 
     /// Returns the number of leading dimensions in which a dummy argument has the extent of its actual argument.
-    fn equal_extent_count(&self, dummy: &CalleeDummy, actual: &Formula) -> usize {
+    fn equal_extent_count(&self, dummy: &CalleeDummy, actual: &StateTerm) -> usize {
         let pairs =
             dummy.extents.iter().zip(current_extents(self.lowering, self.statement, actual).unwrap_or_default());
         pairs
@@ -182,16 +182,16 @@ impl<'c> ArgumentAssociation<'c> {
             .count()
     }
 
-    /// Returns whether a translated formula mentions the value of an absent optional argument. Such a value is never
+    /// Returns whether a translated term mentions the value of an absent optional argument. Such a value is never
     /// evaluated.
-    pub(crate) fn mentions_absent_argument(&self, formula: &Formula) -> bool {
+    pub(crate) fn mentions_absent_argument(&self, term: &StateTerm) -> bool {
         let placeholders = self.absent_placeholders.borrow();
-        !placeholders.is_empty() && formula.any_node(&mut |node| placeholders.contains(node))
+        !placeholders.is_empty() && term.any_node(&mut |node| placeholders.contains(node))
     }
 
     /// Translates an element or section of a dummy array into the caller's terms.
-    fn translate_element(&self, position: usize, array: &Formula, subscripts: &[FormulaSubscript]) -> Formula {
-        let subscripts: Vec<FormulaSubscript> =
+    fn translate_element(&self, position: usize, array: &StateTerm, subscripts: &[TermSubscript]) -> StateTerm {
+        let subscripts: Vec<TermSubscript> =
             subscripts.iter().map(|subscript| subscript.map(&mut |expression| self.translate(expression))).collect();
         let unknown_element = || self.unknown_for(&build::element(array.clone(), subscripts.clone()));
         let (Some(dummy), Some(actual)) = (self.contract.dummies.get(position), self.actual_argument(position)) else {
@@ -201,7 +201,7 @@ impl<'c> ArgumentAssociation<'c> {
             return unknown_element();
         }
         // The subscripts select the same storage in both arrays only if the extents and lengths that they use agree.
-        let is_open = matches!(subscripts.last(), Some(FormulaSubscript::Section(_, None, _)));
+        let is_open = matches!(subscripts.last(), Some(TermSubscript::Section(_, None, _)));
         let used_extents = usize::from(dummy.rank).saturating_sub(usize::from(!is_open));
         if dummy.has_own_shape && used_extents > 0 && self.equal_extent_count(dummy, actual) < used_extents
             || matches!(dummy.type_, Type::Character(Some(_))) && dummy.type_ != actual.type_()
@@ -214,23 +214,23 @@ impl<'c> ArgumentAssociation<'c> {
                 build::element(actual.clone(), subscripts)
             }
             Kind::Element(actual_array, sections)
-                if let [FormulaSubscript::Section(Some(first), _, None)] = sections.as_slice()
-                    && let [FormulaSubscript::Index(index)] = subscripts.as_slice() =>
+                if let [TermSubscript::Section(Some(first), _, None)] = sections.as_slice()
+                    && let [TermSubscript::Index(index)] = subscripts.as_slice() =>
             {
-                let shift = build::arithmetic(FormulaOperator::Subtract, first.clone(), build::integer(1));
-                let index = build::arithmetic(FormulaOperator::Add, index.clone(), shift);
-                build::element(actual_array.clone(), vec![FormulaSubscript::Index(index)])
+                let shift = build::arithmetic(TermOperator::Subtract, first.clone(), build::integer(1));
+                let index = build::arithmetic(TermOperator::Add, index.clone(), shift);
+                build::element(actual_array.clone(), vec![TermSubscript::Index(index)])
             }
             _ => unknown_element(),
         }
     }
 
-    fn unknown_for(&self, node: &Formula) -> Formula {
+    fn unknown_for(&self, node: &StateTerm) -> StateTerm {
         self.lowering.unknowns.replacement_for(node, self.statement)
     }
 
     /// Translates a variable of the callee's host into the caller's terms.
-    fn translate_host_variable(&self, unit: &str, name: &str) -> Option<Formula> {
+    fn translate_host_variable(&self, unit: &str, name: &str) -> Option<StateTerm> {
         let UnitVariables { tree, resolved, flow, .. } = *self.lowering.variables;
         if tree.unit_path(flow.unit) != unit {
             return None;
@@ -240,7 +240,7 @@ impl<'c> ArgumentAssociation<'c> {
 }
 
 /// Returns a value as a dummy argument sees it, which cuts a string to the declared length.
-fn visible_characters(dummy: &CalleeDummy, actual: Formula) -> Option<Formula> {
+fn visible_characters(dummy: &CalleeDummy, actual: StateTerm) -> Option<StateTerm> {
     let Type::Character(Some(length)) = dummy.type_ else { return (!dummy.has_computed_length).then_some(actual) };
     if is_conversion_known(&actual, dummy.type_) {
         return Some(converted(actual, dummy.type_));

@@ -11,9 +11,9 @@ use super::unknowns::UnknownValues;
 use super::variables::UnitVariables;
 use crate::backward::build;
 use crate::backward::designator::{Overlap, overlap, root_unless_substring};
-use crate::backward::formula::{Formula, FormulaVariable, Kind, VariableRoot};
 use crate::backward::inquiries::substitute_values;
 use crate::backward::procedure::ProcedureContract;
+use crate::backward::term::{Kind, StateTerm, TermVariable, VariableRoot};
 
 /// The effect of one call on the variables of its caller.
 pub(super) struct CallTransformer<'c> {
@@ -28,25 +28,25 @@ pub(super) struct CallTransformer<'c> {
 /// The effect of a call on one value.
 enum ValueAfterCall<'p> {
     Unchanged,
-    /// The new value is this formula, in terms of the callee's entry values.
-    Returned(&'p Formula),
+    /// The new value is this term over the callee's entry values.
+    Returned(&'p StateTerm),
     Unknown,
 }
 
 impl CallTransformer<'_> {
-    /// Returns the precondition of the call for the postcondition `formula`, by substituting the values that the callee
+    /// Returns the precondition of the call for the postcondition `term`, by substituting the values that the callee
     /// returns.
-    pub(super) fn precondition(&self, formula: &Formula) -> Formula {
-        let Some(binding) = &self.association else { return self.precondition_without_contract(formula) };
+    pub(super) fn precondition(&self, term: &StateTerm) -> StateTerm {
+        let Some(binding) = &self.association else { return self.precondition_without_contract(term) };
         let statement = self.callee.site.statement;
-        let mut formula =
-            self.unknowns.forget_allocations(formula, statement, &|object| self.precondition(object) != *object);
+        let mut term =
+            self.unknowns.forget_allocations(term, statement, &|object| self.precondition(object) != *object);
         if binding.may_change_targets() {
-            formula = self.unknowns.forget_all(&formula, &self.changes.pointer_targets, statement);
+            term = self.unknowns.forget_all(&term, &self.changes.pointer_targets, statement);
         }
         let mut replace = self.unknowns.replacer(statement);
-        let mut bound: FxHashMap<Formula, Formula> = FxHashMap::default();
-        substitute_values(&formula, &mut |node| match self.value_after(binding, node)? {
+        let mut bound: FxHashMap<StateTerm, StateTerm> = FxHashMap::default();
+        substitute_values(&term, &mut |node| match self.value_after(binding, node)? {
             ValueAfterCall::Unchanged => None,
             ValueAfterCall::Returned(value) => {
                 let value = bound.entry(value.clone()).or_insert_with(|| binding.translate(value));
@@ -57,9 +57,9 @@ impl CallTransformer<'_> {
     }
 
     /// Returns the effect of the call on a variable or a part of one, or `None` if `node` is any other expression.
-    fn value_after<'p>(&self, binding: &ArgumentAssociation<'p>, node: &Formula) -> Option<ValueAfterCall<'p>> {
+    fn value_after<'p>(&self, binding: &ArgumentAssociation<'p>, node: &StateTerm) -> Option<ValueAfterCall<'p>> {
         let (root, procedure) = (root_unless_substring(node)?, binding.contract);
-        let outcome_of = |value: Option<&'p Formula>| value.map_or(ValueAfterCall::Unknown, ValueAfterCall::Returned);
+        let outcome_of = |value: Option<&'p StateTerm>| value.map_or(ValueAfterCall::Unknown, ValueAfterCall::Returned);
         for position in binding.dummies_of(&root).filter(|&position| procedure.dummies[position].is_changed) {
             match overlap(binding.actual_argument(position)?, node) {
                 Overlap::None => {}
@@ -79,22 +79,22 @@ impl CallTransformer<'_> {
     }
 
     /// Returns the precondition of a call without a contract. Every variable that the call may change becomes unknown.
-    fn precondition_without_contract(&self, formula: &Formula) -> Formula {
+    fn precondition_without_contract(&self, term: &StateTerm) -> StateTerm {
         let statement = self.callee.site.statement;
-        let Some(position) = self.variables.flow.position(statement) else { return formula.clone() };
+        let Some(position) = self.variables.flow.position(statement) else { return term.clone() };
         let mut roots = self.variables.changeable_roots(self.changes.changed_at(position));
         let object = self.callee.site.object().and_then(|object| self.variables.first_symbol(statement, object));
         roots.extend(object.map(|symbol| self.variables.root(symbol)));
         roots.extend_from_slice(&self.changes.exposed_to_calls);
-        let formula = self.unknowns.forget_all(formula, &roots, statement);
-        self.unknowns.forget_shared(&formula, statement, &|root| self.callee.may_change(root))
+        let term = self.unknowns.forget_all(term, &roots, statement);
+        self.unknowns.forget_shared(&term, statement, &|root| self.callee.may_change(root))
     }
 }
 
 /// Returns the value that a procedure returns in a dummy argument, or in the component of it that `steps` selects.
-fn returned_value<'p>(procedure: &'p ProcedureContract, position: usize, steps: &[Formula]) -> Option<&'p Formula> {
+fn returned_value<'p>(procedure: &'p ProcedureContract, position: usize, steps: &[StateTerm]) -> Option<&'p StateTerm> {
     let dummy = &procedure.dummies[position];
-    let mut designator = build::value(Arc::new(FormulaVariable {
+    let mut designator = build::value(Arc::new(TermVariable {
         root: VariableRoot::Dummy(position as u32),
         name: dummy.name.as_str().into(),
         type_: dummy.type_,

@@ -7,8 +7,8 @@ use camfort_project::program::effects::CallChanges;
 use camfort_semantics::identity::EntityId;
 use camfort_syntax::{Reference, StatementId};
 
-use crate::backward::formula::VariableRoot;
 use crate::backward::procedure::ProcedureContract;
+use crate::backward::term::VariableRoot;
 
 /// A lookup of the calls in a file.
 pub(crate) trait CalleeLookup {

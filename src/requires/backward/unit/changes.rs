@@ -14,7 +14,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::callee::{Callee, CalleeLookup};
 use super::variables::UnitVariables;
-use crate::backward::formula::VariableRoot;
+use crate::backward::term::VariableRoot;
 
 /// The side effects of a unit's statements.
 pub(crate) struct UnitChanges<'u> {

@@ -1,11 +1,11 @@
 //! The conversion of a value that is assigned to a variable of another type or kind.
 
 use crate::backward::build;
-use crate::backward::formula::{Formula, Kind, Type};
+use crate::backward::term::{Kind, StateTerm, Type};
 
 /// Converts a constant as an assignment to a variable of type `type_` would. A non-constant value is returned only if
 /// the conversion cannot change it.
-pub(super) fn converted(value: Formula, type_: Type) -> Formula {
+pub(super) fn converted(value: StateTerm, type_: Type) -> StateTerm {
     match (value.kind(), type_) {
         (Kind::Integer(_) | Kind::Real(_), Type::Real(kind @ (4 | 8))) => {
             build::numeric_value(&value).map_or(value.clone(), |number| build::real(number, kind))
@@ -17,7 +17,7 @@ pub(super) fn converted(value: Formula, type_: Type) -> Formula {
             build::text(&text.chars().take(length as usize).collect::<String>())
         }
         (Kind::Array(elements), _) => {
-            Formula::new(Kind::Array(elements.iter().map(|element| converted(element.clone(), type_)).collect()))
+            StateTerm::new(Kind::Array(elements.iter().map(|element| converted(element.clone(), type_)).collect()))
         }
         _ => value,
     }
@@ -25,7 +25,7 @@ pub(super) fn converted(value: Formula, type_: Type) -> Formula {
 
 /// Returns whether the value after an assignment to a variable of type `type_` is known: either the assignment leaves
 /// the value unchanged, or [`converted`] can compute the result.
-pub(super) fn is_conversion_known(value: &Formula, type_: Type) -> bool {
+pub(super) fn is_conversion_known(value: &StateTerm, type_: Type) -> bool {
     match (value.type_(), type_) {
         _ if build::is_constant(value) => true,
         (Type::Integer(value_kind), Type::Integer(target_kind)) => value_kind <= target_kind,

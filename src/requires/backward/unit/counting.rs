@@ -7,17 +7,17 @@ use super::lower::ExpressionLowering;
 use super::variables::UnitVariables;
 use crate::backward::build;
 use crate::backward::designator::root_variable;
-use crate::backward::formula::{Formula, FormulaOperator, Kind, Type, VariableRoot};
 use crate::backward::linear::Linear;
+use crate::backward::term::{Kind, StateTerm, TermOperator, Type, VariableRoot};
 
 /// A counted DO loop: `do i = first, last, step`.
 #[derive(Clone, Debug)]
 pub(crate) struct CountedLoop {
     pub statement: StatementId,
-    pub variable: Formula,
+    pub variable: StateTerm,
     pub name: String,
     /// The first value, last value and step, as evaluated at the start of the loop.
-    pub range: [Formula; 3],
+    pub range: [StateTerm; 3],
 }
 
 impl CountedLoop {
@@ -41,34 +41,34 @@ impl CountedLoop {
     }
 
     /// Returns the number of iterations before the current one, in terms of the loop variable.
-    pub(crate) fn previous_iterations(&self) -> Option<Formula> {
+    pub(crate) fn previous_iterations(&self) -> Option<StateTerm> {
         let [first, _, step] = &self.range;
-        let distance = build::arithmetic(FormulaOperator::Subtract, self.variable.clone(), first.clone());
+        let distance = build::arithmetic(TermOperator::Subtract, self.variable.clone(), first.clone());
         divide_by_step(distance, step)
     }
 
     /// Returns the total number of iterations.
-    pub(crate) fn iterations(&self) -> Option<Formula> {
+    pub(crate) fn iterations(&self) -> Option<StateTerm> {
         let [first, last, step] = &self.range;
-        let distance = build::arithmetic(FormulaOperator::Subtract, last.clone(), first.clone());
-        let distance = build::arithmetic(FormulaOperator::Add, distance, step.clone());
+        let distance = build::arithmetic(TermOperator::Subtract, last.clone(), first.clone());
+        let distance = build::arithmetic(TermOperator::Add, distance, step.clone());
         Some(build::call("max", vec![divide_by_step(distance, step)?, build::integer(0)]))
     }
 
     /// Returns the value of the loop variable after the loop.
-    pub(crate) fn value_after(&self) -> Option<Formula> {
+    pub(crate) fn value_after(&self) -> Option<StateTerm> {
         let [first, _, step] = &self.range;
-        let displacement = build::arithmetic(FormulaOperator::Multiply, step.clone(), self.iterations()?);
-        Some(build::arithmetic(FormulaOperator::Add, first.clone(), displacement))
+        let displacement = build::arithmetic(TermOperator::Multiply, step.clone(), self.iterations()?);
+        Some(build::arithmetic(TermOperator::Add, first.clone(), displacement))
     }
 }
 
 /// Divides `distance` by the loop's step. Returns `None` if the step is not constant.
-fn divide_by_step(distance: Formula, step: &Formula) -> Option<Formula> {
+fn divide_by_step(distance: StateTerm, step: &StateTerm) -> Option<StateTerm> {
     match step.as_integer()? {
         1 => Some(distance),
         -1 => Some(build::negative(distance)),
-        _ => Some(build::arithmetic(FormulaOperator::Divide, distance, step.clone())),
+        _ => Some(build::arithmetic(TermOperator::Divide, distance, step.clone())),
     }
 }
 
@@ -80,7 +80,7 @@ pub(crate) fn increment(
     header: BlockId,
     root: &VariableRoot,
     changed_roots: &[VariableRoot],
-) -> Option<Formula> {
+) -> Option<StateTerm> {
     let (changes, UnitVariables { tree, flow, .. }) = (lowering.changes, lowering.variables);
     let symbol = lowering.variables.symbol_of(root)?;
     let mut changing_positions = flow.control.positions_in(loops.blocks(header)?).filter(|&position| {
@@ -93,7 +93,7 @@ pub(crate) fn increment(
     if root_variable(&target).as_ref() != Some(root) || !matches!(target.kind(), Kind::Value(_)) || target.rank() != 0 {
         return None;
     }
-    let step = Linear::difference(&lowering.expression(id, value), &target)?.to_formula();
+    let step = Linear::difference(&lowering.expression(id, value), &target)?.to_term();
     let is_invariant = !step.has_unknown() && !changed_roots.iter().any(|root| step.mentions(root));
     (is_invariant && loops.is_once_per_iteration(&flow.control, header, flow.control.block_of[position]))
         .then_some(step)

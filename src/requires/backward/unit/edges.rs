@@ -8,8 +8,8 @@ use camfort_syntax::{CaseRange, Expression};
 use super::lower::ExpressionLowering;
 use crate::backward::build;
 use crate::backward::connect::{all, any, equivalent, not};
-use crate::backward::formula::{Formula, Type};
 use crate::backward::relation::RelationalOperator;
+use crate::backward::term::{StateTerm, Type};
 
 /// Returns the condition of each edge that leaves the last statement of a block. One of these conditions always holds.
 /// Counted loops are handled elsewhere.
@@ -17,7 +17,7 @@ pub(crate) fn edge_conditions(
     lowering: &ExpressionLowering<'_>,
     position: FlowPosition,
     targets: &[BlockId],
-) -> Vec<Formula> {
+) -> Vec<StateTerm> {
     let (tree, flow) = (lowering.variables.tree, lowering.variables.flow);
     let id = flow.statements[position];
     let lower = |expression: &Expression| lowering.expression(id, expression);
@@ -29,7 +29,7 @@ pub(crate) fn edge_conditions(
         Some(BranchChoice::Case { selector, cases }) => {
             let value = lower(selector);
             let matches = |ranges: &[CaseRange]| any(ranges.iter().map(|range| in_range(&value, range, &lower)));
-            let cases: Vec<(BlockId, Formula)> =
+            let cases: Vec<(BlockId, StateTerm)> =
                 cases.iter().map(|&(block, ranges)| (block, matches(ranges))).collect();
             let default_condition = all(cases.iter().map(|(_, condition)| not(condition)));
             let condition =
@@ -53,7 +53,7 @@ pub(crate) fn edge_conditions(
 }
 
 /// Returns the condition that a value is in a range of a CASE statement.
-fn in_range(value: &Formula, range: &CaseRange, lower: &dyn Fn(&Expression) -> Formula) -> Formula {
+fn in_range(value: &StateTerm, range: &CaseRange, lower: &dyn Fn(&Expression) -> StateTerm) -> StateTerm {
     let compare = |relation, bound: &Expression| match value.type_() {
         Type::Logical => equivalent(value, &lower(bound)),
         _ => build::compare(relation, value.clone(), lower(bound)),

@@ -8,21 +8,21 @@ use super::lower::ExpressionLowering;
 use super::variables::UnitVariables;
 use crate::backward::build;
 use crate::backward::designator::{root_unless_substring, root_variable};
-use crate::backward::formula::{Formula, Kind, VariableRoot};
 use crate::backward::inquiries::substitute_values;
+use crate::backward::term::{Kind, StateTerm, VariableRoot};
 
 /// Replaces each local variable in a precondition of the whole unit with its initial value, or else with an unknown
 /// value.
-pub(crate) fn substitute_initial_values(lowering: &ExpressionLowering<'_>, formula: &Formula) -> Formula {
+pub(crate) fn substitute_initial_values(lowering: &ExpressionLowering<'_>, term: &StateTerm) -> StateTerm {
     let ExpressionLowering { variables, unknowns, .. } = *lowering;
-    let Some(&first) = variables.flow.statements.first() else { return formula.clone() };
-    let is_local_or_output = |object: &Formula| {
+    let Some(&first) = variables.flow.statements.first() else { return term.clone() };
+    let is_local_or_output = |object: &StateTerm| {
         let symbol = root_variable(object).and_then(|root| variables.symbol_of(&root));
         let variable = symbol.map(|symbol| variables.resolved.symbol(symbol));
         variable.is_some_and(|variable| !variable.is_dummy || variable.intent == Some(Intent::Out))
     };
     let mut replace = unknowns.replacer(first);
-    substitute_values(&unknowns.forget_allocations(formula, first, &is_local_or_output), &mut |node| {
+    substitute_values(&unknowns.forget_allocations(term, first, &is_local_or_output), &mut |node| {
         let root = root_unless_substring(node)?;
         let symbol = variables.symbol_of(&root)?;
         let variable = variables.resolved.symbol(symbol);
@@ -38,7 +38,7 @@ pub(crate) fn substitute_initial_values(lowering: &ExpressionLowering<'_>, formu
 }
 
 /// Returns the value of a variable or a component on entry, if its declaration initialises it for every call.
-fn initial_value(lowering: &ExpressionLowering<'_>, symbol: SymbolId, node: &Formula) -> Option<Formula> {
+fn initial_value(lowering: &ExpressionLowering<'_>, symbol: SymbolId, node: &StateTerm) -> Option<StateTerm> {
     let UnitVariables { tree, resolved, flow, .. } = *lowering.variables;
     let is_main = tree.units[flow.unit].kind == UnitKind::MainProgram;
     let (statement, value) = match node.kind() {
@@ -57,7 +57,7 @@ fn initial_value(lowering: &ExpressionLowering<'_>, symbol: SymbolId, node: &For
     (build::is_constant(&value) || matches!(value.kind(), Kind::Array(_))).then_some(value)
 }
 
-pub(super) fn derived_type_of(variables: &UnitVariables<'_>, object: &Formula) -> Option<TypeId> {
+pub(super) fn derived_type_of(variables: &UnitVariables<'_>, object: &StateTerm) -> Option<TypeId> {
     let resolved = variables.resolved;
     match object.kind() {
         Kind::Value(variable) => resolved.symbol(variables.symbol_of(&variable.root)?).type_?.derived(),

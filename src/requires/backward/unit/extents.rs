@@ -1,4 +1,4 @@
-//! The extents of arrays, as formulas. They show whether a dummy argument covers all of its actual argument.
+//! The extents of arrays, as terms. They show whether a dummy argument covers all of its actual argument.
 //!
 //! Each list has one entry for each dimension, which is `None` if the extent is not known.
 
@@ -11,10 +11,10 @@ use super::entry::derived_type_of;
 use super::lower::ExpressionLowering;
 use super::variables::UnitVariables;
 use crate::backward::build::{arithmetic, integer};
-use crate::backward::formula::{Formula, FormulaOperator, FormulaSubscript, Kind};
+use crate::backward::term::{Kind, StateTerm, TermOperator, TermSubscript};
 
 /// Returns the declared extents of an array, in terms of the values on entry to the unit.
-pub(crate) fn declared_extents(lowering: &ExpressionLowering<'_>, array: SymbolId) -> Vec<Option<Formula>> {
+pub(crate) fn declared_extents(lowering: &ExpressionLowering<'_>, array: SymbolId) -> Vec<Option<StateTerm>> {
     let UnitVariables { tree, resolved, flow, declared_arrays, .. } = *lowering.variables;
     let dimensions = resolved.symbol(array).shape.iter().flat_map(|shape| &shape.bounds);
     Vec::from_iter(dimensions.enumerate().map(|(dimension, bounds)| {
@@ -32,8 +32,8 @@ pub(crate) fn declared_extents(lowering: &ExpressionLowering<'_>, array: SymbolI
 pub(super) fn current_extents(
     lowering: &ExpressionLowering<'_>,
     statement: StatementId,
-    array: &Formula,
-) -> Option<Vec<Option<Formula>>> {
+    array: &StateTerm,
+) -> Option<Vec<Option<StateTerm>>> {
     let variables @ &UnitVariables { tree, resolved, .. } = lowering.variables;
     match array.kind() {
         Kind::Array(elements) if elements.iter().all(|element| element.rank() == 0) => {
@@ -43,14 +43,12 @@ pub(super) fn current_extents(
             let mut extents = Vec::new();
             for (dimension, subscript) in subscripts.iter().enumerate() {
                 extents.push(match subscript {
-                    FormulaSubscript::Index(index) if index.rank() == 0 => continue,
-                    FormulaSubscript::Section(None, None, None) => {
+                    TermSubscript::Index(index) if index.rank() == 0 => continue,
+                    TermSubscript::Section(None, None, None) => {
                         current_extents(lowering, statement, whole)?.get(dimension)?.clone()
                     }
-                    FormulaSubscript::Section(Some(first), Some(last), None) => {
-                        Some(extent(first.clone(), last.clone()))
-                    }
-                    FormulaSubscript::Index(_) | FormulaSubscript::Section(..) => None,
+                    TermSubscript::Section(Some(first), Some(last), None) => Some(extent(first.clone(), last.clone())),
+                    TermSubscript::Index(_) | TermSubscript::Section(..) => None,
                 });
             }
             Some(extents)
@@ -67,7 +65,7 @@ pub(super) fn current_extents(
         }
         Kind::Value(variable) => {
             let symbol = resolved.symbol_at(statement, tree.names.get(&variable.name)?)?;
-            let is_current = |extent: &Formula| !extent.any_node(&mut |node| may_change(lowering, node));
+            let is_current = |extent: &StateTerm| !extent.any_node(&mut |node| may_change(lowering, node));
             let extents = declared_extents(lowering, symbol).into_iter().map(|extent| extent.filter(is_current));
             (variables.root(symbol) == variable.root).then(|| extents.collect())
         }
@@ -75,21 +73,21 @@ pub(super) fn current_extents(
     }
 }
 
-fn extent(lower: Formula, upper: Formula) -> Formula {
-    arithmetic(FormulaOperator::Subtract, upper, arithmetic(FormulaOperator::Subtract, lower, integer(1)))
+fn extent(lower: StateTerm, upper: StateTerm) -> StateTerm {
+    arithmetic(TermOperator::Subtract, upper, arithmetic(TermOperator::Subtract, lower, integer(1)))
 }
 
 /// Lowers a bound, unless it has a call or an array, which could lead back to the array that it declares.
-fn plain_bound(lowering: &ExpressionLowering<'_>, statement: StatementId, bound: &Expression) -> Option<Formula> {
+fn plain_bound(lowering: &ExpressionLowering<'_>, statement: StatementId, bound: &Expression) -> Option<StateTerm> {
     let mut has_arguments = false;
     walk_subexpressions(bound, &mut |part| {
         has_arguments |= as_reference(part).is_some_and(|reference| reference.arguments().next().is_some());
     });
-    (!has_arguments).then(|| lowering.expression(statement, bound)).filter(|formula| formula.rank() == 0)
+    (!has_arguments).then(|| lowering.expression(statement, bound)).filter(|term| term.rank() == 0)
 }
 
-/// Returns whether a formula is a variable that may change while the unit runs.
-fn may_change(lowering: &ExpressionLowering<'_>, node: &Formula) -> bool {
+/// Returns whether a term is a variable that may change while the unit runs.
+fn may_change(lowering: &ExpressionLowering<'_>, node: &StateTerm) -> bool {
     let ExpressionLowering { variables, changes, .. } = *lowering;
     let Kind::Value(variable) = node.kind() else { return false };
     let Some(symbol) = variables.symbol_of(&variable.root) else { return !variable.is_constant };

@@ -5,14 +5,14 @@ use camfort_syntax::{Literal, LiteralKind, StatementId, string_contents};
 
 use super::variables::UnitVariables;
 use crate::backward::build;
-use crate::backward::formula::Formula;
+use crate::backward::term::StateTerm;
 
 /// Returns the value of a literal, or `None` if its form is not supported.
 pub(super) fn literal_value(
     variables: &UnitVariables<'_>,
     statement: StatementId,
     literal: &Literal,
-) -> Option<Formula> {
+) -> Option<StateTerm> {
     let text = variables.tree.names.text(literal.text);
     match literal.kind {
         LiteralKind::Integer(value) => value.map(build::integer),

@@ -1,4 +1,4 @@
-//! Lowers syntax expressions to formulas over the current values of the variables.
+//! Lowers syntax expressions to terms over the current values of the variables.
 
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;
@@ -21,11 +21,11 @@ use super::changes::UnitChanges;
 use super::conversion::converted;
 use super::literal::literal_value;
 use super::unknowns::UnknownValues;
-use super::variables::{UnitVariables, formula_type};
+use super::variables::{UnitVariables, term_type};
 use crate::backward::connect::{all, any, equivalent, not};
-use crate::backward::formula::{ComponentReference, Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 use crate::backward::inquiries::map_subscripts;
 use crate::backward::relation::RelationalOperator;
+use crate::backward::term::{ComponentReference, Kind, StateTerm, TermOperator, TermSubscript, Type};
 use crate::backward::{build, designator};
 
 /// The maximum depth to which associate names and named constants are replaced by their definitions.
@@ -35,14 +35,14 @@ const MAX_ASSOCIATIONS: u8 = 16;
 /// associate names several times each.
 const MAX_SELECTORS: u32 = 64;
 
-/// The maximum size of the formula that replaces a named constant. Each constant may use the previous one twice.
+/// The maximum size of the term that replaces a named constant. Each constant may use the previous one twice.
 const MAX_CONSTANT_SIZE: u32 = 10_000;
 
-/// Intrinsic functions whose results depend on the kind of an integer. Integer constants in formulas have no kind.
+/// Intrinsic functions whose results depend on the kind of an integer. An integer constant in a term has no kind.
 const KIND_DEPENDENT_INTRINSICS: [&str; 9] =
     ["dshiftl", "dshiftr", "ishftc", "leadz", "popcnt", "poppar", "sizeof", "storage_size", "trailz"];
 
-/// The translation of a unit's expressions into formulas.
+/// The translation of a unit's expressions into terms.
 pub(crate) struct ExpressionLowering<'u> {
     tree: &'u Tree,
     resolved: &'u Resolved,
@@ -51,9 +51,9 @@ pub(crate) struct ExpressionLowering<'u> {
     pub(super) changes: &'u UnitChanges<'u>,
     pub(super) initial_values: &'u InitialValues<'u>,
     /// The values of named constants.
-    constants: RefCell<FxHashMap<SymbolId, Formula>>,
-    /// The cached formula of each expression, keyed by its statement and its memory address.
-    expressions: RefCell<FxHashMap<(StatementId, usize), Formula>>,
+    constants: RefCell<FxHashMap<SymbolId, StateTerm>>,
+    /// The cached term of each expression, keyed by its statement and its memory address.
+    expressions: RefCell<FxHashMap<(StatementId, usize), StateTerm>>,
     /// The number of selectors that have been lowered for the current use of an associate name.
     selector_count: Cell<u32>,
 }
@@ -82,14 +82,14 @@ impl<'u> ExpressionLowering<'u> {
 
     /// Lowers an expression of a statement. Unsupported parts become unknown values, which are distinct each time this
     /// method is called.
-    pub(crate) fn expression(&self, statement: StatementId, expression: &Expression) -> Formula {
+    pub(crate) fn expression(&self, statement: StatementId, expression: &Expression) -> StateTerm {
         let key = (statement, std::ptr::from_ref(expression).addr());
-        if let Some(cached_formula) = self.expressions.borrow().get(&key) {
-            return self.unknowns.with_fresh_unknowns(cached_formula);
+        if let Some(cached_term) = self.expressions.borrow().get(&key) {
+            return self.unknowns.with_fresh_unknowns(cached_term);
         }
-        let formula = self.expression_at_depth(statement, expression, 0);
-        self.expressions.borrow_mut().insert(key, formula.clone());
-        formula
+        let term = self.expression_at_depth(statement, expression, 0);
+        self.expressions.borrow_mut().insert(key, term.clone());
+        term
     }
 
     /// Lowers the arguments of a call, if its procedure has a contract.
@@ -103,14 +103,14 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression has an unknown value")]
-    fn expression_at_depth(&self, statement: StatementId, expression: &Expression, depth: u8) -> Formula {
-        let formula = match &expression.kind {
+    fn expression_at_depth(&self, statement: StatementId, expression: &Expression, depth: u8) -> StateTerm {
+        let term = match &expression.kind {
             ExpressionKind::Literal(literal) => literal_value(self.variables, statement, literal),
             ExpressionKind::Reference(reference) => {
-                // An array constant may be given by a scalar, and formulas know the ranks of common intrinsics only.
+                // An array constant may be given by a scalar, and terms know the ranks of common intrinsics only.
                 let rank = || self.resolved.rank(self.tree, statement, expression);
-                self.reference_at_depth(statement, reference, depth).filter(|formula| {
-                    designator::root_variable(formula).is_some() || rank().is_none_or(|rank| rank == formula.rank())
+                self.reference_at_depth(statement, reference, depth).filter(|term| {
+                    designator::root_variable(term).is_some() || rank().is_none_or(|rank| rank == term.rank())
                 })
             }
             ExpressionKind::Parenthesised(operand) => Some(self.expression_at_depth(statement, operand, depth)),
@@ -129,21 +129,21 @@ impl<'u> ExpressionLowering<'u> {
                     !matches!(value.kind, ExpressionKind::ImpliedDo(_) | ExpressionKind::Repeat(..))
                 };
                 let lower = |value| self.expression_at_depth(statement, value, depth);
-                let elements: Vec<Formula> = values.iter().filter(is_single_value).map(lower).collect();
+                let elements: Vec<StateTerm> = values.iter().filter(is_single_value).map(lower).collect();
                 let is_complete = elements.len() == values.len() && elements.iter().all(|element| element.rank() == 0);
-                is_complete.then(|| Formula::new(Kind::Array(elements)))
+                is_complete.then(|| StateTerm::new(Kind::Array(elements)))
             }
             _ => None,
         };
-        formula.unwrap_or_else(|| {
+        term.unwrap_or_else(|| {
             let text = String::from_utf8_lossy(self.tree.source.texts.bytes(expression.span));
             let rank = self.resolved.rank(self.tree, statement, expression).unwrap_or(0);
             self.unknowns.fresh_value(text, self.unknowns.location(expression.span), Type::Other, rank)
         })
     }
 
-    fn operations(&self, statement: StatementId, operations: &Operations, depth: u8) -> Option<Formula> {
-        let operands: Vec<Formula> =
+    fn operations(&self, statement: StatementId, operations: &Operations, depth: u8) -> Option<StateTerm> {
+        let operands: Vec<StateTerm> =
             operations.operands().map(|operand| self.expression_at_depth(statement, operand, depth)).collect();
         let operators: Vec<BinaryOperator> = operations.rest.iter().map(|(operator, _)| *operator).collect();
         // Strings are stored without trailing blanks, which matter here.
@@ -157,18 +157,18 @@ impl<'u> ExpressionLowering<'u> {
             return operands
                 .into_iter()
                 .rev()
-                .reduce(|exponent, base| build::arithmetic(FormulaOperator::Power, base, exponent));
+                .reduce(|exponent, base| build::arithmetic(TermOperator::Power, base, exponent));
         }
         let mut rest = operands.into_iter();
         let first = rest.next()?;
         operators.into_iter().zip(rest).try_fold(first, |left, (operator, right)| binary(operator, left, right))
     }
 
-    pub(crate) fn reference(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
+    pub(crate) fn reference(&self, statement: StatementId, reference: &Reference) -> Option<StateTerm> {
         self.reference_at_depth(statement, reference, 0)
     }
 
-    fn reference_at_depth(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<Formula> {
+    fn reference_at_depth(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<StateTerm> {
         let classes = self.resolved.classify(self.tree, statement, reference);
         let first = reference.parts.first()?;
         let symbol = self.resolved.symbol_at(statement, first.name.name);
@@ -197,7 +197,7 @@ impl<'u> ExpressionLowering<'u> {
                 let member = ComponentReference {
                     is_allocatable: component.attributes.allocatable,
                     name: Arc::from(name),
-                    type_: component.type_.map_or(Type::Other, formula_type),
+                    type_: component.type_.map_or(Type::Other, term_type),
                     rank: component.shape.as_ref().map_or(0, |shape| shape.rank),
                 };
                 designator = build::component(designator, Arc::new(member));
@@ -208,7 +208,7 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     /// Returns the value of the symbol with which a reference starts: `a` in `a(i)%b`.
-    fn base_value(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
+    fn base_value(&self, symbol: SymbolId, depth: u8) -> Option<StateTerm> {
         let symbol = canonical_symbol(self.resolved, symbol);
         let variable = self.resolved.symbol(symbol);
         if let SymbolKind::AssociateName { .. } = variable.kind {
@@ -231,7 +231,7 @@ impl<'u> ExpressionLowering<'u> {
 
     /// Returns the selector of an associate name as seen inside the construct. The selector is evaluated when the
     /// construct starts (11.1.3.2), so values and subscripts that may have changed since then are unknown.
-    fn selector_inside_construct(&self, header: StatementId, selector: Formula) -> Formula {
+    fn selector_inside_construct(&self, header: StatementId, selector: StateTerm) -> StateTerm {
         let last = self.tree.construct_of[header].map_or(header, |construct| self.tree.constructs[construct].last);
         let flow = self.variables.flow;
         let changes =
@@ -243,7 +243,7 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     /// Returns the value of a named constant, or a reference to the constant if its value is unknown.
-    fn named_constant(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
+    fn named_constant(&self, symbol: SymbolId, depth: u8) -> Option<StateTerm> {
         let symbol = canonical_symbol(self.resolved, symbol);
         if let SymbolKind::Parameter(Some(value)) = self.resolved.symbol(symbol).kind {
             return Some(build::integer(value));
@@ -258,7 +258,7 @@ impl<'u> ExpressionLowering<'u> {
         // Its value may inquire about itself: `big = huge(big)`.
         self.constants.borrow_mut().insert(symbol, self.variables.value(symbol));
         let value = self.expression_at_depth(statement, value, depth + 1);
-        let type_ = self.resolved.symbol(symbol).type_.map_or(Type::Other, formula_type);
+        let type_ = self.resolved.symbol(symbol).type_.map_or(Type::Other, term_type);
         let is_known = !value.has_unknown()
             && self.variables.is_declared_from_one(symbol)
             && !limits::exceeds!(value.size(), MAX_CONSTANT_SIZE);
@@ -271,11 +271,11 @@ impl<'u> ExpressionLowering<'u> {
     fn apply_subscripts(
         &self,
         statement: StatementId,
-        mut designator: Formula,
+        mut designator: StateTerm,
         part: &Part,
         class: Option<PartClass>,
         depth: u8,
-    ) -> Option<Formula> {
+    ) -> Option<StateTerm> {
         if part.image.is_some() {
             return None;
         }
@@ -290,18 +290,18 @@ impl<'u> ExpressionLowering<'u> {
             let bound = |bound: &Option<Box<Expression>>| {
                 bound.as_ref().map(|bound| self.expression_at_depth(statement, bound, depth))
             };
-            designator = Formula::new(Kind::Substring(designator, bound(&section.lower), bound(&section.upper)));
+            designator = StateTerm::new(Kind::Substring(designator, bound(&section.lower), bound(&section.upper)));
         }
         lists.next().is_none().then_some(designator)
     }
 
-    fn subscripts(&self, statement: StatementId, list: &ArgumentList, depth: u8) -> Option<Vec<FormulaSubscript>> {
+    fn subscripts(&self, statement: StatementId, list: &ArgumentList, depth: u8) -> Option<Vec<TermSubscript>> {
         let lower = |expression: &Expression| self.expression_at_depth(statement, expression, depth);
         let lower_optional =
             |expression: &Option<Box<Expression>>| expression.as_ref().map(|expression| lower(expression));
         let subscript = |argument: &Argument| match &argument.value {
-            ArgumentValue::Expression(expression) => Some(FormulaSubscript::Index(lower(expression))),
-            ArgumentValue::Section(section) => Some(FormulaSubscript::Section(
+            ArgumentValue::Expression(expression) => Some(TermSubscript::Index(lower(expression))),
+            ArgumentValue::Section(section) => Some(TermSubscript::Section(
                 lower_optional(&section.lower),
                 lower_optional(&section.upper),
                 lower_optional(&section.stride),
@@ -311,7 +311,7 @@ impl<'u> ExpressionLowering<'u> {
         list.items.iter().map(subscript).collect()
     }
 
-    fn intrinsic(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<Formula> {
+    fn intrinsic(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<StateTerm> {
         let [part] = reference.parts.as_slice() else { return None };
         let [argument_list] = part.lists.as_slice() else { return None };
         let intrinsic = intrinsics::function(self.tree.names.text(part.name.name))?;
@@ -321,7 +321,7 @@ impl<'u> ExpressionLowering<'u> {
         if intrinsic.class == IntrinsicClass::TypeInquiry {
             return self.type_inquiry(statement, intrinsic, argument_list, depth);
         }
-        // `a(:)` is `a` in a formula, but has other bounds.
+        // `a(:)` is `a` in a term, but has other bounds.
         let array = || intrinsic.argument("array", argument_list, &self.tree.names);
         let has_section_argument = || match array().map(|array| &array.kind) {
             Some(ExpressionKind::Reference(array)) => array.parts.last().is_some_and(|part| !part.lists.is_empty()),
@@ -357,7 +357,7 @@ impl<'u> ExpressionLowering<'u> {
         intrinsic: &Intrinsic,
         arguments: &ArgumentList,
         depth: u8,
-    ) -> Option<Formula> {
+    ) -> Option<StateTerm> {
         let [argument] = arguments.items.as_slice() else { return None };
         let operand = self.expression_at_depth(statement, argument.expression()?, depth);
         match (intrinsic.name, self.declared_type(statement, argument.expression()?, &operand)?) {
@@ -379,17 +379,17 @@ impl<'u> ExpressionLowering<'u> {
         }
     }
 
-    /// Returns the type and kind of an expression, if a declaration or a literal specifies them. `formula` is the
-    /// expression's formula.
-    fn declared_type(&self, statement: StatementId, expression: &Expression, formula: &Formula) -> Option<Type> {
+    /// Returns the type and kind of an expression, if a declaration or a literal specifies them. `term` is the
+    /// expression's term.
+    fn declared_type(&self, statement: StatementId, expression: &Expression, term: &StateTerm) -> Option<Type> {
         if let ExpressionKind::Literal(literal) = &expression.kind {
-            let has_lost_kind = formula.as_integer().is_some() && self.tree.names.text(literal.text).contains('_');
-            return (!has_lost_kind).then(|| formula.type_());
+            let has_lost_kind = term.as_integer().is_some() && self.tree.names.text(literal.text).contains('_');
+            return (!has_lost_kind).then(|| term.type_());
         }
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         match self.resolved.classify(self.tree, statement, reference).first()? {
-            PartClass::Constant => self.resolved.type_of(self.tree, statement, reference).map(formula_type),
-            PartClass::Scalar | PartClass::Array { .. } | PartClass::Substring => Some(formula.type_()),
+            PartClass::Constant => self.resolved.type_of(self.tree, statement, reference).map(term_type),
+            PartClass::Scalar | PartClass::Array { .. } | PartClass::Substring => Some(term.type_()),
             _ => None,
         }
     }
@@ -402,8 +402,8 @@ impl<'u> ExpressionLowering<'u> {
         intrinsic: &Intrinsic,
         arguments: &ArgumentList,
         depth: u8,
-    ) -> Option<Vec<Formula>> {
-        let mut slots: Vec<Option<Formula>> = Vec::new();
+    ) -> Option<Vec<StateTerm>> {
+        let mut slots: Vec<Option<StateTerm>> = Vec::new();
         for (position, argument) in arguments.items.iter().enumerate() {
             let dummies = intrinsic.arguments.iter().map(|dummy| dummy.name);
             let dummy_position = argument.dummy_index(position, dummies, &self.tree.names)?;
@@ -416,7 +416,7 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     /// Evaluates SIZE, LBOUND or UBOUND of an array with a declared shape.
-    fn declared_extent(&self, name: &str, array: &Formula, dimension: Option<&Formula>) -> Option<Formula> {
+    fn declared_extent(&self, name: &str, array: &StateTerm, dimension: Option<&StateTerm>) -> Option<StateTerm> {
         let Kind::Value(variable) = array.kind() else { return None };
         let symbol = self.variables.symbol_of(&variable.root)?;
         let bounds = &self.resolved.symbol(symbol).shape.as_ref()?.bounds;
@@ -440,28 +440,28 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     /// Returns the result of a user-defined function, if the function's contract specifies the result.
-    fn function_result(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
+    fn function_result(&self, statement: StatementId, reference: &Reference) -> Option<StateTerm> {
         let callee = self.changes.function_references(statement).find(|callee| callee.site.is_made_by(reference))?;
         let result = callee.contract.as_ref()?.result.as_ref()?;
         let call = self.call_transformer(callee);
         let binding = call.association.as_ref()?;
         let value = binding.translate(result);
-        // The result refers to the values before the call, but it becomes part of a formula over the values after it.
+        // The result refers to the values before the call, but it becomes part of a term over the values after it.
         let is_stable = self.changes.changes_nothing(callee) || call.precondition(&value) == value;
         let has_correct_rank = value.rank() > 0 || !binding.is_elemental();
         (is_stable && has_correct_rank && !matches!(value.kind(), Kind::Unknown(_))).then_some(value)
     }
 }
 
-fn binary(operator: BinaryOperator, left: Formula, right: Formula) -> Option<Formula> {
+fn binary(operator: BinaryOperator, left: StateTerm, right: StateTerm) -> Option<StateTerm> {
     let compare = |relation, left, right| Some(build::compare(relation, left, right));
     match operator {
-        BinaryOperator::Power => Some(build::arithmetic(FormulaOperator::Power, left, right)),
-        BinaryOperator::Multiply => Some(build::arithmetic(FormulaOperator::Multiply, left, right)),
-        BinaryOperator::Divide => Some(build::arithmetic(FormulaOperator::Divide, left, right)),
-        BinaryOperator::Add => Some(build::arithmetic(FormulaOperator::Add, left, right)),
-        BinaryOperator::Subtract => Some(build::arithmetic(FormulaOperator::Subtract, left, right)),
-        BinaryOperator::Concatenate => Some(build::arithmetic(FormulaOperator::Concatenate, left, right)),
+        BinaryOperator::Power => Some(build::arithmetic(TermOperator::Power, left, right)),
+        BinaryOperator::Multiply => Some(build::arithmetic(TermOperator::Multiply, left, right)),
+        BinaryOperator::Divide => Some(build::arithmetic(TermOperator::Divide, left, right)),
+        BinaryOperator::Add => Some(build::arithmetic(TermOperator::Add, left, right)),
+        BinaryOperator::Subtract => Some(build::arithmetic(TermOperator::Subtract, left, right)),
+        BinaryOperator::Concatenate => Some(build::arithmetic(TermOperator::Concatenate, left, right)),
         BinaryOperator::Equal => compare(RelationalOperator::Equal, left, right),
         BinaryOperator::NotEqual => compare(RelationalOperator::NotEqual, left, right),
         BinaryOperator::Less => compare(RelationalOperator::Less, left, right),

@@ -1,9 +1,9 @@
 //! One unit as the backward engine sees it. Each part owns the data of one concern, and uses only the parts before it:
 //!
-//! 1. [`UnitVariables`]: the identity and the formula of each variable.
+//! 1. [`UnitVariables`]: the identity and the term of each variable.
 //! 2. [`UnknownValues`]: the values that are not modelled, with their source locations.
 //! 3. [`UnitChanges`]: the variables that each statement may change.
-//! 4. [`ExpressionLowering`]: the formulas of expressions.
+//! 4. [`ExpressionLowering`]: the terms of expressions.
 //! 5. [`StatementTransformer`]: the precondition of one statement.
 
 mod assign;
@@ -32,7 +32,7 @@ pub(super) use lower::ExpressionLowering;
 pub(super) use statement::StatementTransformer;
 pub(super) use unknowns::UnknownValues;
 pub(super) use variables::UnitVariables;
-pub use variables::formula_type;
+pub use variables::term_type;
 
 use camfort_semantics::flow::UnitFlow;
 use camfort_semantics::names::Resolved;

@@ -18,8 +18,8 @@ use super::lower::ExpressionLowering;
 use super::unknowns::UnknownValues;
 use super::variables::UnitVariables;
 use crate::backward::designator::root_variable;
-use crate::backward::formula::{Formula, Kind, NamelistInput, VariableRoot, root_bit};
 use crate::backward::inquiries::before_allocation;
+use crate::backward::term::{Kind, NamelistInput, StateTerm, VariableRoot, root_bit};
 
 /// Computes the precondition of each statement of a unit from its postcondition.
 pub(crate) struct StatementTransformer<'u> {
@@ -51,12 +51,12 @@ enum Transformation<'u> {
 /// The effect of a READ of a namelist group.
 struct NamelistRead {
     /// Each variable of the group, with the value that is read into it.
-    inputs: BTreeMap<VariableRoot, (Formula, Formula)>,
+    inputs: BTreeMap<VariableRoot, (StateTerm, StateTerm)>,
     /// The other variables that the statement changes, such as the IOSTAT variable.
     other_changes: Vec<VariableRoot>,
 }
 
-/// A superset of the variables that a statement may change, which is quick to compare with a formula.
+/// A superset of the variables that a statement may change, which is quick to compare with a term.
 #[derive(Clone, Copy, Default)]
 struct MayChangeSet {
     /// The union of the `root_bit` masks of the variables.
@@ -117,7 +117,7 @@ impl<'u> StatementTransformer<'u> {
     }
 
     /// Returns the precondition of the statement at a position, or of its action if it is a one-line IF.
-    pub(crate) fn precondition(&self, postcondition: &Formula, position: FlowPosition) -> Formula {
+    pub(crate) fn precondition(&self, postcondition: &StateTerm, position: FlowPosition) -> StateTerm {
         let id = self.variables.flow.statements[position];
         let precondition = match self.transformation(id) {
             Transformation::Assignment(target, value) => self.before_assignment(postcondition, id, target, value),
@@ -125,8 +125,8 @@ impl<'u> StatementTransformer<'u> {
             Transformation::NamelistRead(group) => self.before_namelist_read(postcondition, position, group),
             Transformation::Allocation(objects, is_allocated) => {
                 let objects = objects.iter().filter_map(|object| self.lowering.reference(id, object));
-                let precondition = objects
-                    .fold(postcondition.clone(), |formula, object| before_allocation(&formula, &object, is_allocated));
+                let precondition =
+                    objects.fold(postcondition.clone(), |term, object| before_allocation(&term, &object, is_allocated));
                 self.forget_changed(&precondition, position)
             }
             Transformation::Loop => return postcondition.clone(),
@@ -136,25 +136,25 @@ impl<'u> StatementTransformer<'u> {
     }
 
     /// Returns the precondition of the implicit effects just before the statement at a position.
-    pub(crate) fn before_implicit_effects(&self, mut formula: Formula, position: FlowPosition) -> Formula {
+    pub(crate) fn before_implicit_effects(&self, mut term: StateTerm, position: FlowPosition) -> StateTerm {
         let id = self.variables.flow.statements[position];
         for effect in self.variables.flow.effects.implicit_in(position..=position) {
-            formula = match effect {
+            term = match effect {
                 ImplicitEffect::Call => {
-                    let formula = self.unknowns.forget_all(&formula, &self.changes.exposed_to_calls, id);
-                    self.unknowns.forget_shared(&formula, id, &|root| self.changes.may_change_implicitly(root))
+                    let term = self.unknowns.forget_all(&term, &self.changes.exposed_to_calls, id);
+                    self.unknowns.forget_shared(&term, id, &|root| self.changes.may_change_implicitly(root))
                 }
                 ImplicitEffect::Value(symbol) | ImplicitEffect::Allocation(symbol) => {
-                    self.unknowns.forget(&formula, &self.variables.root(symbol), id)
+                    self.unknowns.forget(&term, &self.variables.root(symbol), id)
                 }
             };
         }
-        formula
+        term
     }
 
     /// Returns the condition that must hold before a statement's function references are evaluated, so that
     /// `postcondition` holds afterwards.
-    pub(crate) fn before_functions(&self, postcondition: &Formula, id: StatementId) -> Formula {
+    pub(crate) fn before_functions(&self, postcondition: &StateTerm, id: StatementId) -> StateTerm {
         let mut changing_functions =
             self.changes.function_references(id).filter(|callee| !self.changes.changes_nothing(callee)).peekable();
         if changing_functions.peek().is_none()
@@ -162,18 +162,17 @@ impl<'u> StatementTransformer<'u> {
         {
             return postcondition.clone();
         }
-        changing_functions.fold(postcondition.clone(), |formula, callee| {
-            self.lowering.call_transformer(callee).precondition(&formula)
-        })
+        changing_functions
+            .fold(postcondition.clone(), |term, callee| self.lowering.call_transformer(callee).precondition(&term))
     }
 
     fn before_assignment(
         &self,
-        postcondition: &Formula,
+        postcondition: &StateTerm,
         id: StatementId,
         target: &Reference,
         value: &Expression,
-    ) -> Formula {
+    ) -> StateTerm {
         let value = self.lowering.expression(id, value);
         let precondition = match self.designator(id, target) {
             Some(designator) => self.before_store(postcondition, id, &designator, &value),
@@ -184,7 +183,7 @@ impl<'u> StatementTransformer<'u> {
     }
 
     /// Lowers the target of an assignment, if it is modelled.
-    fn designator(&self, id: StatementId, target: &Reference) -> Option<Formula> {
+    fn designator(&self, id: StatementId, target: &Reference) -> Option<StateTerm> {
         self.lowering.reference(id, target).filter(|designator| root_variable(designator).is_some())
     }
 
@@ -205,7 +204,7 @@ impl<'u> StatementTransformer<'u> {
 
     /// Replaces the variables that a statement may change with unknown values. Changes by functions that have a
     /// contract are excluded.
-    fn forget_changed(&self, postcondition: &Formula, position: FlowPosition) -> Formula {
+    fn forget_changed(&self, postcondition: &StateTerm, position: FlowPosition) -> StateTerm {
         let id = self.variables.flow.statements[position];
         let precondition = self.unknowns.forget_all(
             postcondition,
@@ -223,14 +222,14 @@ impl<'u> StatementTransformer<'u> {
     }
 
     /// Returns the precondition of a READ of a namelist group, in which each value that is read is a fresh symbol.
-    fn before_namelist_read(&self, postcondition: &Formula, position: FlowPosition, group: Name) -> Formula {
+    fn before_namelist_read(&self, postcondition: &StateTerm, position: FlowPosition, group: Name) -> StateTerm {
         let id = self.variables.flow.statements[position];
         let new = || Rc::new(self.namelist_read(position, group));
         let read = Rc::clone(self.namelist_reads.borrow_mut().entry(position).or_insert_with(new));
         if read.inputs.is_empty() {
             return self.forget_changed(postcondition, position);
         }
-        // A group can have hundreds of variables, and a formula mentions only a few.
+        // A group can have hundreds of variables, and a term mentions only a few.
         let mut mentioned_inputs = BTreeMap::new();
         postcondition.any_node(&mut |node| {
             if let Kind::Value(variable) = node.kind() {
@@ -240,17 +239,17 @@ impl<'u> StatementTransformer<'u> {
         });
         let precondition = mentioned_inputs
             .values()
-            .fold(postcondition.clone(), |formula, (variable, value)| self.before_store(&formula, id, variable, value));
+            .fold(postcondition.clone(), |term, (variable, value)| self.before_store(&term, id, variable, value));
         self.unknowns.forget_all(&precondition, &read.other_changes, id)
     }
 
     fn namelist_read(&self, position: FlowPosition, group: Name) -> NamelistRead {
         let id = self.variables.flow.statements[position];
         let (location, name) = (self.unknowns.location_of(id), Arc::<str>::from(self.variables.tree.names.text(group)));
-        let input = |variable: Formula| {
+        let input = |variable: StateTerm| {
             let (location, group) = (location.clone(), name.clone());
             let input = NamelistInput { location, variable: variable.clone(), group, previous_value: variable.clone() };
-            Some((root_variable(&variable)?, (variable, Formula::new(Kind::Input(Arc::new(input))))))
+            Some((root_variable(&variable)?, (variable, StateTerm::new(Kind::Input(Arc::new(input))))))
         };
         let inputs: BTreeMap<_, _> = self.variables.namelist_values(id, group).into_iter().filter_map(input).collect();
         let mut other_changes = self.variables.changeable_roots(self.changes.changed_at(position));
@@ -258,13 +257,13 @@ impl<'u> StatementTransformer<'u> {
         NamelistRead { inputs, other_changes }
     }
 
-    /// Returns whether [`Self::precondition`] may change a formula. If the result is `false`, it certainly does not.
-    pub(crate) fn may_affect(&self, position: FlowPosition, formula: &Formula) -> bool {
+    /// Returns whether [`Self::precondition`] may change a term. If the result is `false`, it certainly does not.
+    pub(crate) fn may_affect(&self, position: FlowPosition, term: &StateTerm) -> bool {
         let MayChangeSet { root_filter, includes_shared } = self.may_change_set(position);
-        formula.may_mention_any(root_filter) || includes_shared && formula.has_shared_variable()
+        term.may_mention_any(root_filter) || includes_shared && term.has_shared_variable()
     }
 
-    /// Returns whether [`Self::precondition`] leaves every formula unchanged.
+    /// Returns whether [`Self::precondition`] leaves every term unchanged.
     pub(crate) fn changes_nothing(&self, position: FlowPosition) -> bool {
         matches!(self.may_change_set(position), MayChangeSet { root_filter: 0, includes_shared: false })
     }

@@ -1,4 +1,4 @@
-//! The variables of a unit: their identities and their formulas.
+//! The variables of a unit: their identities and their terms.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use camfort_syntax::{Intent, Name, Reference, StatementId, Tree};
 use rustc_hash::FxHashMap;
 
 use crate::backward::build;
-use crate::backward::formula::{Formula, FormulaVariable, Kind, Type, VariableRoot};
+use crate::backward::term::{Kind, StateTerm, TermVariable, Type, VariableRoot};
 
 /// The variables that a unit can name.
 pub(crate) struct UnitVariables<'u> {
@@ -21,7 +21,7 @@ pub(crate) struct UnitVariables<'u> {
     pub declared_arrays: &'u DeclaredArrays<'u>,
     /// The dummy arguments in order; `None` for an alternate return.
     pub dummies: Vec<Option<SymbolId>>,
-    cache: RefCell<FxHashMap<SymbolId, (VariableRoot, Formula)>>,
+    cache: RefCell<FxHashMap<SymbolId, (VariableRoot, StateTerm)>>,
 }
 
 impl<'u> UnitVariables<'u> {
@@ -36,24 +36,24 @@ impl<'u> UnitVariables<'u> {
         UnitVariables { tree, resolved, flow, declared_arrays, dummies, cache: RefCell::default() }
     }
 
-    /// Returns the formula for the current value of a variable.
-    pub(crate) fn value(&self, symbol: SymbolId) -> Formula {
+    /// Returns the term for the current value of a variable.
+    pub(crate) fn value(&self, symbol: SymbolId) -> StateTerm {
         self.root_and_value(symbol).1
     }
 
-    /// Returns the identity by which formulas refer to a variable.
+    /// Returns the identity by which terms refer to a variable.
     pub(crate) fn root(&self, symbol: SymbolId) -> VariableRoot {
         self.root_and_value(symbol).0
     }
 
-    fn root_and_value(&self, symbol: SymbolId) -> (VariableRoot, Formula) {
+    fn root_and_value(&self, symbol: SymbolId) -> (VariableRoot, StateTerm) {
         let symbol = canonical_symbol(self.resolved, symbol);
         let describe = || {
             let (root, variable) = (self.find_root(symbol), self.resolved.symbol(symbol));
-            let value = build::value(Arc::new(FormulaVariable {
+            let value = build::value(Arc::new(TermVariable {
                 root: root.clone(),
                 name: Arc::from(self.tree.names.text(variable.name)),
-                type_: variable.type_.map_or(Type::Other, formula_type),
+                type_: variable.type_.map_or(Type::Other, term_type),
                 rank: variable.shape.as_ref().map_or(0, |shape| shape.rank),
                 is_optional: variable.is_optional,
                 is_allocatable: variable.is_allocatable,
@@ -109,13 +109,13 @@ impl<'u> UnitVariables<'u> {
     }
 
     /// Returns the values of the variables in a namelist group, in order.
-    pub(crate) fn namelist_values(&self, statement: StatementId, group: Name) -> Vec<Formula> {
+    pub(crate) fn namelist_values(&self, statement: StatementId, group: Name) -> Vec<StateTerm> {
         let symbols = namelist_symbols(self.tree, self.resolved, statement, group);
         symbols.into_iter().map(|symbol| self.value(symbol)).collect()
     }
 
-    /// Returns whether a formula is a variable of this unit whose declared lower bounds are 1.
-    pub(super) fn begins_at_one(&self, array: &Formula) -> bool {
+    /// Returns whether a term is a variable of this unit whose declared lower bounds are 1.
+    pub(super) fn begins_at_one(&self, array: &StateTerm) -> bool {
         let Kind::Value(variable) = array.kind() else { return false };
         self.symbol_of(&variable.root).is_some_and(|symbol| self.is_declared_from_one(symbol))
     }
@@ -131,8 +131,8 @@ impl<'u> UnitVariables<'u> {
     }
 }
 
-/// Converts a type to the form that formulas use.
-pub fn formula_type(type_: SymbolType) -> Type {
+/// Converts a type to the form that terms use.
+pub fn term_type(type_: SymbolType) -> Type {
     let Some(ExpressionType { category, kind }) = type_.intrinsic() else { return Type::Other };
     let kind = kind.bytes().map_or(4, |bytes| u8::try_from(bytes).unwrap_or(0));
     match category {

@@ -1,4 +1,4 @@
-//! Fortran expressions over the values that variables have at one point of a program.
+//! State terms: Fortran expressions over the values that variables have at one point of a program.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -11,24 +11,25 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::relation::SignedRelation;
 
-/// An expression that is cheap to copy. The functions of [`super::build`] construct and simplify it.
+/// An expression of any type over the state of a program. It is cheap to copy. The functions of [`super::build`]
+/// construct and simplify it.
 #[derive(Clone)]
-pub struct Formula(Arc<FormulaNode>);
+pub struct StateTerm(Arc<TermNode>);
 
-impl Serialize for Formula {
+impl Serialize for StateTerm {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         self.0.kind.serialize(serializer)
     }
 }
 
-impl<'de> Deserialize<'de> for Formula {
+impl<'de> Deserialize<'de> for StateTerm {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Kind::deserialize(deserializer).map(Formula::new)
+        Kind::deserialize(deserializer).map(StateTerm::new)
     }
 }
 
 /// A node with its cached properties.
-struct FormulaNode {
+struct TermNode {
     kind: Kind,
     hash: u64,
     size: u32,
@@ -64,36 +65,36 @@ pub enum Kind {
     Logical(bool),
     /// A string, without trailing blanks.
     Text(Arc<str>),
-    Value(Arc<FormulaVariable>),
+    Value(Arc<TermVariable>),
     /// The value that an input statement assigned to a variable.
     Input(Arc<NamelistInput>),
     Unknown(Arc<Unknown>),
     /// The bound variable of the enclosing quantifier that has this id.
     BoundVariable(u32),
-    Component(Formula, Arc<ComponentReference>),
+    Component(StateTerm, Arc<ComponentReference>),
     /// An element or section of an array.
-    Element(Formula, Vec<FormulaSubscript>),
+    Element(StateTerm, Vec<TermSubscript>),
     /// A substring. An absent bound stands for the start or the end of the string.
-    Substring(Formula, Option<Formula>, Option<Formula>),
+    Substring(StateTerm, Option<StateTerm>, Option<StateTerm>),
     /// An array constructor.
-    Array(Vec<Formula>),
+    Array(Vec<StateTerm>),
     /// An arithmetic operation, or a concatenation.
-    Arithmetic(FormulaOperator, Formula, Formula),
+    Arithmetic(TermOperator, StateTerm, StateTerm),
     /// `-x`
-    Negative(Formula),
+    Negative(StateTerm),
     /// A reference to an intrinsic function, with the arguments in the order that the standard lists.
-    Call(Arc<str>, Vec<Formula>),
-    Compare(SignedRelation, Formula, Formula),
+    Call(Arc<str>, Vec<StateTerm>),
+    Compare(SignedRelation, StateTerm, StateTerm),
     /// The negation of a logical value that has no simpler form.
-    Not(Formula),
+    Not(StateTerm),
     /// A conjunction of at least two conditions.
-    All(Vec<Formula>),
+    All(Vec<StateTerm>),
     /// A disjunction of at least two conditions.
-    Any(Vec<Formula>),
+    Any(Vec<StateTerm>),
     /// `a .eqv. b`
-    Equivalent(Formula, Formula),
+    Equivalent(StateTerm, StateTerm),
     /// A condition that holds for every value of a loop counter.
-    ForAll(Arc<QuantifiedRange>, Formula),
+    ForAll(Arc<QuantifiedRange>, StateTerm),
 }
 
 /// The range of a quantifier.
@@ -104,15 +105,15 @@ pub struct QuantifiedRange {
     pub id: u32,
     /// The name of the loop variable.
     pub name: Arc<str>,
-    pub first: Formula,
-    pub last: Formula,
-    pub step: Formula,
+    pub first: StateTerm,
+    pub last: StateTerm,
+    pub step: StateTerm,
 }
 
-/// A variable that occurs in a formula.
+/// A variable that occurs in a term.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct FormulaVariable {
-    /// The identity by which formulas distinguish this variable from others.
+pub struct TermVariable {
+    /// The identity by which terms distinguish this variable from others.
     pub root: VariableRoot,
     /// The variable's name, lower case.
     pub name: Arc<str>,
@@ -185,10 +186,10 @@ pub struct NamelistInput {
     /// The location of the READ statement.
     pub location: SourceLocation,
     /// The variable that is read.
-    pub variable: Formula,
+    pub variable: StateTerm,
     pub group: Arc<str>,
     /// The value of the variable before the READ. The variable keeps this value if the input does not mention it.
-    pub previous_value: Formula,
+    pub previous_value: StateTerm,
 }
 
 /// An unknown value.
@@ -204,7 +205,7 @@ pub struct Unknown {
     pub rank: u8,
 }
 
-/// A Fortran type, with only the detail that formulas need.
+/// A Fortran type, with only the detail that terms need.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Type {
     /// INTEGER, with its kind.
@@ -241,16 +242,16 @@ impl Real {
 
 /// A subscript.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-pub enum FormulaSubscript {
+pub enum TermSubscript {
     /// A scalar subscript or a vector subscript.
-    Index(Formula),
+    Index(StateTerm),
     /// A triplet, with `None` for each omitted part.
-    Section(Option<Formula>, Option<Formula>, Option<Formula>),
+    Section(Option<StateTerm>, Option<StateTerm>, Option<StateTerm>),
 }
 
 /// The arithmetic and string operators.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-pub enum FormulaOperator {
+pub enum TermOperator {
     Add,
     Subtract,
     Multiply,
@@ -259,34 +260,34 @@ pub enum FormulaOperator {
     Concatenate,
 }
 
-impl PartialEq for FormulaVariable {
+impl PartialEq for TermVariable {
     fn eq(&self, other: &Self) -> bool {
         self.root == other.root
     }
 }
 
-impl Eq for FormulaVariable {}
+impl Eq for TermVariable {}
 
-impl PartialOrd for FormulaVariable {
+impl PartialOrd for TermVariable {
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl Ord for FormulaVariable {
+impl Ord for TermVariable {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
         self.root.cmp(&other.root)
     }
 }
 
-impl Hash for FormulaVariable {
+impl Hash for TermVariable {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.root.hash(state);
     }
 }
 
-impl Formula {
-    /// Creates a formula without simplifying it.
+impl StateTerm {
+    /// Creates a term without simplifying it.
     pub fn new(kind: Kind) -> Self {
         let mut hasher = FxHasher::default();
         kind.hash(&mut hasher);
@@ -327,9 +328,8 @@ impl Formula {
             _ => subject_filter = hash_bit(hash),
         }
         let (type_, rank) = super::typing::type_and_rank(&kind);
-        let node =
-            FormulaNode { hash, size, root_filter, subject_filter, contents, max_quantifier_id, type_, rank, kind };
-        Formula(Arc::new(node))
+        let node = TermNode { hash, size, root_filter, subject_filter, contents, max_quantifier_id, type_, rank, kind };
+        StateTerm(Arc::new(node))
     }
 
     pub fn kind(&self) -> &Kind {
@@ -361,12 +361,12 @@ impl Formula {
 
     /// Returns whether this condition may imply or contradict `other`. If the result is `false`, they test unrelated
     /// values.
-    pub fn may_be_related(&self, other: &Formula) -> bool {
+    pub fn may_be_related(&self, other: &StateTerm) -> bool {
         self.0.subject_filter & other.0.subject_filter != 0
     }
 
     /// Returns whether no two of the conditions test the same expression.
-    pub fn are_unrelated(conditions: &[Formula]) -> bool {
+    pub fn are_unrelated(conditions: &[StateTerm]) -> bool {
         let mut seen_subjects = 0;
         conditions.iter().all(|condition| {
             let is_new = seen_subjects & condition.0.subject_filter == 0;
@@ -400,12 +400,12 @@ impl Formula {
 
     /// Returns whether `subexpression` may occur in this expression. If the result is `false`, it certainly does not
     /// occur.
-    pub fn may_contain(&self, subexpression: &Formula) -> bool {
+    pub fn may_contain(&self, subexpression: &StateTerm) -> bool {
         subexpression.0.root_filter & !self.0.root_filter == 0
     }
 
     /// Returns whether `subexpression` is this expression or one of its subexpressions.
-    pub fn contains(&self, subexpression: &Formula) -> bool {
+    pub fn contains(&self, subexpression: &StateTerm) -> bool {
         let mut is_found = self == subexpression;
         if self.may_contain(subexpression) {
             self.kind().for_each_child(&mut |child| is_found = is_found || child.contains(subexpression));
@@ -419,7 +419,7 @@ impl Formula {
     }
 
     /// Returns whether `predicate` holds for any node of the expression.
-    pub fn any_node(&self, predicate: &mut dyn FnMut(&Formula) -> bool) -> bool {
+    pub fn any_node(&self, predicate: &mut dyn FnMut(&StateTerm) -> bool) -> bool {
         if predicate(self) {
             return true;
         }
@@ -454,7 +454,7 @@ impl Formula {
     }
 
     /// Returns the arguments `[when_true, when_false, mask]` if the expression is a reference to MERGE.
-    pub fn as_merge(&self) -> Option<&[Formula; 3]> {
+    pub fn as_merge(&self) -> Option<&[StateTerm; 3]> {
         let Kind::Call(name, arguments) = self.kind() else { return None };
         if &**name == "merge" { arguments.as_slice().try_into().ok() } else { None }
     }
@@ -463,18 +463,18 @@ impl Formula {
         matches!(self.type_(), Type::Integer(_)) && self.rank() == 0
     }
 
-    /// Returns whether both formulas point to the same node.
-    pub fn is_same_node(&self, other: &Formula) -> bool {
+    /// Returns whether both terms point to the same node.
+    pub fn is_same_node(&self, other: &StateTerm) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }
 
-    /// Returns the parts of a conjunction, or else the formula itself.
-    pub fn conjuncts(&self) -> &[Formula] {
+    /// Returns the parts of a conjunction, or else the term itself.
+    pub fn conjuncts(&self) -> &[StateTerm] {
         if let Kind::All(conjuncts) = self.kind() { conjuncts } else { std::slice::from_ref(self) }
     }
 
-    /// Returns the parts of a disjunction, or else the formula itself.
-    pub fn disjuncts(&self) -> &[Formula] {
+    /// Returns the parts of a disjunction, or else the term itself.
+    pub fn disjuncts(&self) -> &[StateTerm] {
         if let Kind::Any(disjuncts) = self.kind() { disjuncts } else { std::slice::from_ref(self) }
     }
 }
@@ -484,7 +484,7 @@ pub(super) fn is_inquiry(name: &str) -> bool {
     matches!(name, "size" | "shape" | "lbound" | "ubound" | "len" | "present" | "allocated" | "associated" | "kind")
 }
 
-/// Returns the bit that represents a variable in a formula's 64-bit Bloom filter of variables.
+/// Returns the bit that represents a variable in a term's 64-bit Bloom filter of variables.
 pub(super) fn root_bit(root: &VariableRoot) -> u64 {
     let mut hasher = FxHasher::default();
     root.hash(&mut hasher);
@@ -499,7 +499,7 @@ fn hash_bit(hash: u64) -> u64 {
 impl Kind {
     /// If this is an inquiry such as `size(a)`, returns the allocatable variable or component that determines its
     /// result.
-    pub fn inquired_allocatable(&self) -> Option<&Formula> {
+    pub fn inquired_allocatable(&self) -> Option<&StateTerm> {
         let Kind::Call(name, arguments) = self else { return None };
         if !is_inquiry(name) || matches!(&**name, "present" | "kind") {
             return None;
@@ -515,7 +515,7 @@ impl Kind {
         }
     }
 
-    pub fn for_each_child(&self, visit: &mut impl FnMut(&Formula)) {
+    pub fn for_each_child(&self, visit: &mut impl FnMut(&StateTerm)) {
         match self {
             Kind::Integer(_)
             | Kind::Real(_)
@@ -549,42 +549,42 @@ impl Kind {
     }
 }
 
-impl FormulaSubscript {
-    pub fn for_each_child(&self, visit: &mut impl FnMut(&Formula)) {
+impl TermSubscript {
+    pub fn for_each_child(&self, visit: &mut impl FnMut(&StateTerm)) {
         match self {
-            FormulaSubscript::Index(index) => visit(index),
-            FormulaSubscript::Section(first, last, step) => first.iter().chain(last).chain(step).for_each(visit),
+            TermSubscript::Index(index) => visit(index),
+            TermSubscript::Section(first, last, step) => first.iter().chain(last).chain(step).for_each(visit),
         }
     }
 }
 
-impl PartialEq for Formula {
+impl PartialEq for StateTerm {
     fn eq(&self, other: &Self) -> bool {
         self.is_same_node(other) || (self.0.hash == other.0.hash && self.0.kind == other.0.kind)
     }
 }
 
-impl Eq for Formula {}
+impl Eq for StateTerm {}
 
-impl PartialOrd for Formula {
+impl PartialOrd for StateTerm {
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl Ord for Formula {
+impl Ord for StateTerm {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
         if self.is_same_node(other) { std::cmp::Ordering::Equal } else { self.0.kind.cmp(&other.0.kind) }
     }
 }
 
-impl Hash for Formula {
+impl Hash for StateTerm {
     fn hash<H: Hasher>(&self, state: &mut H) {
         state.write_u64(self.0.hash);
     }
 }
 
-impl fmt::Debug for Formula {
+impl fmt::Debug for StateTerm {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&super::text::text(self))
     }
