@@ -51,11 +51,8 @@ impl Solver for SharedBudget<'_> {
         match left.find_uncovered(right, self.0) {
             Ok(None) => Answer::Empty,
             Ok(Some(uncovered_scheme)) => {
-                let nearest = |component: &Component<IntegerSet>| match component {
-                    Component::Within(set) => set.nearest_to_zero(),
-                    Component::Unconstrained => 0,
-                };
-                Answer::Witness(uncovered_scheme.components.iter().map(nearest).collect())
+                let sets = uncovered_scheme.components.iter().map(Component::constraint);
+                Answer::Witness(sets.map(|set| set.map_or(0, IntegerSet::nearest_to_zero)).collect())
             }
             Err(BudgetExhausted) => {
                 Answer::Unknown("the sets of offsets are too irregular for the native solver".to_owned())

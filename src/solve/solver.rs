@@ -1,7 +1,7 @@
 //! The interface of a solver, and the behaviour that all solvers share.
 
 use camfort_math::Budget;
-use camfort_math::region::{Component, IntegerSet, UnionNormalForm};
+use camfort_math::region::{IntegerSet, UnionNormalForm};
 
 /// A solver's answer about the difference of two sets.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -76,14 +76,10 @@ pub(super) fn towards_zero(
     let cost_of_test = left.schemes().len() + right.schemes().len();
     for dimension in 0..witness.len() {
         // Membership can change only at the end of a range.
-        let components = left.schemes().iter().chain(right.schemes()).map(|scheme| &scheme.components[dimension]);
-        let ranges = components.filter_map(|component| match component {
-            Component::Within(set) => Some(set.ranges()),
-            Component::Unconstrained => None,
-        });
+        let ranges = left.constraints_in(dimension).chain(right.constraints_in(dimension)).flat_map(IntegerSet::ranges);
         let boundary_values =
             |&(first, last): &(i64, i64)| [first.saturating_sub(1), first, last, last.saturating_add(1)];
-        let mut candidates: Vec<i64> = ranges.flatten().flat_map(boundary_values).chain([0]).collect();
+        let mut candidates: Vec<i64> = ranges.flat_map(boundary_values).chain([0]).collect();
         candidates.sort_unstable_by_key(|value| (value.unsigned_abs(), *value < 0));
         candidates.dedup();
         let original_value = witness[dimension];

@@ -10,7 +10,7 @@ use std::cell::Cell;
 
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
-use camfort_math::region::{Component, IndexScheme, IntegerSet, UnionNormalForm};
+use camfort_math::region::{IndexScheme, IntegerSet, UnionNormalForm};
 use camfort_source::limits;
 
 use super::Native;
@@ -112,20 +112,14 @@ pub(super) fn require_headroom() {
 }
 
 fn atom_count(union: &UnionNormalForm<IntegerSet>) -> usize {
-    let range_count = |component: &Component<IntegerSet>| match component {
-        Component::Within(set) => set.ranges().len(),
-        Component::Unconstrained => 0,
-    };
-    union.schemes().iter().flat_map(|scheme| &scheme.components).map(range_count).sum()
+    union.constraints().map(|set| set.ranges().len()).sum()
 }
 
 /// Returns a Z3 formula that is true exactly if the vector `offsets` is in `union`.
 fn membership_formula(union: &UnionNormalForm<IntegerSet>, offsets: &[Int]) -> Bool {
     let in_scheme = |scheme: &IndexScheme| {
-        let conjuncts = scheme.components.iter().zip(offsets).filter_map(|(component, offset)| match component {
-            Component::Within(set) => Some(in_set(set, offset)),
-            Component::Unconstrained => None,
-        });
+        let components = scheme.components.iter().zip(offsets);
+        let conjuncts = components.filter_map(|(component, offset)| Some(in_set(component.constraint()?, offset)));
         Bool::and(&conjuncts.collect::<Vec<Bool>>())
     };
     Bool::or(&union.schemes().iter().map(in_scheme).collect::<Vec<Bool>>())

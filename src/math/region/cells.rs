@@ -71,12 +71,8 @@ impl CellDiagrams {
     /// Divides each dimension into blocks that fit `union`. Returns the diagram store and the id of `union` in it.
     fn new(union: &UnionNormalForm<IntegerSet>, budget: &mut Budget) -> Result<(Self, SetId), BudgetExhausted> {
         let dimension = |axis_index: usize| {
-            let components = union.schemes().iter().map(|scheme| &scheme.components[axis_index]);
-            let ranges = components.filter_map(|component| match component {
-                Component::Within(set) => Some(set.ranges()),
-                Component::Unconstrained => None,
-            });
-            CellAxis::new(IntegerRanges::new(ranges.flatten().copied(), budget)?, budget)
+            let ranges = union.constraints_in(axis_index).flat_map(IntegerSet::ranges);
+            CellAxis::new(IntegerRanges::new(ranges.copied(), budget)?, budget)
         };
         let dimensions = (0..union.rank()).map(dimension).collect::<Result<Vec<_>, _>>()?;
         let mut cells = CellDiagrams {
@@ -133,11 +129,7 @@ impl CellDiagrams {
             budget.spend(tails.len())?;
             let matching_tails = tails.iter().filter_map(|tail| {
                 let (first, rest) = tail.split_first()?;
-                let is_contained = match (first, code) {
-                    (Component::Unconstrained, _) => true,
-                    (Component::Within(set), Some(code)) => set.contains(code),
-                    (Component::Within(_), None) => false,
-                };
+                let is_contained = first.constraint().is_none_or(|set| code.is_some_and(|code| set.contains(code)));
                 is_contained.then_some(rest)
             });
             children.push(self.union_of(dimension + 1, matching_tails.collect(), cache, budget)?);
@@ -222,14 +214,12 @@ impl CellDiagrams {
     }
 
     fn contains_cell(&self, product: &IntervalScheme, cell: &[usize]) -> bool {
-        let in_dimension =
-            |((component, block), dimension): ((&Component<Interval>, &usize), &CellAxis)| match component {
-                Component::Unconstrained => true,
-                Component::Within(interval) => {
-                    dimension.blocks.get(*block).is_some_and(|(first, _)| interval.contains_index(*first))
-                }
-            };
-        product.components.iter().zip(cell).zip(&self.dimensions).all(in_dimension)
+        product.components.iter().zip(cell).zip(&self.dimensions).all(|((component, &number), dimension)| {
+            let block = dimension.blocks.get(number);
+            component
+                .constraint()
+                .is_none_or(|interval| block.is_some_and(|(first, _)| interval.contains_index(*first)))
+        })
     }
 }
 

@@ -82,12 +82,7 @@ pub fn infer_regions(reads: &[SubscriptScheme], language: RegionLanguage) -> Inf
 /// or the search exceeds its budget.
 pub fn shortest_cover(union: &UnionNormalForm<Interval>) -> Option<UnionNormalForm<Interval>> {
     let mut budget = Budget::new(MAX_SHAPE_STEPS);
-    let components = || union.schemes().iter().flat_map(|scheme| &scheme.components);
-    let is_shifted = |component: &Component<Interval>| match component {
-        Component::Within(interval) => interval.kind() == IntervalKind::Shifted,
-        Component::Unconstrained => false,
-    };
-    let regions = if components().any(is_shifted) {
+    let regions = if union.constraints().any(|interval| interval.kind() == IntervalKind::Shifted) {
         to_printable(UnionNormalForm::new(
             union.rank(),
             minimal_products(&coalesce(union.to_index()), &mut budget).ok()?,
@@ -107,11 +102,8 @@ pub fn shortest_cover(union: &UnionNormalForm<Interval>) -> Option<UnionNormalFo
 /// large to encode, the result is a pair of bounds.
 fn infer_extended(rank: usize, corners: &[Corner], union: UnionNormalForm<IntegerSet>) -> InferredRegions {
     let bounds = BoundingStaircases::new(corners);
-    let has_integer = |component: &Component<DecodedIndex>| match component {
-        Component::Within(index) => index.encode().is_some(),
-        Component::Unconstrained => true,
-    };
-    if !bounds.are_equal && corners.iter().flatten().all(has_integer) {
+    let mut indices = corners.iter().flatten().filter_map(Component::constraint);
+    if !bounds.are_equal && indices.all(|index| index.encode().is_some()) {
         let products = minimal_products(&coalesce(union), &mut Budget::new(MAX_SHAPE_STEPS));
         let regions = products.map(|products| to_printable(UnionNormalForm::new(rank, products)));
         if let Some(exact_regions) = regions.ok().filter(|regions| !is_long(regions)) {
@@ -145,13 +137,8 @@ fn without_fixed_values(
         at_least
     };
     let at_most = if is_too_long(&at_most) {
-        let generalise = |component: &Component<DecodedIndex>| match component {
-            Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_)) => {
-                Component::Within(DecodedIndex::UnknownFixed)
-            }
-            Component::Within(DecodedIndex::Offset(..) | DecodedIndex::UnknownFixed) | Component::Unconstrained => {
-                *component
-            }
+        let generalise = |component: &Component<DecodedIndex>| {
+            component.map(|&index| if index.offset().is_some() { index } else { DecodedIndex::UnknownFixed })
         };
         let corners: BTreeSet<Corner> = corners.iter().map(|corner| corner.iter().map(generalise).collect()).collect();
         BoundingStaircases::new(&corners.into_iter().collect::<Vec<_>>()).at_most(rank)
@@ -218,9 +205,8 @@ impl BoundingStaircases {
 fn distinct_reads(rank: usize, reads: &[SubscriptScheme]) -> Vec<&SubscriptScheme> {
     let same_rank_reads = reads.iter().filter(|read| read.rank() == rank);
     let unique_reads: BTreeSet<&SubscriptScheme> = same_rank_reads.collect();
-    let is_several = |component: &Component<i64>| match component {
-        Component::Within(code) => DecodedIndex::decode(*code) == DecodedIndex::UnknownFixed,
-        Component::Unconstrained => true,
+    let is_several = |component: &Component<i64>| {
+        component.constraint().is_none_or(|&code| DecodedIndex::decode(code) == DecodedIndex::UnknownFixed)
     };
     let covering_reads: Vec<_> =
         unique_reads.iter().copied().filter(|read| read.components.iter().any(is_several)).collect();
@@ -232,12 +218,7 @@ fn distinct_reads(rank: usize, reads: &[SubscriptScheme]) -> Vec<&SubscriptSchem
 
 /// Returns whether every offset of a read is -1, 0 or 1, so that extending the read to the origin adds no elements.
 fn touches_origin(read: &Corner) -> bool {
-    let is_near = |component: &Component<DecodedIndex>| match component {
-        Component::Within(DecodedIndex::Offset(_, value)) => (-1..=1).contains(value),
-        Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed)
-        | Component::Unconstrained => true,
-    };
-    read.iter().all(is_near)
+    read.iter().filter_map(|component| component.constraint()?.offset()).all(|offset| (-1..=1).contains(&offset))
 }
 
 /// Returns the largest staircase that is a subset of the reads. No read may cover the elements of another read.

@@ -36,14 +36,16 @@ impl<T: Extent> Component<T> {
     }
 
     pub fn contains(&self, value: i64) -> bool {
-        match self {
-            Component::Unconstrained => true,
-            Component::Within(set) => set.contains_value(value),
-        }
+        self.constraint().is_none_or(|set| set.contains_value(value))
     }
 }
 
 impl<T> Component<T> {
+    /// Returns the set to which the dimension is constrained, if there is one.
+    pub fn constraint(&self) -> Option<&T> {
+        if let Component::Within(set) = self { Some(set) } else { None }
+    }
+
     /// Converts the component's set to another representation.
     pub fn map<U>(&self, convert: impl FnOnce(&T) -> U) -> Component<U> {
         match self {
@@ -89,6 +91,11 @@ impl<T: Extent> Scheme<T> {
         self.components.len()
     }
 
+    /// Returns the sets of the constrained dimensions.
+    pub fn constraints(&self) -> impl Iterator<Item = &T> {
+        self.components.iter().filter_map(Component::constraint)
+    }
+
     /// Returns whether every dimension of the scheme is unconstrained.
     pub fn is_unconstrained(&self) -> bool {
         self.components.iter().all(Component::is_unconstrained)
@@ -129,16 +136,12 @@ impl IntervalScheme {
     /// Returns the number of constrained dimensions, which equals the number of region constants in the printed
     /// product.
     pub fn constant_count(&self) -> usize {
-        self.components.iter().filter(|component| !component.is_unconstrained()).count()
+        self.constraints().count()
     }
 
     /// Returns the number of elements in the scheme, ignoring unconstrained dimensions.
     pub fn size(&self) -> u128 {
-        let factor = |component: &Component<Interval>| match component {
-            Component::Unconstrained => 1,
-            Component::Within(interval) => u128::from(interval.size()),
-        };
-        self.components.iter().fold(1, |size, component| size.saturating_mul(factor(component)))
+        self.constraints().fold(1, |size, interval| size.saturating_mul(interval.size().into()))
     }
 
     /// Converts the scheme to an `IndexScheme`, in which each constrained dimension is a set of integers.

@@ -71,15 +71,12 @@ fn corner_reaches(outer: &Corner, inner: &Corner) -> bool {
 /// greater key. The key consists of the number of unconstrained dimensions, the number of unknown fixed indices, and
 /// the distance from the origin.
 fn distance_key(vector: &Corner) -> (usize, usize, u128) {
-    let magnitude = |component: &Component<DecodedIndex>| match component {
-        Component::Within(DecodedIndex::Offset(_, value)) => u128::from(value.unsigned_abs()),
-        Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed)
-        | Component::Unconstrained => 0,
-    };
+    let offsets = vector.iter().filter_map(|component| component.constraint()?.offset());
+    let distance = offsets.map(|offset| u128::from(offset.unsigned_abs())).sum();
     let is_unknown =
         |component: &&Component<DecodedIndex>| **component == Component::Within(DecodedIndex::UnknownFixed);
     let unconstrained_count = vector.iter().filter(|component| component.is_unconstrained()).count();
-    (unconstrained_count, vector.iter().filter(is_unknown).count(), vector.iter().map(magnitude).sum())
+    (unconstrained_count, vector.iter().filter(is_unknown).count(), distance)
 }
 
 /// The loop variable of an offset and the offset's side of the origin, or `None` for a fixed index.
@@ -88,12 +85,8 @@ type HalfAxis = Option<(Direction, i64)>;
 /// Returns the loop variable and the side of the origin for each component of a vector, or `None` if a component is
 /// unconstrained.
 fn half_axes(vector: &Corner) -> Option<Vec<HalfAxis>> {
-    let side = |component: &Component<DecodedIndex>| match component {
-        Component::Within(DecodedIndex::Offset(direction, value)) => Some(Some((*direction, value.signum()))),
-        Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed) => Some(None),
-        Component::Unconstrained => None,
-    };
-    vector.iter().map(side).collect()
+    let side = |index: &DecodedIndex| index.direction().zip(index.offset().map(i64::signum));
+    vector.iter().map(|component| component.constraint().map(side)).collect()
 }
 
 impl Staircase {

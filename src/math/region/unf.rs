@@ -44,6 +44,16 @@ impl<T: Extent> UnionNormalForm<T> {
         &self.schemes
     }
 
+    /// Returns the sets of the constrained dimensions of all schemes.
+    pub fn constraints(&self) -> impl Iterator<Item = &T> {
+        self.schemes.iter().flat_map(Scheme::constraints)
+    }
+
+    /// Returns the sets to which the schemes constrain one dimension (from 0).
+    pub fn constraints_in(&self, dimension: usize) -> impl Iterator<Item = &T> {
+        self.schemes.iter().filter_map(move |scheme| scheme.components.get(dimension)?.constraint())
+    }
+
     pub fn is_empty(&self) -> bool {
         self.schemes.is_empty()
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_diagnostics::{Finding, Note};
 use camfort_math::Budget;
 use camfort_math::region::RegionLanguage;
-use camfort_math::region::{Component, Interval, UnionNormalForm};
+use camfort_math::region::{Interval, UnionNormalForm};
 use camfort_solve::{Answer, Solver};
 
 use super::attributed::{AttributedFinding, CommentEdit, CommentEdits};
@@ -347,10 +347,8 @@ impl<'s, 'c> Checker<'s, 'c> {
     /// Returns the features of the specification language that a replacement for these claims may use. `fixed` regions
     /// are enabled if the claims use them in place of an operator.
     fn language(&self, group: &ClaimGroup<'_>) -> Language {
-        let schemes = group.consistent.iter().flat_map(|denoted| denoted.denotation.union.schemes());
-        let mut components = schemes.flat_map(|scheme| &scheme.components);
-        let uses_fixed = components
-            .any(|component| matches!(component, Component::Within(interval) if interval.fixed_index().is_some()));
+        let mut intervals = group.consistent.iter().flat_map(|denoted| denoted.denotation.union.constraints());
+        let uses_fixed = intervals.any(|interval| interval.fixed_index().is_some());
         let specifications = || group.claims().map(|claim| &claim.attached.specification);
         let has_operator = specifications().any(|specification| specification.operator().is_some());
         let language = Language { fixed: uses_fixed && !has_operator, ..self.language };

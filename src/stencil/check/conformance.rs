@@ -105,8 +105,7 @@ pub(super) fn region_violation(
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
     let violation = described_violation(access, specification, region, solver);
-    let is_constrained =
-        |dimension: usize| region.schemes().iter().any(|scheme| !scheme.components[dimension].is_unconstrained());
+    let is_constrained = |dimension: usize| region.constraints_in(dimension).next().is_some();
     // An unknown index is within a region only if the region allows every index, and no offset is known to be read.
     let is_affected = violation.is_some() || specification.approximation == Approximation::AtLeast;
     let open = access.open_subscripts.iter().find(|open| is_affected && is_constrained(open.dimension));

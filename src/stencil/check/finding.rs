@@ -229,9 +229,8 @@ fn explain_region(
 
 /// Returns the ending of "offset" or "offsets", whichever word introduces the set `union` in a message.
 fn plural_suffix(union: &UnionNormalForm<IntegerSet>) -> &'static str {
-    let is_singleton = |component: &Component<IntegerSet>| match component {
-        Component::Within(set) => matches!(set.ranges(), [(first, last)] if first == last),
-        Component::Unconstrained => false,
+    let is_singleton = |component: &Component<IntegerSet>| {
+        component.constraint().is_some_and(|set| matches!(set.ranges(), [(first, last)] if first == last))
     };
     let is_single = matches!(union.schemes(), [scheme] if scheme.components.iter().all(is_singleton));
     if is_single { "" } else { "s" }

@@ -32,12 +32,11 @@ impl ComparedSets {
     /// are treated as equal.
     pub(super) fn new(reads: &[RelativeRead], region: &UnionNormalForm<Interval>) -> Self {
         let specified = region.to_index();
-        let components = |dimension: usize| specified.schemes().iter().map(move |scheme| &scheme.components[dimension]);
-        let specifies_fixed = |dimension: usize| dimension < specified.rank() && components(dimension).any(has_fixed);
+        let specifies_fixed = |dimension: usize| specified.constraints_in(dimension).any(has_fixed);
         let read_offsets = specifiable_offsets(reads, specifies_fixed);
         let code = union_of(read_offsets.iter(), specified.rank());
-        let is_fixed_merged =
-            (0..specified.rank()).map(|dimension| components(dimension).any(holds_any_fixed)).collect();
+        let holds_any_fixed = |dimension| specified.constraints_in(dimension).any(|set| any_fixed().is_subset(set));
+        let is_fixed_merged = (0..specified.rank()).map(holds_any_fixed).collect();
         ComparedSets { code, specified, reads: read_offsets, is_fixed_merged: Vec::new() }.merge_fixed(is_fixed_merged)
     }
 
@@ -81,8 +80,7 @@ impl ComparedSets {
 
     /// Returns whether either set contains a fixed index.
     pub(super) fn has_fixed_index(&self) -> bool {
-        let schemes = self.code.schemes().iter().chain(self.specified.schemes());
-        schemes.flat_map(|scheme| &scheme.components).any(has_fixed)
+        self.code.constraints().chain(self.specified.constraints()).any(has_fixed)
     }
 
     /// Returns the first dimension, counted from 0, in which the code uses a different loop variable from the specified
@@ -104,12 +102,8 @@ impl ComparedSets {
 
 /// Returns the directions (the loop variables) of the offsets in one dimension of a union.
 pub(super) fn directions(union: &UnionNormalForm<IntegerSet>, dimension: usize) -> BTreeSet<Direction> {
-    let mut directions = BTreeSet::new();
-    for scheme in union.schemes() {
-        let Some(Component::Within(set)) = scheme.components.get(dimension) else { continue };
-        directions.extend(set.ranges().iter().filter_map(|&(first, _)| DecodedIndex::decode(first).direction()));
-    }
-    directions
+    let ranges = union.constraints_in(dimension).flat_map(IntegerSet::ranges);
+    ranges.filter_map(|&(first, _)| DecodedIndex::decode(first).direction()).collect()
 }
 
 /// Returns the set of all index vectors that the given array reads access.
@@ -121,20 +115,14 @@ fn any_fixed() -> IntegerSet {
     IntegerSet::from_ranges([ANY_FIXED]).unwrap_or_else(|| IntegerSet::single(ANY_FIXED.0))
 }
 
-fn has_fixed(component: &Component<IntegerSet>) -> bool {
-    matches!(component, Component::Within(set) if set.intersection(&any_fixed()).is_some())
-}
-
-fn holds_any_fixed(component: &Component<IntegerSet>) -> bool {
-    matches!(component, Component::Within(set) if any_fixed().is_subset(set))
+fn has_fixed(set: &IntegerSet) -> bool {
+    set.intersection(&any_fixed()).is_some()
 }
 
 /// Widens every fixed index in the given dimensions to all fixed indices.
 fn with_fixed_merged(union: &UnionNormalForm<IntegerSet>, dimensions: &[bool]) -> UnionNormalForm<IntegerSet> {
     let widen = |(dimension, component): (usize, &Component<IntegerSet>)| match component {
-        Component::Within(set) if dimensions[dimension] && has_fixed(component) => {
-            Component::Within(set.union(&any_fixed()))
-        }
+        Component::Within(set) if dimensions[dimension] && has_fixed(set) => Component::Within(set.union(&any_fixed())),
         unchanged => unchanged.clone(),
     };
     let scheme = |scheme: &IndexScheme| IndexScheme::new(scheme.components.iter().enumerate().map(widen).collect());

@@ -42,7 +42,7 @@ use super::index_record::IndexRecord;
 use super::spec;
 pub use super::spec::{Approximation, ComputationKind};
 use camfort_math::operator::{OperatorSum, Weights};
-use camfort_math::region::{Component, Interval, IntervalKind, UnionNormalForm};
+use camfort_math::region::{Interval, IntervalKind, UnionNormalForm};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
 use placement::ArraySource;
@@ -243,17 +243,12 @@ impl InferredSpecification {
     }
 
     fn has_fixed_index(&self) -> bool {
-        let mut components = self.region.schemes().iter().flat_map(|scheme| &scheme.components);
-        components.any(|component| matches!(component, Component::Within(interval) if interval.fixed_index().is_some()))
+        self.region.constraints().any(|interval| interval.fixed_index().is_some())
     }
 
     /// Returns whether every region constant in the specification is `pointed`.
     pub fn is_trivial(&self) -> bool {
-        let is_pointed = |component: &Component<Interval>| match component {
-            Component::Unconstrained => true,
-            Component::Within(interval) => interval.kind() == IntervalKind::Pointed,
-        };
-        self.region.schemes().iter().flat_map(|scheme| &scheme.components).all(is_pointed)
+        self.region.constraints().all(|interval| interval.kind() == IntervalKind::Pointed)
     }
 }
 

@@ -18,12 +18,10 @@ impl Region {
 /// Converts a region to the paper's model, which ignores which loop variable an offset is relative to, and treats fixed
 /// indices as unconstrained.
 pub fn to_paper_model(union: &UnionNormalForm<Interval>) -> UnionNormalForm<Interval> {
-    let simplify = |component: &Component<Interval>| match component {
-        Component::Within(interval) => match interval.direction() {
-            Some(_) => interval.with_direction(Direction::Usual).map_or(Component::Unconstrained, Component::Within),
-            None => Component::Unconstrained,
-        },
-        Component::Unconstrained => Component::Unconstrained,
+    let simplify = |component: &Component<Interval>| {
+        let offsets = component.constraint().filter(|interval| interval.direction().is_some());
+        let usual = offsets.and_then(|interval| interval.with_direction(Direction::Usual));
+        usual.map_or(Component::Unconstrained, Component::Within)
     };
     let scheme = |scheme: &IntervalScheme| IntervalScheme::new(scheme.components.iter().map(simplify).collect());
     UnionNormalForm::new(union.rank(), union.schemes().iter().map(scheme))
