@@ -42,5 +42,5 @@ pub use line::{
     encoded_range,
 };
 pub use scheme::{Component, IndexScheme, IntervalScheme, Scheme, SubscriptScheme};
-pub use simplify::{coalesce, elongate, join, split};
+pub use simplify::{coalesce, join, split};
 pub use unf::UnionNormalForm;

@@ -1,4 +1,4 @@
-//! Transformations of unions of schemes. `coalesce`, `join` and `split` preserve the set, while `elongate` enlarges it.
+//! Transformations of unions of schemes. `coalesce`, `join` and `split` preserve the set.
 
 use super::extent::Extent;
 use super::integers::IntegerSet;
@@ -7,12 +7,6 @@ use super::line::DecodedIndex;
 use super::scheme::{Component, IntervalScheme, Scheme, SubscriptScheme};
 use super::unf::UnionNormalForm;
 use std::collections::BTreeMap;
-
-/// Extends a read to the origin in each dimension, so that offset 3 becomes the interval `[1..3]`. The result is the
-/// smallest product that contains the read and whose intervals touch the origin or are fixed.
-pub fn elongate(read: &SubscriptScheme) -> IntervalScheme {
-    read.map(|code| Interval::spanning_to(DecodedIndex::decode(*code)))
-}
 
 /// Repeatedly merges two schemes that differ in only one dimension, until no such pair remains. The set is unchanged,
 /// and the result does not depend on the order of the schemes.

@@ -106,33 +106,10 @@ impl UnionNormalForm<Interval> {
 }
 
 impl UnionNormalForm<IntegerSet> {
-    /// Returns the elements of this union that are not in `other`. The remainder of each scheme is split into disjoint
-    /// schemes.
-    pub fn difference(&self, other: &Self, budget: &mut Budget) -> Result<Self, BudgetExhausted> {
-        let mut rest = UnionNormalForm::empty(self.rank);
-        for scheme in &self.schemes {
-            subtract(scheme, &other.schemes, budget, &mut |part| {
-                rest.schemes.push(part);
-                true
-            })?;
-        }
-        Ok(rest)
-    }
-
     /// Returns a scheme that lies inside this union and is disjoint from `other`, or `None` if this union is a subset
     /// of `other`.
     pub fn find_uncovered(&self, other: &Self, budget: &mut Budget) -> Result<Option<IndexScheme>, BudgetExhausted> {
-        let mut uncovered_part = None;
-        for scheme in &self.schemes {
-            subtract(scheme, &other.schemes, budget, &mut |part| {
-                uncovered_part = Some(part);
-                false
-            })?;
-            if uncovered_part.is_some() {
-                break;
-            }
-        }
-        Ok(uncovered_part)
+        self.schemes.iter().find_map(|scheme| uncovered_part(scheme, &other.schemes, budget).transpose()).transpose()
     }
 
     pub fn is_same_set(&self, other: &Self, budget: &mut Budget) -> Result<bool, BudgetExhausted> {
@@ -140,19 +117,18 @@ impl UnionNormalForm<IntegerSet> {
     }
 }
 
-/// Calls `visit` on each part of a scheme that the covering schemes do not contain, until `visit` returns `false`.
+/// Returns a part of a scheme that the covering schemes do not contain, if there is one.
 ///
 /// The scheme is cut along the faces of the covering scheme that needs the fewest cuts. Each part is then processed
 /// with the remaining schemes. The order is depth first, so an uncovered part is found early. The stack is explicit,
 /// because a union may have too many schemes for recursion.
-fn subtract(
+fn uncovered_part(
     scheme: &IndexScheme,
     covering_schemes: &[IndexScheme],
     budget: &mut Budget,
-    visit: &mut dyn FnMut(IndexScheme) -> bool,
-) -> Result<(), BudgetExhausted> {
+) -> Result<Option<IndexScheme>, BudgetExhausted> {
     if covering_schemes.iter().any(|cover| scheme.is_subset(cover)) {
-        return budget.spend(covering_schemes.len() + 1);
+        return budget.spend(covering_schemes.len() + 1).map(|()| None);
     }
 
     let mut pending: Vec<(IndexScheme, Rc<[&IndexScheme]>)> = vec![(scheme.clone(), covering_schemes.iter().collect())];
@@ -170,10 +146,7 @@ fn subtract(
         let Some(position) =
             (0..overlapping_schemes.len()).min_by_key(|position| cut_count(overlapping_schemes[*position]))
         else {
-            if visit(part) {
-                continue;
-            }
-            return Ok(());
+            return Ok(Some(part));
         };
         let best_cover = overlapping_schemes.remove(position);
         let remaining_schemes: Rc<[&IndexScheme]> = overlapping_schemes.into();
@@ -181,7 +154,7 @@ fn subtract(
             scheme_difference(&part, best_cover).into_iter().map(|piece| (piece, Rc::clone(&remaining_schemes))),
         );
     }
-    Ok(())
+    Ok(None)
 }
 
 /// Returns the elements of `scheme` that are not in the overlapping scheme `cover`, as disjoint schemes. There is at

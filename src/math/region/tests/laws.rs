@@ -3,8 +3,8 @@
 use super::{read, text};
 use crate::Budget;
 use crate::region::{
-    Component, InferredRegions, Interval, IntervalScheme, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm,
-    coalesce, elongate, infer_regions, join, shortest_cover, split,
+    Component, DecodedIndex, InferredRegions, Interval, IntervalScheme, RegionLanguage, Scheme, SubscriptScheme,
+    UnionNormalForm, coalesce, infer_regions, join, shortest_cover, split,
 };
 use proptest::prelude::*;
 
@@ -17,6 +17,11 @@ pub(crate) fn window(rank: usize, reach: i64) -> Vec<Vec<i64>> {
         points = longer_points.collect();
     }
     points
+}
+
+/// Extends a read to the origin in each dimension, so that offset 3 becomes the interval `[1..3]`.
+fn elongate(read: &SubscriptScheme) -> IntervalScheme {
+    read.map(|&code| Interval::spanning_to(DecodedIndex::decode(code)))
 }
 
 fn printable_interval() -> impl Strategy<Value = Interval> {
@@ -151,16 +156,14 @@ proptest! {
     }
 
     #[test]
-    fn difference_is_exact((a, b) in (1usize..=3).prop_flat_map(|rank| (specification(rank, 4), reads(rank, 8)))) {
+    fn an_uncovered_part_is_found_if_there_is_one((a, b) in (1usize..=3).prop_flat_map(|rank| (specification(rank, 4), reads(rank, 8)))) {
         let (left, right) = (a.to_index(), UnionNormalForm::new(a.rank(), b).to_index());
         for (minuend, subtrahend) in [(&left, &right), (&right, &left), (&left, &left)] {
-            let rest = minuend.difference(subtrahend, &mut Budget::new(1_000_000)).expect("small");
-            for point in window(a.rank(), 3) {
-                prop_assert_eq!(rest.contains(&point), minuend.contains(&point) && !subtrahend.contains(&point));
-                prop_assert!(rest.schemes().iter().filter(|part| part.contains(&point)).count() <= minuend.schemes().len());
-            }
             let uncovered = minuend.find_uncovered(subtrahend, &mut Budget::new(1_000_000)).expect("small");
-            prop_assert_eq!(uncovered.is_none(), rest.is_empty());
+            for point in window(a.rank(), 3) {
+                let is_reported = uncovered.as_ref().is_some_and(|part| part.contains(&point));
+                prop_assert!(!is_reported || minuend.contains(&point) && !subtrahend.contains(&point));
+            }
             prop_assert_eq!(uncovered.is_none(), is_subset(minuend, subtrahend));
         }
     }
