@@ -3,8 +3,7 @@
 use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::interval::Interval;
-use super::line::DecodedIndex;
-use super::scheme::{Component, IntervalScheme, Scheme, SubscriptScheme};
+use super::scheme::{Component, IntervalScheme, Scheme};
 use super::unf::UnionNormalForm;
 use std::collections::BTreeMap;
 
@@ -71,18 +70,18 @@ fn insert_merging<T: Extent>(
 /// Splits each asymmetric interval of a scheme at the origin, such as `[-2..1]` into `[-2..0]` and `[0..1]`. The union
 /// of the resulting schemes equals the original, and region constants can denote each of them.
 pub fn split(scheme: &IntervalScheme) -> Vec<IntervalScheme> {
-    let mut products = vec![Vec::with_capacity(scheme.rank())];
-    for component in &scheme.components {
-        let alternatives = match component {
-            Component::Within(interval) => halves(interval).into_iter().map(Component::Within).collect(),
-            Component::Unconstrained => vec![Component::Unconstrained],
-        };
-        let longer_products = products.iter().flat_map(|prefix: &Vec<Component<Interval>>| {
-            alternatives.iter().map(move |last| prefix.iter().chain([last]).copied().collect())
-        });
-        products = longer_products.collect();
-    }
-    products.into_iter().map(Scheme::new).collect()
+    let alternatives = scheme.components.iter().map(|component| match component {
+        Component::Within(interval) => halves(interval).into_iter().map(Component::Within).collect(),
+        Component::Unconstrained => vec![Component::Unconstrained],
+    });
+    combinations(alternatives).into_iter().map(Scheme::new).collect()
+}
+
+/// Returns every way to take one item from each list. The item of the last list varies fastest.
+pub(super) fn combinations<T: Copy>(lists: impl Iterator<Item = Vec<T>>) -> Vec<Vec<T>> {
+    lists.fold(vec![Vec::new()], |prefixes, list| {
+        prefixes.iter().flat_map(|prefix| list.iter().map(move |&last| [prefix.as_slice(), &[last]].concat())).collect()
+    })
 }
 
 fn halves(interval: &Interval) -> Vec<Interval> {

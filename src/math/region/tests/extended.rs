@@ -4,6 +4,7 @@
 use super::{read, text};
 use crate::Budget;
 use crate::region::DecodedIndex::{Fixed, Offset, UnknownFixed};
+use crate::region::simplify::combinations;
 use crate::region::{
     Component, DecodedIndex, Direction, Extent, InferredRegions, Interval, IntervalScheme, MAX_ENCODED_MAGNITUDE,
     MAX_RANK, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, coalesce, infer_regions, join, shortest_cover,
@@ -178,14 +179,7 @@ fn window(rank: usize) -> Vec<Vec<i64>> {
     let offsets = (-4..=4).map(usual).chain((-3..=3).map(|offset| along(2, offset))).chain((-1..=1).map(free));
     let fixed_indices = [Fixed(1), Fixed(2), DecodedIndex::named("wall"), UnknownFixed].map(Some);
     let codes: Vec<i64> = offsets.chain(fixed_indices).filter_map(|index| index?.encode()).collect();
-    let mut points = vec![Vec::new()];
-    for _ in 0..rank {
-        points = points
-            .iter()
-            .flat_map(|point: &Vec<i64>| codes.iter().map(move |code| [point.as_slice(), &[*code]].concat()))
-            .collect();
-    }
-    points
+    combinations(std::iter::repeat_n(codes, rank))
 }
 
 fn is_same_set<A: Extent, B: Extent>(left: &UnionNormalForm<A>, right: &UnionNormalForm<B>) -> bool {
@@ -222,13 +216,7 @@ fn specification(rank: usize, max_terms: usize) -> impl Strategy<Value = UnionNo
 fn products_inside(union: &UnionNormalForm<Interval>) -> Vec<IntervalScheme> {
     let components: Vec<_> =
         printable_intervals().into_iter().map(Component::Within).chain([Component::Unconstrained]).collect();
-    let mut products = vec![Vec::new()];
-    for _ in 0..union.rank() {
-        products = products
-            .iter()
-            .flat_map(|start: &Vec<_>| components.iter().map(move |last| [start.as_slice(), &[*last]].concat()))
-            .collect();
-    }
+    let products = combinations(std::iter::repeat_n(components, union.rank()));
     let outside_points: Vec<_> = window(union.rank()).into_iter().filter(|point| !union.contains(point)).collect();
     let is_inside = |product: &IntervalScheme| !outside_points.iter().any(|point| product.contains(point));
     let contained_products = products.into_iter().map(Scheme::new).filter(is_inside);

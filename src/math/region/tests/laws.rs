@@ -2,6 +2,7 @@
 
 use super::{read, text};
 use crate::Budget;
+use crate::region::simplify::combinations;
 use crate::region::{
     Component, DecodedIndex, InferredRegions, Interval, IntervalScheme, RegionLanguage, Scheme, SubscriptScheme,
     UnionNormalForm, coalesce, infer_regions, join, shortest_cover, split,
@@ -10,13 +11,7 @@ use proptest::prelude::*;
 
 /// Every vector with components in `-reach..=reach`.
 pub(crate) fn window(rank: usize, reach: i64) -> Vec<Vec<i64>> {
-    let mut points = vec![Vec::new()];
-    for _ in 0..rank {
-        let longer_points =
-            points.iter().flat_map(|point| (-reach..=reach).map(move |last| [point.as_slice(), &[last]].concat()));
-        points = longer_points.collect();
-    }
-    points
+    combinations(std::iter::repeat_n(Vec::from_iter(-reach..=reach), rank))
 }
 
 /// Extends a read to the origin in each dimension, so that offset 3 becomes the interval `[1..3]`.
@@ -99,13 +94,7 @@ fn products_inside(rank: usize, contains: impl Fn(&[i64]) -> bool) -> Vec<Interv
         .flat_map(|(lower, upper)| [true, false].map(|contains_zero| Interval::new(lower, upper, contains_zero)))
         .flatten();
     let components: Vec<_> = intervals.map(Component::Within).chain([Component::Unconstrained]).collect();
-    let mut products = vec![Vec::new()];
-    for _ in 0..rank {
-        products = products
-            .iter()
-            .flat_map(|start| components.iter().map(|last| [start.as_slice(), &[*last]].concat()))
-            .collect();
-    }
+    let products = combinations(std::iter::repeat_n(components, rank));
     let points = window(rank, 3);
     let lies_inside = |product: &IntervalScheme| points.iter().all(|point| !product.contains(point) || contains(point));
     let mut contained_products: Vec<_> = products.into_iter().map(Scheme::new).filter(lies_inside).collect();
