@@ -525,15 +525,11 @@ fn written_span(tree: &Tree, id: StatementId) -> Span {
 
 /// Returns the length of the parenthesised list at the start of `text`, or 0 if there is no list.
 fn list_length(text: &[u8]) -> usize {
-    if !text.trim_ascii_start().starts_with(b"(") {
+    let list = text.trim_ascii_start();
+    if !list.starts_with(b"(") {
         return 0;
     }
-    let mut depth = 0;
-    let closes_list = |&byte: &u8| {
-        depth += i32::from(byte == b'(') - i32::from(byte == b')');
-        byte == b')' && depth == 0
-    };
-    text.iter().position(closes_list).map_or(text.len(), |end| end + 1)
+    text.len() - list.len() + camfort_source::group_length(list).unwrap_or(list.len())
 }
 
 fn overlap(first: Span, second: Span) -> bool {

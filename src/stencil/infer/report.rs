@@ -11,8 +11,8 @@ use camfort_source::{SourceTexts, Span};
 use serde::Serialize;
 
 use super::{
-    Approximation, BoundarySubscript, ComputationKind, InferredComputation, InferredSpecification, ListedRead,
-    Omission, Protection, StatedArrays, UnspecifiedArray, without_covered,
+    Approximation, BoundarySubscript, InferredComputation, InferredSpecification, ListedRead, Omission, Protection,
+    StatedArrays, UnspecifiedArray, without_covered,
 };
 use crate::drawing::weight_grid;
 use crate::index_record::{IndexRecord, RangeRecord, range_records};
@@ -222,7 +222,7 @@ impl<'i> ComputationRecord<'i> {
         };
         let specifications = specifications.iter().map(|line| SpecificationRecord {
             text: line.text(),
-            kind: kind_name(line.kind),
+            kind: line.kind.keyword(),
             variables: &line.variables,
             read_once: line.read_once,
             approximation: match line.approximation {
@@ -263,20 +263,13 @@ impl<'i> ComputationRecord<'i> {
             path: path_text(&texts.root().path),
             span: SpanRecord::new(texts, *span),
             unit,
-            kind: kind_name(*kind),
+            kind: kind.keyword(),
             specifications: specifications.collect(),
             unspecified: unspecified.collect(),
             omitted: omitted.collect(),
             borders: borders.collect(),
             reads: reads.collect(),
         }
-    }
-}
-
-fn kind_name(kind: ComputationKind) -> &'static str {
-    match kind {
-        ComputationKind::Stencil => "stencil",
-        ComputationKind::Access => "access",
     }
 }
 

@@ -11,12 +11,19 @@ use super::tree::{
     Approximation, ComputationKind, Region, RegionConstant, RegionDeclaration, Specification, SpecificationLine,
 };
 
-impl Display for ComputationKind {
-    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        f.write_str(match self {
+impl ComputationKind {
+    /// Returns the word with which a specification of this kind starts.
+    pub(crate) fn keyword(self) -> &'static str {
+        match self {
             ComputationKind::Stencil => "stencil",
             ComputationKind::Access => "access",
-        })
+        }
+    }
+}
+
+impl Display for ComputationKind {
+    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
+        f.write_str(self.keyword())
     }
 }
 
@@ -126,12 +133,8 @@ pub(crate) fn head(kind: ComputationKind, read_once: bool, approximation: Approx
 
 impl Display for Specification {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        write!(f, "{} :: ", self.head())?;
-        for (position, variable) in self.variables.iter().enumerate() {
-            f.write_str(if position > 0 { ", " } else { "" })?;
-            f.write_str(&variable.text)?;
-        }
-        Ok(())
+        let names = Vec::from_iter(self.variables.iter().map(|name| &*name.text));
+        write!(f, "{} :: {}", self.head(), names.join(", "))
     }
 }
 
