@@ -1,6 +1,6 @@
 //! Finds duplicate and contradictory claims on one array among the specifications above one statement.
 
-use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_diagnostics::{Finding, Rule};
 use camfort_math::region::RegionLanguage;
 use camfort_solve::{Answer, Comparison, Solver, compare};
 use camfort_source::limits;
@@ -34,7 +34,7 @@ pub(super) fn find_clash(
         let variable = claim.claim.variable;
         let span = name_span(&claim.claim.attached.text, variable);
         let mut finding = finding(tree, rule, span, format!("'{}' {message}", variable.text));
-        let location = Location::from_span(&tree.source.texts, whole_span(&earlier_claim.claim.attached.text));
+        let location = input.location(whole_span(&earlier_claim.claim.attached.text));
         finding.cite(location, "first specified here");
         Some((finding, index))
     })

@@ -1,6 +1,6 @@
 //! Turns a verdict into a finding: the fault, its location, the actual reads and a suggested repair.
 
-use camfort_diagnostics::{DataRecord, Finding, Location, Mark, Note, Rule};
+use camfort_diagnostics::{DataRecord, Finding, Mark, Note, Rule};
 use camfort_math::region::{Component, DecodedIndex, Direction, IntegerSet, UnionNormalForm};
 use camfort_source::Span;
 use serde::Serialize;
@@ -176,7 +176,7 @@ fn mark_specification(input: CheckInput<'_>, finding: &mut Finding, claim: &Clai
 }
 
 fn mark(input: CheckInput<'_>, finding: &mut Finding, span: Span, label: &str, is_primary: bool) {
-    let location = Location::from_span(&input.scopes.tree.source.texts, span);
+    let location = input.location(span);
     let mark = Mark { location, label: label.to_owned(), is_primary };
     if !finding.marks.contains(&mark) {
         finding.marks.push(mark);

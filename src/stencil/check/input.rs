@@ -81,7 +81,11 @@ impl CheckInput<'_> {
     }
 
     pub fn statement_location(&self, statement: StatementId) -> Location {
-        Location::from_span(&self.scopes.tree.source.texts, self.statement_span(statement))
+        self.location(self.statement_span(statement))
+    }
+
+    pub(crate) fn location(&self, span: Span) -> Location {
+        Location::from_span(&self.scopes.tree.source.texts, span)
     }
 
     /// Returns whether the variable of a designator such as `grid%dx` certainly does not exist at a statement.

@@ -38,7 +38,7 @@ mod weights;
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
-use camfort_diagnostics::{Finding, Level, Location, Rule, Suppressions, sort_findings};
+use camfort_diagnostics::{Finding, Level, Rule, Suppressions, sort_findings};
 use camfort_solve::Solver;
 use camfort_syntax::StatementId;
 
@@ -96,9 +96,7 @@ pub fn check(
     let findings = apply_suppressions(input, findings, request);
 
     let is_error = |entry: &&AttributedFinding| entry.finding.rule.level == Level::Error && is_enabled(entry, request);
-    let location = |attachment: &AttachedSpecification| {
-        Location::from_span(&input.scopes.tree.source.texts, whole_span(&attachment.text))
-    };
+    let location = |attachment: &AttachedSpecification| input.location(whole_span(&attachment.text));
     let verdicts = verdicts.into_iter().map(|verdict| verdict.unwrap_or(Verdict::NotChecked));
     let verdicts = SpecificationVerdicts {
         specification_count: verdicts.len() + input.specifications.invalid_count + inactive_lines.len(),

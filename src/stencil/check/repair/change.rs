@@ -164,17 +164,10 @@ pub(super) fn reference_changes(
         else {
             continue;
         };
-        let changed_computation = ChangedComputation { left: None, reads: [(array, reads)].into() };
+        let changed = ChangedComputation { left: None, reads: [(array, reads)].into() };
         let subscripts = [texts.clone(), new.texts];
         let site = ChangeSite::Reference(array);
-        changes.push(Change {
-            mistake: new.mistake,
-            site,
-            span,
-            replacement,
-            subscripts,
-            changed: changed_computation,
-        });
+        changes.push(Change { mistake: new.mistake, site, span, replacement, subscripts, changed });
     }
     changes
 }
@@ -224,18 +217,11 @@ pub(super) fn left_side_changes(input: CheckInput<'_>, statement: &CheckedStatem
         let replacement =
             notation::reference_with_subscripts(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts);
         let Some(replacement) = replacement else { continue };
-        let changed_computation = ChangedComputation { left: Some(new_left), ..ChangedComputation::default() };
+        let changed = ChangedComputation { left: Some(new_left), ..ChangedComputation::default() };
         let subscripts = [texts.clone(), new.texts];
         let site = ChangeSite::LeftSide;
         let span = pattern.span;
-        changes.push(Change {
-            mistake: new.mistake,
-            site,
-            span,
-            replacement,
-            subscripts,
-            changed: changed_computation,
-        });
+        changes.push(Change { mistake: new.mistake, site, span, replacement, subscripts, changed });
     }
     changes
 }
@@ -495,17 +481,9 @@ pub(super) fn rename_change(
     let mut reads = statement.reads(new_array).to_vec();
     reads.extend(moved_reads);
     let replacement = renamed_reference(input, span, statement.spelling(old_array), statement.spelling(new_array))?;
-    let changed_computation =
-        ChangedComputation { left: None, reads: [(old_array, remaining_reads), (new_array, reads)].into() };
+    let changed = ChangedComputation { left: None, reads: [(old_array, remaining_reads), (new_array, reads)].into() };
     let site = ChangeSite::Reference(old_array);
-    Some(Change {
-        mistake: Mistake::Name,
-        site,
-        span,
-        replacement,
-        subscripts: Default::default(),
-        changed: changed_computation,
-    })
+    Some(Change { mistake: Mistake::Name, site, span, replacement, subscripts: Default::default(), changed })
 }
 
 /// Returns the text of the reference at `span` with the array name `old_name` replaced by `new_name`. Names with

@@ -4,7 +4,7 @@
 //! replacement, to `--fix-code`, editors and SARIF. A specification is too weak a reason for any other edit: it may
 //! omit a factor or name it differently, and a definition may be right for its other users.
 
-use camfort_diagnostics::{Finding, Location, Suggestion};
+use camfort_diagnostics::{Finding, Suggestion};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
 
@@ -27,21 +27,17 @@ impl Repairs<'_, '_> {
         finding: &mut Finding,
     ) {
         let Some(first) = hints.first() else { return };
-        let suggest = |change: &&Change| match change.mistake {
-            Mistake::Name => None,
-            Mistake::Sign
-            | Mistake::OffByOne
-            | Mistake::Swap
-            | Mistake::Variable
-            | Mistake::FixedIndex
-            | Mistake::Constant => {
-                suggestion(input, self.checked.computation.statement, change.span, &change.replacement)
+        let annotated = self.checked.computation.statement;
+        let suggest = |change: &&Change| {
+            if change.mistake == Mistake::Name {
+                return None;
             }
+            suggestion(input, annotated, change.span, &change.replacement)
         };
         // All alternatives are offered or none is, because one that was left over would look like the only repair.
         match hints.iter().map(suggest).collect() {
             Some(suggestions) => finding.suggestions = suggestions,
-            None => finding.withheld_replacement = Some(location(input, first.span)),
+            None => finding.withheld_replacement = Some(input.location(first.span)),
         }
 
         describe_changes(input, hints, finding);
@@ -55,7 +51,7 @@ impl Repairs<'_, '_> {
 
     /// Attaches the change of a sign, a number or a name to a finding that it would remove.
     pub(crate) fn attach_coefficient_hint(&self, input: CheckInput<'_>, edit: &TokenEdit, finding: &mut Finding) {
-        let location = location(input, edit.span);
+        let location = input.location(edit.span);
         let is_in_finding = finding.location.encloses(&location);
         let line_clause = if is_in_finding { String::new() } else { format!(" in line {}", location.start.line) };
         finding.add_remark(format!("The code matches the specification if {}{line_clause}", edit.clause));
@@ -77,14 +73,14 @@ fn suggestion(input: CheckInput<'_>, annotated: StatementId, span: Span, replace
     if !input.statement_span(annotated).encloses(span) {
         return None;
     }
-    Some(Suggestion { location: location(input, span), replacement: replacement.to_owned() })
+    Some(Suggestion { location: input.location(span), replacement: replacement.to_owned() })
 }
 
 /// Adds the labels and the remark that describe alternative changes.
 fn describe_changes(input: CheckInput<'_>, changes: &[&Change], finding: &mut Finding) {
     let mut alternatives: Vec<String> = Vec::new();
     for change in changes {
-        let location = location(input, change.span);
+        let location = input.location(change.span);
         let is_same_line = location.start.line == finding.location.start.line && location.path == finding.location.path;
         let line_clause = if is_same_line { String::new() } else { format!(" in line {}", location.start.line) };
         let Some(current_text) = notation::compact_text(input.scopes.tree, change.span) else { continue };
@@ -105,8 +101,4 @@ fn describe_changes(input: CheckInput<'_>, changes: &[&Change], finding: &mut Fi
 /// Returns the verb of a label, which is firm only if the finding offers exactly one replacement.
 fn verb(finding: &Finding) -> &'static str {
     if finding.replacement().is_some() { "should" } else { "may have to" }
-}
-
-fn location(input: CheckInput<'_>, span: Span) -> Location {
-    Location::from_span(&input.scopes.tree.source.texts, span)
 }
