@@ -24,8 +24,7 @@ use super::{
 };
 use crate::StencilOptions;
 use crate::computations::{
-    ArrayAccess, Computation, ConstantNames, Interpretation, Offsets, RelativeRead, UndescribedArray,
-    specifiable_offsets,
+    ArrayAccess, Computation, ConstantNames, Interpretation, Offsets, RelativeRead, specifiable_offsets,
 };
 use crate::index_record::index_records;
 use crate::spec::{Approximation, ComputationKind, Region, union_to_region, union_to_short_region};
@@ -112,13 +111,6 @@ impl ReadPattern {
         let ArrayAccess { kind, read_once, ref constant_names, .. } = *access;
         let constant_names = constant_names.clone();
         ReadPattern { reads, language, kind, read_once, constant_names, implied: Vec::new() }
-    }
-
-    /// Returns the pattern of the array at a position in a computation, for regions in their short form.
-    fn for_array(computation: &Computation, index: usize, access: &ArrayAccess, language: Language) -> Self {
-        let implied =
-            if language.paper { Vec::new() } else { implied_components(computation, index, access, language.fixed) };
-        ReadPattern { implied, ..ReadPattern::new(access, language) }
     }
 
     /// Returns the regions for these reads: one exact region, one or two bounds, or nothing.
@@ -225,8 +217,12 @@ pub(super) struct ArrayWriter<'a> {
 }
 
 impl ArrayWriter<'_> {
-    /// Returns the regions of some reads of the array: an exact one, one or two bounds, or nothing.
-    fn regions(&self, pattern: ReadPattern) -> Vec<InferredSpecification> {
+    /// Returns the regions of some reads of the array in their short form: an exact one, one or two bounds, or nothing.
+    fn regions(&self, access: &ArrayAccess) -> Vec<InferredSpecification> {
+        let mut pattern = ReadPattern::new(access, self.language);
+        if !self.language.paper {
+            pattern.implied = implied_components(self.computation, self.index, access, self.language.fixed);
+        }
         let with_array = |draft: &InferredSpecification| InferredSpecification {
             variables: vec![self.access.spelling.to_string()],
             ..draft.clone()
@@ -236,8 +232,8 @@ impl ArrayWriter<'_> {
 
     /// Returns the specifications of the array, and the weaker alternatives to an operator, strongest first.
     fn specifications(&self) -> (Vec<InferredSpecification>, Vec<InferredSpecification>) {
-        let ArrayWriter { computation, index, access, shows_neighbour, needs_alternatives, language, .. } = *self;
-        let regions = self.regions(ReadPattern::for_array(computation, index, access, language));
+        let ArrayWriter { access, shows_neighbour, needs_alternatives, language, .. } = *self;
+        let regions = self.regions(access);
 
         // An operator cannot state the fixed index of `a(i+1,1) - a(i,1)`, which `language.fixed` requests.
         if let [region] = &regions[..]
@@ -266,7 +262,7 @@ impl ArrayWriter<'_> {
 
     /// Returns the replacement for specifications that `check` rejects: the regions if these hold, or else nothing.
     fn fallback(&self, statement: StatementId, holds: &TextCheck<'_>) -> Vec<InferredSpecification> {
-        let regions = self.regions(ReadPattern::for_array(self.computation, self.index, self.access, self.language));
+        let regions = self.regions(self.access);
         if holds(statement, &texts(&regions)) { regions } else { Vec::new() }
     }
 
@@ -278,8 +274,7 @@ impl ArrayWriter<'_> {
         }
         let interpretation = Interpretation { ignores_frame: true, ..self.access.interpretation.clone() };
         let access = self.computation.describe(self.index, &interpretation).ok()?;
-        let mut regions = self.regions(ReadPattern::for_array(self.computation, self.index, &access, self.language));
-        regions.pop().filter(|region| region.approximation == Approximation::Exact)
+        self.regions(&access).pop().filter(|region| region.approximation == Approximation::Exact)
     }
 }
 
@@ -364,12 +359,8 @@ fn infer_computation(
         let access = match array {
             Ok(access) => access,
             Err(undescribed) => {
-                let UndescribedArray { reason, span, .. } = *undescribed;
-                inferred.unspecified.push(UnspecifiedArray {
-                    variable: undescribed.spelling.to_string(),
-                    reason,
-                    span,
-                });
+                let (variable, reason, span) = (undescribed.spelling.to_string(), undescribed.reason, undescribed.span);
+                inferred.unspecified.push(UnspecifiedArray { variable, reason, span });
                 continue;
             }
         };
