@@ -115,17 +115,11 @@ fn differing_names<'f>(Groups { groups, factors, .. }: &Groups<'f>) -> Option<BT
     let differs = |&variable: &Variable| {
         groups.windows(2).any(|pair| pair[0].monomial.exponent(variable) != pair[1].monomial.exponent(variable))
     };
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other factor is not a variable")]
     let name = |variable: Variable| match &factors[variable as usize] {
         Factor::Named(symbol, _) | Factor::Symbol(symbol, _) => symbol.path(),
         &Factor::Field(_, array) => array,
-        Factor::Argument(..)
-        | Factor::Element(_)
-        | Factor::Literal(_)
-        | Factor::Rounded(..)
-        | Factor::Slope(..)
-        | Factor::Opaque(..)
-        | Factor::WholeSum(..)
-        | Factor::Sum(_) => None,
+        _ => None,
     };
     let variables = groups.iter().flat_map(|group| group.monomial.variables()).filter(differs);
     variables.map(|variable| name(variable).filter(|name| is_factor_name(name))).collect()

@@ -346,6 +346,7 @@ impl Structure {
 
     /// Returns whether a node may stay whole, and then gives other weights. A scalar that merely abbreviates a product
     /// of other factors does not.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "only a sum or a scalar can be a part")]
     fn is_part(&self, formula: &Formula, id: NodeId, usage: Usage) -> bool {
         let role = self.roles[id];
         // A part must not hide a second division by `dx`. It may hide the `dx` in `dt = cfl*dx`.
@@ -360,11 +361,7 @@ impl Structure {
                     && !role.is_copy
                     && (role.is_number || has_other_power || self.roles[*definition].has_number)
             }
-            Operation::Number
-            | Operation::Symbol(_)
-            | Operation::Element(_)
-            | Operation::Product(_)
-            | Operation::Opaque(..) => false,
+            _ => false,
         }
     }
 

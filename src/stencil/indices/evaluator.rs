@@ -98,25 +98,14 @@ impl<'a, 't> Evaluator<'a, 't> {
     }
 
     /// Returns the possible values of an expression that is not a sum.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is a constant or opaque")]
     fn summand(&self, expression: &Expression) -> Option<Vec<Index>> {
         match &expression.kind {
             ExpressionKind::Conditional(branches, last) if !self.is_exact => {
                 self.selected_values(branches.iter().map(|(condition, value)| (condition, value)), last)
             }
             ExpressionKind::Reference(reference) => self.reference(expression, reference),
-            ExpressionKind::Literal(_)
-            | ExpressionKind::Complex(_)
-            | ExpressionKind::Substring(..)
-            | ExpressionKind::Parenthesised(_)
-            | ExpressionKind::Unary(..)
-            | ExpressionKind::Binary(_)
-            | ExpressionKind::ArrayConstructor { .. }
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => Some(self.constant_or_opaque(expression)),
+            _ => Some(self.constant_or_opaque(expression)),
         }
     }
 
