@@ -176,7 +176,7 @@ impl Analysis for Assist {
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> AssistOutcome {
         let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
-        let checked_file = self.stencils.check(&file, context, self.require, None);
+        let checked_file = self.stencils.check(&file, self.require, None);
         let scopes = file.scopes();
         let input = file.check_input(&scopes);
         let mut findings = checked_file.findings;

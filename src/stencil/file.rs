@@ -312,24 +312,15 @@ impl Stencils {
     }
 
     /// Checks the specifications of a file. If a filter is given, only the claims that it selects are reported.
-    pub(crate) fn check(
-        &self,
-        file: &StencilFile<'_>,
-        context: &Context<'_, FileReadSummaries>,
-        require: bool,
-        filter: Option<&ClaimFilter<'_>>,
-    ) -> CheckedFile {
+    pub(crate) fn check(&self, file: &StencilFile<'_>, require: bool, filter: Option<&ClaimFilter<'_>>) -> CheckedFile {
         let request = CheckRequest {
             view: &file.view,
             require,
             wants_hints: self.options.finds_hints && !file.depth.is_by_lines(),
             options: &self.options,
-            is_input_file: &|path| context.project.contains_file(path),
             is_compiled_elsewhere: &|path, line| {
                 file.view.is_active(path, line) || self.is_compiled_by_includer(file.configured_view, path, line)
             },
-            knows_includers: &|path| !context.project.includers(path).is_empty(),
-            has_all_branches: context.project.options().max_configurations > 0,
             is_auxiliary: builds::is_auxiliary(file.configured_view),
             filter,
         };

@@ -204,13 +204,13 @@ impl Check {
         let is_open = |id| open_statements.contains(&id);
         let mut file = self.stencils.analyse_statements(view, context, AnalysisDepth::MissingStencils, &is_open);
         let inference = std::mem::take(&mut file.inference);
-        let checked_file = self.stencils.check(&file, context, true, None);
+        let checked_file = self.stencils.check(&file, true, None);
         missing.add(view, inference, &checked_file.covered);
         if all_hold(&checked_file) {
             return checked_file.into();
         }
         let file = self.stencils.analyse_file(view, context, AnalysisDepth::Specified);
-        self.stencils.check(&file, context, true, None).into()
+        self.stencils.check(&file, true, None).into()
     }
 
     /// Checks the specifications of a file. If a filter is given, only the claims (pairs of a specification and an
@@ -222,8 +222,7 @@ impl Check {
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckOutcome {
         let require = self.require && !is_auxiliary(view);
-        let check =
-            |depth| self.stencils.check(&self.stencils.analyse_file(view, context, depth), context, require, filter);
+        let check = |depth| self.stencils.check(&self.stencils.analyse_file(view, context, depth), require, filter);
 
         // A quick analysis can show that all specifications hold, but the explanation of a failure needs more.
         let (quick_depth, depth) = match (require, self.stencils.options.annotates_all) {

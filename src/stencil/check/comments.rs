@@ -68,12 +68,12 @@ pub(super) fn inactive_branch_findings(
         return (Vec::new(), CommentLines::new());
     }
     let message = "The specification is not checked, because no configuration compiles its branch";
-    let texts = &tree.source.texts;
+    let (texts, project) = (&tree.source.texts, request.view.project());
     // An included file that is also an input reports its specifications itself. A line that another inclusion
     // compiles is checked there.
     let is_checked_with_file = |span: &Span| {
         let (path, start, _) = texts.locate(*span);
-        (path == texts.root().path || !(request.is_input_file)(path))
+        (path == texts.root().path || !project.contains_file(path))
             && !(request.is_compiled_elsewhere)(path, start.line)
     };
     let spans: Vec<Span> = inactive_specifications(tree).into_iter().filter(is_checked_with_file).collect();
@@ -82,7 +82,7 @@ pub(super) fn inactive_branch_findings(
         let (path, start, _) = texts.locate(span);
         lines.insert((path.to_path_buf(), start.line));
     }
-    if !request.has_all_branches {
+    if project.options().max_configurations == 0 {
         return (Vec::new(), lines);
     }
 
@@ -90,7 +90,7 @@ pub(super) fn inactive_branch_findings(
     let by_text = spans.chunk_by(|previous, next| texts.index_at(previous.start) == texts.index_at(next.start));
     let uncompiled_spans = by_text.flat_map(|spans| {
         let text = texts.text_at(spans[0].start);
-        let is_certain = text.path == texts.root().path || (request.knows_includers)(&text.path);
+        let is_certain = text.path == texts.root().path || !project.includers(&text.path).is_empty();
         let is_disabled = disabled_lines(text);
         spans.iter().filter(move |&&span| is_certain || is_disabled(texts.locate(span).1.line))
     });

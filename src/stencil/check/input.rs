@@ -31,15 +31,8 @@ pub struct CheckRequest<'d> {
     pub wants_hints: bool,
     /// The options of the run. A rule that is off is neither reported nor fixed.
     pub options: &'d StencilOptions,
-    /// Returns whether an included file is also checked as an input file. If so, the specifications in its inactive
-    /// preprocessor branches are not reported again for each file that includes it.
-    pub is_input_file: &'d dyn Fn(&Path) -> bool,
     /// Returns whether a line that is inactive in one inclusion of a file is compiled in another.
     pub is_compiled_elsewhere: &'d dyn Fn(&Path, u32) -> bool,
-    /// Returns whether an included file is within the named paths, so that the run knows its includers.
-    pub knows_includers: &'d dyn Fn(&Path) -> bool,
-    /// Whether the branches of the preprocessor are analysed, and not only its primary configuration.
-    pub has_all_branches: bool,
     /// Whether the configuration only confirms a finding or combines branches, so that inactive text does not matter.
     pub is_auxiliary: bool,
     /// If present, only the claims that this filter selects are reported.

@@ -56,10 +56,7 @@ fn with_loop<R>(comments: &str, action: impl FnOnce(CheckInput<'_>, CheckRequest
         require: false,
         wants_hints: true,
         options: &crate::StencilOptions::default(),
-        is_input_file: &|_| false,
         is_compiled_elsewhere: &|_, _| false,
-        knows_includers: &|_| true,
-        has_all_branches: true,
         is_auxiliary: false,
         filter: None,
     };

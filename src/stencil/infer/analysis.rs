@@ -200,7 +200,7 @@ impl Infer {
     ) -> (Inference, CheckedFile) {
         let analyse = |depth| {
             let file = self.stencils.analyse_statements(view, context, depth, is_wanted);
-            (self.stencils.check(&file, context, false, None), file)
+            (self.stencils.check(&file, false, None), file)
         };
 
         let requests = self.requests(view);
