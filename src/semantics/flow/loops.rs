@@ -64,6 +64,11 @@ impl LoopNest {
         self.innermost.get(position).copied().flatten()
     }
 
+    /// Returns the loops around the statement at a position, innermost first.
+    pub fn around(&self, position: FlowPosition) -> impl Iterator<Item = LoopId> + '_ {
+        self.self_and_ancestors(self.innermost(position))
+    }
+
     /// Returns a loop and its enclosing loops, innermost first.
     pub fn self_and_ancestors(&self, innermost: Option<LoopId>) -> impl Iterator<Item = LoopId> + '_ {
         std::iter::successors(innermost, |&id| self.loops[id].parent)

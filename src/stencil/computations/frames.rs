@@ -30,7 +30,7 @@ pub(super) type Frames = FxHashMap<FlowPosition, Frame>;
 /// Returns the frame of the assignment at a position, if that assigns a scalar which flows to an array in its loops.
 pub(super) fn frame_of(unit: &UnitContext<'_>, position: FlowPosition) -> Option<Frame> {
     let (tree, flow) = (unit.values.tree, unit.values.flow);
-    let nest = flow.loops.self_and_ancestors(flow.loops.innermost(position)).last()?;
+    let nest = flow.loops.around(position).last()?;
     if !unit.uses_origins || !unit.defines_scalar(position) {
         return None;
     }

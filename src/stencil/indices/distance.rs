@@ -70,7 +70,7 @@ impl ValueContext<'_> {
     pub fn next_consumer(&self, index: usize) -> Option<FlowPosition> {
         let uses = &self.flow.effects.uses;
         let Use { position, variable, .. } = self.flow.effects.uses[index];
-        let outermost_loop = self.flow.loops.self_and_ancestors(self.flow.loops.innermost(position)).last()?;
+        let outermost_loop = self.flow.loops.around(position).last()?;
         let in_loop =
             uses[index..].iter().take_while(|usage| self.flow.positions_of(outermost_loop).contains(&usage.position));
         let later_uses = in_loop.filter(|usage| usage.variable == variable && usage.position > position);
@@ -173,7 +173,7 @@ impl ValueContext<'_> {
         let usage = self.flow.effects.uses[index];
         let mut loops = Vec::new();
         let mut target = usage.position;
-        for id in self.flow.loops.self_and_ancestors(self.flow.loops.innermost(usage.position)) {
+        for id in self.flow.loops.around(usage.position) {
             let reaches_use = |iterations: Iterations<'_, '_>| {
                 iterations.connects(iterations.header(), target, &iterations.overwrites(usage.variable, repeated))
             };

@@ -166,7 +166,7 @@ impl<'t> ValueContext<'t> {
         let use_index = self.traceable_use(position, symbol)?;
         let usage = self.flow.effects.uses[use_index];
         let hidden_version = self.hidden_version(position, symbol);
-        let outermost_loop = self.flow.loops.self_and_ancestors(self.flow.loops.innermost(position)).last();
+        let outermost_loop = self.flow.loops.around(position).last();
         // After `if (wet) k = i + 1`, a dummy argument `k` may still have a value that no assignment shows.
         if self.has_value_on_entry(symbol) && self.flow.may_read_entry_value(use_index) {
             return None;
@@ -240,7 +240,7 @@ impl<'t> ValueContext<'t> {
     /// that ends between the two.
     pub(super) fn is_current(&self, position: FlowPosition, defined: FlowPosition, value: &Index) -> bool {
         let common_loop = self.common_loop(position, defined);
-        let loops = self.flow.loops.self_and_ancestors(self.flow.loops.innermost(defined));
+        let loops = self.flow.loops.around(defined);
         loops.take_while(|&id| Some(id) != common_loop).all(|id| self.is_invariant_in(id, value))
     }
 }

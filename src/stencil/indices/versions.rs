@@ -85,7 +85,7 @@ impl ValueContext<'_> {
     fn version_from(&self, position: FlowPosition, last_change: LastChange<'_>) -> Option<FlowPosition> {
         let last_in_unit = last_change(self.flow.statements.last_idx())?;
         let previous = position.raw().checked_sub(1).and_then(|previous| last_change(FlowPosition::from_raw(previous)));
-        let loops = self.flow.loops.self_and_ancestors(self.flow.loops.innermost(position));
+        let loops = self.flow.loops.around(position);
         let changing_loop = loops.map(|id| self.flow.positions_of(id)).find_map(|positions| {
             last_change(*positions.end()).filter(|change| change >= positions.start()).map(|_| *positions.start())
         });
@@ -130,10 +130,7 @@ impl ValueContext<'_> {
 
     /// Returns whether a value is the same in all iterations of all loops around a position.
     pub fn is_invariant(&self, position: FlowPosition, value: &Index) -> bool {
-        self.flow
-            .loops
-            .self_and_ancestors(self.flow.loops.innermost(position))
-            .all(|id| self.is_invariant_in(id, value))
+        self.flow.loops.around(position).all(|id| self.is_invariant_in(id, value))
     }
 
     /// Returns whether a loop that is made of jumps contains a version and two positions. The number of its iterations
@@ -160,7 +157,7 @@ impl ValueContext<'_> {
         };
 
         // Like any other statement, a file outside the loops around the use contributes no reads.
-        let outermost = self.flow.loops.self_and_ancestors(self.flow.loops.innermost(usage.position)).last();
+        let outermost = self.flow.loops.around(usage.position).last();
         let is_near = outermost.map_or(includes[0] < usage.position, |id| self.begins_in(id, Some(version)));
         let is_input =
             self.resolved.symbol(self.flow.effects.variables.symbol(usage.variable)).intent == Some(Intent::In);

@@ -95,8 +95,7 @@ impl FlowSearch<'_, '_> {
         let flow = self.unit.values.flow;
         let mut visited_nodes = FixedBitSet::with_capacity(self.nodes.count());
         let mut visited_values = FixedBitSet::with_capacity(flow.values.all.len());
-        for enclosing_loop in flow.loops.self_and_ancestors(flow.loops.innermost(root.position)).map(Some).chain([None])
-        {
+        for enclosing_loop in flow.loops.around(root.position).map(Some).chain([None]) {
             let mut pending = std::mem::take(&mut outer_nodes);
             while let Some(id) = pending.pop() {
                 if visited_nodes.contains(id.index()) {

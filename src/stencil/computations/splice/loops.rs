@@ -116,7 +116,7 @@ impl Splice<'_, '_> {
         let (values, flow) = (self.values, self.values.flow);
         let last_change = values.version(scalar.position, scalar.symbol, Some(scalar.variable?))?;
         // The whole nest that ends before the use is unrolled, because each of its loops may add to the total.
-        let loops = flow.loops.self_and_ancestors(flow.loops.innermost(last_change));
+        let loops = flow.loops.around(last_change);
         let id = loops.take_while(|&id| *flow.positions_of(id).end() < scalar.position).last()?;
         let header = flow.loops.loops[id].first_position;
         // The loop gives the value only if no path skips it, and if the last change is an assignment and not a call.

@@ -111,7 +111,7 @@ fn may_run_between(
     }
 
     // A later statement counts if a loop repeats it and the use, but not the read.
-    let mut loops_around_use = values.flow.loops.self_and_ancestors(values.flow.loops.innermost(to));
+    let mut loops_around_use = values.flow.loops.around(to);
     at > to && loops_around_use.any(|id| is_in(id, at) && !is_in(id, from))
 }
 
