@@ -72,7 +72,7 @@ impl CellDiagrams {
     fn new(union: &UnionNormalForm<IntegerSet>, budget: &mut Budget) -> Result<(Self, SetId), BudgetExhausted> {
         let dimension = |axis_index: usize| {
             let ranges = union.constraints_in(axis_index).flat_map(IntegerSet::ranges);
-            CellAxis::new(IntegerRanges::new(ranges.copied(), budget)?, budget)
+            CellAxis::new(ranges.copied(), budget)
         };
         let dimensions = (0..union.rank()).map(dimension).collect::<Result<Vec<_>, _>>()?;
         let mut cells = CellDiagrams {
@@ -261,44 +261,34 @@ impl Sections for CellDiagrams {
     }
 }
 
-/// The index ranges that occur in one dimension: the offsets from each loop variable, and the fixed indices.
-struct IntegerRanges {
-    directions: BTreeMap<Direction, Vec<(i64, i64)>>,
-    fixed: BTreeSet<DecodedIndex>,
-}
-
-impl IntegerRanges {
-    /// Separates ranges of encoded indices into the offsets from each loop variable and the fixed indices.
+impl CellAxis {
+    /// Divides a dimension into blocks, given the ranges of encoded indices that occur in it.
     fn new(ranges: impl Iterator<Item = (i64, i64)>, budget: &mut Budget) -> Result<Self, BudgetExhausted> {
-        let mut result = IntegerRanges { directions: BTreeMap::new(), fixed: BTreeSet::new() };
+        let mut offsets: BTreeMap<Direction, Vec<(i64, i64)>> = BTreeMap::new();
+        let mut fixed = BTreeSet::new();
         for (first, last) in ranges {
             match (DecodedIndex::decode(first), DecodedIndex::decode(last)) {
                 (DecodedIndex::Offset(direction, first), DecodedIndex::Offset(_, last)) => {
-                    result.directions.entry(direction).or_default().push((first, last));
+                    offsets.entry(direction).or_default().push((first, last));
                 }
-                (_, DecodedIndex::UnknownFixed) => drop(result.fixed.insert(DecodedIndex::UnknownFixed)),
+                (_, DecodedIndex::UnknownFixed) => drop(fixed.insert(DecodedIndex::UnknownFixed)),
                 _ => {
                     budget.spend(usize::try_from(last.abs_diff(first)).unwrap_or(usize::MAX))?;
-                    result.fixed.extend((first..=last).map(DecodedIndex::decode));
+                    fixed.extend((first..=last).map(DecodedIndex::decode));
                 }
             }
         }
-        Ok(result)
-    }
-}
 
-impl CellAxis {
-    fn new(ranges: IntegerRanges, budget: &mut Budget) -> Result<Self, BudgetExhausted> {
         let mut dimension = CellAxis { blocks: Vec::new(), intervals: Vec::new() };
-        for (direction, ranges) in ranges.directions {
+        for (direction, ranges) in offsets {
             let blocks = blocks(ranges);
             budget.spend(blocks.len() * blocks.len())?;
             dimension.intervals.extend(intervals(direction, &blocks));
             let offset_index = |value| DecodedIndex::Offset(direction, value);
             dimension.blocks.extend(blocks.into_iter().map(|(first, last)| (offset_index(first), offset_index(last))));
         }
-        dimension.blocks.extend(ranges.fixed.iter().map(|index| (*index, *index)));
-        dimension.intervals.extend(ranges.fixed.into_iter().map(Interval::from_index));
+        dimension.blocks.extend(fixed.iter().map(|index| (*index, *index)));
+        dimension.intervals.extend(fixed.into_iter().map(Interval::from_index));
         Ok(dimension)
     }
 }
