@@ -24,26 +24,40 @@ pub(super) struct ReadClasses {
 pub(super) fn left_class(left: Option<&[IndexForm]>) -> LeftClass {
     let Some(indices) = left else { return LeftClass::Variable };
     let is_bare = |index: &IndexForm| matches!(index, IndexForm::Neighbour(_, 0));
-    match PresentForms::new(indices) {
-        PresentForms { other: true, .. } => LeftClass::Other,
-        PresentForms { affine: true, absolute: false, .. } => LeftClass::Affine,
-        PresentForms { affine: true, absolute: true, .. } => LeftClass::AffineAbsolute,
-        PresentForms { neighbour: true, absolute: true, .. } => LeftClass::NeighbourhoodAbsolute,
-        PresentForms { neighbour: true, .. } if indices.iter().all(is_bare) => LeftClass::InductionVariables,
-        PresentForms { neighbour: true, .. } => LeftClass::Neighbourhood,
-        PresentForms { .. } => LeftClass::Absolute,
+    match forms_class(indices) {
+        RightClass::Neighbourhood if indices.iter().all(is_bare) => LeftClass::InductionVariables,
+        RightClass::Neighbourhood => LeftClass::Neighbourhood,
+        RightClass::NeighbourhoodAbsolute => LeftClass::NeighbourhoodAbsolute,
+        RightClass::Affine => LeftClass::Affine,
+        RightClass::AffineAbsolute => LeftClass::AffineAbsolute,
+        RightClass::Absolute => LeftClass::Absolute,
+        RightClass::Other => LeftClass::Other,
     }
 }
 
 /// Returns the class of the reads of one array.
 pub(super) fn right_class(reads: &[SurveyRead]) -> RightClass {
-    match PresentForms::new(reads.iter().flat_map(|read| &read.indices)) {
-        PresentForms { other: true, .. } => RightClass::Other,
-        PresentForms { affine: true, absolute: false, .. } => RightClass::Affine,
-        PresentForms { affine: true, absolute: true, .. } => RightClass::AffineAbsolute,
-        PresentForms { neighbour: true, absolute: false, .. } => RightClass::Neighbourhood,
-        PresentForms { neighbour: true, absolute: true, .. } => RightClass::NeighbourhoodAbsolute,
-        PresentForms { .. } => RightClass::Absolute,
+    forms_class(reads.iter().flat_map(|read| &read.indices))
+}
+
+/// Classifies some subscripts by the forms that occur among them, such as `i + c`.
+fn forms_class<'a>(indices: impl IntoIterator<Item = &'a IndexForm>) -> RightClass {
+    let (mut has_neighbour, mut has_affine, mut has_absolute) = (false, false, false);
+    for index in indices {
+        match index {
+            IndexForm::Neighbour(..) => has_neighbour = true,
+            IndexForm::Affine(..) => has_affine = true,
+            IndexForm::Absolute(_) => has_absolute = true,
+            IndexForm::Other(..) => return RightClass::Other,
+        }
+    }
+
+    match (has_affine, has_neighbour, has_absolute) {
+        (true, _, false) => RightClass::Affine,
+        (true, _, true) => RightClass::AffineAbsolute,
+        (false, true, false) => RightClass::Neighbourhood,
+        (false, true, true) => RightClass::NeighbourhoodAbsolute,
+        (false, false, _) => RightClass::Absolute,
     }
 }
 
@@ -89,30 +103,6 @@ pub(super) fn classify(left: Option<&[IndexForm]>, reads: &[SurveyRead], is_arra
 /// values.
 pub(super) fn reference_count(reads: &[SurveyRead]) -> usize {
     reads.iter().map(|read| (read.span.start, read.span.end, read.ordinal)).collect::<BTreeSet<_>>().len()
-}
-
-/// Which forms of subscript, such as `i + c`, occur in the reads of one array.
-#[derive(Default)]
-struct PresentForms {
-    neighbour: bool,
-    affine: bool,
-    absolute: bool,
-    other: bool,
-}
-
-impl PresentForms {
-    fn new<'a>(indices: impl IntoIterator<Item = &'a IndexForm>) -> Self {
-        let mut forms = PresentForms::default();
-        for index in indices {
-            match index {
-                IndexForm::Neighbour(..) => forms.neighbour = true,
-                IndexForm::Affine(..) => forms.affine = true,
-                IndexForm::Absolute(_) => forms.absolute = true,
-                IndexForm::Other(..) => forms.other = true,
-            }
-        }
-        forms
-    }
 }
 
 /// Splits a subscript `f * i + c` into its variable and factor (`i`, `f`) and its offset `c`. Returns `None` if the
