@@ -1,6 +1,6 @@
 //! The types of a procedure's inputs, expanded down to components of intrinsic type.
 
-use camfort_semantics::names::{Resolved, Shape, SymbolId, SymbolType, TypeComponent};
+use camfort_semantics::names::{Resolved, Shape, SymbolId, SymbolType, TypedEntity};
 
 use crate::backward::{Type, term_type};
 
@@ -36,7 +36,7 @@ impl SchemaType {
         let derived_type = if depth < MAX_DEPTH { type_.and_then(|type_| type_.derived()) } else { None };
         let base = match derived_type.and_then(|id| resolved.derived_type(id)) {
             Some(table) => {
-                let component = |component: &TypeComponent| {
+                let component = |component: &TypedEntity| {
                     let type_ = SchemaType::new(resolved, component.type_, component.shape.as_ref(), depth + 1);
                     (component.name.clone(), type_)
                 };

@@ -9,7 +9,7 @@ use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_project::program::calls::{Overload, call_site, operator_overloads};
 use camfort_project::workspace::Side::New;
 use camfort_semantics::identity::UnitPath;
-use camfort_semantics::names::{InterfaceDummy, OperatorName, SpecificName, SpecificProcedure, SymbolType};
+use camfort_semantics::names::{OperatorName, SpecificName, SpecificProcedure, SymbolType, TypedEntity};
 use camfort_syntax::{Expression, Reference};
 
 use super::normaliser::Normaliser;
@@ -83,7 +83,7 @@ impl Normaliser<'_, '_> {
             return false;
         }
         let is_intrinsic_array =
-            |dummy: &InterfaceDummy| dummy.shape.is_some() && dummy.type_.and_then(SymbolType::intrinsic).is_some();
+            |dummy: &TypedEntity| dummy.shape.is_some() && dummy.type_.and_then(SymbolType::intrinsic).is_some();
         let overloads = operator_overloads(self.context(), operator, operands);
         overloads
             .iter()

@@ -3,7 +3,7 @@
 use camfort_interpreter::program::{Declaration, Entity};
 use camfort_semantics::flow::{canonical_symbol, selector_of};
 use camfort_semantics::names::{
-    DerivedTypeTable, ExpressionContext, ExpressionType, SymbolKind, TypeCategory, TypeComponent, TypeKind,
+    DerivedTypeTable, ExpressionContext, ExpressionType, SymbolKind, TypeCategory, TypeKind, TypedEntity,
 };
 use camfort_syntax::*;
 
@@ -147,7 +147,7 @@ impl<'m> Normaliser<'_, 'm> {
     }
 
     /// Returns the component that ends a reference, with the type that declares it.
-    fn last_component(&self, reference: &Reference) -> Option<(&'m TypeComponent, &'m DerivedTypeTable)> {
+    fn last_component(&self, reference: &Reference) -> Option<(&'m TypedEntity, &'m DerivedTypeTable)> {
         named_components(self.file.entity_at(self.id, reference)?, reference).last()?
     }
 

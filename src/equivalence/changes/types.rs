@@ -3,7 +3,7 @@
 use std::hash::{BuildHasher, Hash, Hasher};
 
 use camfort_interpreter::program::{DerivedType, Entity, File};
-use camfort_semantics::names::{DerivedTypeTable, SymbolType, TypeComponent, TypeId};
+use camfort_semantics::names::{DerivedTypeTable, SymbolType, TypeId, TypedEntity};
 use camfort_syntax::Reference;
 use rustc_hash::{FxBuildHasher, FxHasher};
 
@@ -28,7 +28,7 @@ impl<'m> Normaliser<'_, 'm> {
     }
 
     /// Hashes the declaration of a component, without its default. A known change of its layout does not count.
-    pub(super) fn component(&self, file: &'m File, owner: &DerivedTypeTable, component: &TypeComponent) -> u64 {
+    pub(super) fn component(&self, file: &'m File, owner: &DerivedTypeTable, component: &TypedEntity) -> u64 {
         let identity = owner.identity().component(&component.name);
         self.cached(Declared::Component(owner.module.clone(), identity.clone()), || {
             let Some(type_) = self.definition(file, owner) else { return 0 };
@@ -105,7 +105,7 @@ impl<'m> Normaliser<'_, 'm> {
 pub(crate) fn named_components<'m>(
     variable: Entity<'m>,
     reference: &Reference,
-) -> impl Iterator<Item = Option<(&'m TypeComponent, &'m DerivedTypeTable)>> {
+) -> impl Iterator<Item = Option<(&'m TypedEntity, &'m DerivedTypeTable)>> {
     let file = variable.file;
     let mut type_ = variable.symbol().type_;
     reference.parts[1..].iter().map(move |part| {

@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use camfort_semantics::identity::{EntityId, EntityPath, UnitPath};
 use camfort_semantics::names::{
-    BaseType, DerivedTypeTable, ExpressionContext, ScopeKind, Shape, SymbolId, SymbolKind, SymbolType, TypeComponent,
+    BaseType, DerivedTypeTable, ExpressionContext, ScopeKind, Shape, SymbolId, SymbolKind, SymbolType, TypedEntity,
 };
 use camfort_syntax::{Part, UnitKind};
 
@@ -123,11 +123,7 @@ impl Step {
     }
 
     /// Describes a component of the derived type `owner`.
-    pub(crate) fn component(
-        context: ExpressionContext<'_>,
-        owner: &DerivedTypeTable,
-        component: &TypeComponent,
-    ) -> Self {
+    pub(crate) fn component(context: ExpressionContext<'_>, owner: &DerivedTypeTable, component: &TypedEntity) -> Self {
         Step::new(context, owner.identity().component(&component.name), component.type_, component.shape.as_ref())
     }
 

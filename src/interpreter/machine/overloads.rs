@@ -2,7 +2,7 @@
 //! the arguments. The other rules of the choice are those of [`calls::fit`].
 
 use camfort_project::program::calls::{self, ActualArgument, ArgumentFit};
-use camfort_semantics::names::{BaseType, InterfaceDummy, OperatorName, ProcedureInterface, SpecificName, SymbolKind};
+use camfort_semantics::names::{BaseType, OperatorName, ProcedureInterface, SpecificName, SymbolKind, TypedEntity};
 use camfort_syntax::*;
 
 use super::calls::{Actual, Callee};
@@ -172,7 +172,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         })
     }
 
-    fn has_type(&mut self, file: &'p File, dummy: &InterfaceDummy, actual: Type) -> bool {
+    fn has_type(&mut self, file: &'p File, dummy: &TypedEntity, actual: Type) -> bool {
         let Some(declared) = dummy.type_ else { return false };
         match (declared.base, actual) {
             (BaseType::Unlimited, _)

@@ -2,7 +2,7 @@
 
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical_symbol;
-use camfort_semantics::names::{InterfaceDummy, PartClass, Resolved, Symbol, SymbolKind, SymbolType};
+use camfort_semantics::names::{PartClass, Resolved, Symbol, SymbolKind, SymbolType, TypedEntity};
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{
@@ -194,7 +194,7 @@ impl<'v> ResolvedStatement<'v> {
         })
     }
 
-    fn suits_dummy(&self, value: &Expression, dummy: &InterfaceDummy, is_elemental: bool) -> bool {
+    fn suits_dummy(&self, value: &Expression, dummy: &TypedEntity, is_elemental: bool) -> bool {
         let (actual, attributes) = (as_reference(value), dummy.attributes);
         let type_ = actual.and_then(|actual| self.resolved.type_of(self.tree, self.id, actual));
         let class = |type_: SymbolType| Some((type_.is_integer(), type_.is_real(), type_.bytes()?));

@@ -1,7 +1,7 @@
 //! The facts about a file that all comparisons between similar statements share.
 
 use camfort_diagnostics::Location;
-use camfort_semantics::names::{BaseType, Resolved, Shape, SymbolKind, SymbolType, TypeComponent};
+use camfort_semantics::names::{BaseType, Resolved, Shape, SymbolKind, SymbolType, TypedEntity};
 use camfort_source::Span;
 use camfort_syntax::{Name, Reference, StatementId, Tree, UnitId};
 
@@ -91,7 +91,7 @@ impl<'c, 't> TwinContext<'c, 't> {
     }
 
     /// Returns the component with the given name in the object that precedes `site`.
-    pub(super) fn component(&self, site: &TwinSite<'_>, name: Name) -> Option<&'t TypeComponent> {
+    pub(super) fn component(&self, site: &TwinSite<'_>, name: Name) -> Option<&'t TypedEntity> {
         let object = Reference { parts: site.object.into() };
         let type_ = self.resolved.type_of(self.tree, site.statement, &object)?.derived()?;
         self.resolved.component(type_, self.tree.names.text(name))

@@ -248,7 +248,7 @@ fn class_of(symbol: &Symbol, part: &Part) -> PartClass {
     }
 }
 
-fn component_class(component: &TypeComponent, part: &Part) -> PartClass {
+fn component_class(component: &TypedEntity, part: &Part) -> PartClass {
     if component.is_procedure {
         return PartClass::Function;
     }

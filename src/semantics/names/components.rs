@@ -11,7 +11,7 @@ use super::declared::{DeclaredBase, DeclaredType, Properties};
 use super::entity::Resolver;
 use super::resolve::Resolution;
 use super::resolved::{Member, Resolved};
-use super::symbol::{BaseType, ScopeId, Shape, SymbolType, TypeComponent, TypeId};
+use super::symbol::{BaseType, ScopeId, Shape, SymbolType, TypeId, TypedEntity};
 use super::unseen::PlaceholderKey;
 
 impl Resolved {
@@ -116,7 +116,7 @@ impl Resolution<'_> {
 
     /// Infers the components of undeclared types from their uses.
     pub(super) fn infer_components(&mut self) {
-        let mut components: BTreeMap<(TypeId, Name), TypeComponent> = BTreeMap::new();
+        let mut components: BTreeMap<(TypeId, Name), TypedEntity> = BTreeMap::new();
         let placeholders = &self.resolved.placeholder_types;
         for (&(id, name), evidence) in &self.component_evidence {
             let structure = placeholders.find(PlaceholderKey::Component(id, name));
@@ -124,7 +124,7 @@ impl Resolution<'_> {
             if rank == 0 && structure.is_none() && !evidence.is_procedure {
                 continue;
             }
-            let component = TypeComponent {
+            let component = TypedEntity {
                 name: self.tree.names.text(name).to_owned(),
                 type_: structure.map(|id| SymbolType::plain(BaseType::Derived(id))),
                 shape: (rank > 0).then(|| Shape::with_rank(rank)),

@@ -12,8 +12,8 @@ use super::constant::{
 };
 use super::declared::*;
 use super::symbol::{
-    BaseType, Bounds, DerivedTypeTable, InterfaceDummy, MemberIndex, ProcedureInterface, Shape, SymbolKind, SymbolType,
-    TypeComponent, TypeId,
+    BaseType, Bounds, DerivedTypeTable, MemberIndex, ProcedureInterface, Shape, SymbolKind, SymbolType, TypeId,
+    TypedEntity,
 };
 use crate::identity::UnitPath;
 
@@ -239,14 +239,8 @@ fn has_zero_named_constant<N>(constant: &Constant<N>, resolver: &impl Resolver<N
 }
 
 fn resolve_interface<N>(interface: &DeclaredInterface<N>, resolver: &impl Resolver<N>) -> ProcedureInterface {
-    let dummy = |declaration: &Declared<N>| InterfaceDummy {
-        name: resolver.text(&declaration.name).to_owned(),
-        type_: declaration.type_.as_ref().map(|type_| resolve_type(type_, resolver)),
-        shape: declaration.shape.as_ref().map(|shape| resolve_shape(shape, &declaration.attributes, resolver)),
-        attributes: declaration.attributes,
-        is_procedure: is_procedure(&declaration.kind),
-    };
-    let alternate_return = || InterfaceDummy {
+    let dummy = |declaration| resolve_entity(declaration, resolver);
+    let alternate_return = || TypedEntity {
         name: "*".to_owned(),
         type_: None,
         shape: None,
@@ -267,9 +261,16 @@ fn resolve_interface<N>(interface: &DeclaredInterface<N>, resolver: &impl Resolv
     }
 }
 
-fn is_procedure<N>(kind: &DeclaredKind<N>) -> bool {
+/// Resolves the declaration of a dummy argument, a function result or a component.
+fn resolve_entity<N>(declaration: &Declared<N>, resolver: &impl Resolver<N>) -> TypedEntity {
     use DeclaredKind::{External, Function, ProcedurePointer, Subroutine};
-    matches!(kind, External | ProcedurePointer | Function(_) | Subroutine(_))
+    TypedEntity {
+        name: resolver.text(&declaration.name).to_owned(),
+        type_: declaration.type_.as_ref().map(|type_| resolve_type(type_, resolver)),
+        shape: declaration.shape.as_ref().map(|shape| resolve_shape(shape, &declaration.attributes, resolver)),
+        attributes: declaration.attributes,
+        is_procedure: matches!(declaration.kind, External | ProcedurePointer | Function(_) | Subroutine(_)),
+    }
 }
 
 /// Resolves the definition of a derived type: its parent type and the types and shapes of its components.
@@ -288,15 +289,7 @@ pub(super) fn resolve_derived_type<N>(
         ..DerivedTypeTable::default()
     };
     for component in &definition.components {
-        let name = resolver.text(&component.name).to_owned();
-        table.by_name.insert(name.clone(), MemberIndex::Component(table.components.len() as u32));
-        table.components.push(TypeComponent {
-            name,
-            type_: component.type_.as_ref().map(|type_| resolve_type(type_, resolver)),
-            shape: component.shape.as_ref().map(|shape| resolve_shape(shape, &component.attributes, resolver)),
-            attributes: component.attributes,
-            is_procedure: is_procedure(&component.kind),
-        });
+        table.add_component(resolve_entity(component, resolver));
     }
     for binding in &definition.bindings {
         let Some(binding) = binding.map(&|name| Some(resolver.text(name).to_owned())) else { continue };

@@ -223,13 +223,13 @@ impl Resolved {
     }
 
     /// Returns the component with this name in a derived type or its ancestors.
-    pub fn component(&self, type_: TypeId, name: &str) -> Option<&TypeComponent> {
+    pub fn component(&self, type_: TypeId, name: &str) -> Option<&TypedEntity> {
         if let Member::Component(component, _) = self.member(type_, name) { Some(component) } else { None }
     }
 
     /// Returns the component with this name in a derived type or its ancestors, together with the type that declares
     /// the component.
-    pub fn component_with_owner(&self, type_: TypeId, name: &str) -> Option<(&TypeComponent, &DerivedTypeTable)> {
+    pub fn component_with_owner(&self, type_: TypeId, name: &str) -> Option<(&TypedEntity, &DerivedTypeTable)> {
         let Member::Component(component, owner) = self.member(type_, name) else { return None };
         Some((component, self.derived_type(owner)?))
     }
@@ -507,7 +507,7 @@ impl Resolved {
 /// The meaning of a name after `object%`.
 pub(super) enum Member<'a> {
     /// A component, and the type that has it.
-    Component(&'a TypeComponent, TypeId),
+    Component(&'a TypedEntity, TypeId),
     /// A type-bound procedure, and the type that binds it.
     Binding(&'a DerivedTypeTable, &'a DeclaredBinding<String>),
     /// The name was not found, but the type with this id may have members whose declarations are missing.

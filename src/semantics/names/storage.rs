@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::resolved::Resolved;
 use super::scopes::ScopeKind;
 use super::summary::module_identifier;
-use super::symbol::{DerivedTypeTable, Symbol, SymbolId, SymbolType, TypeComponent};
+use super::symbol::{DerivedTypeTable, Symbol, SymbolId, SymbolType, TypedEntity};
 use crate::identity::{EntityId, Owner, UnitPath};
 
 /// The memory that a variable occupies, with all its components. All names are in lower case, and units of the same
@@ -122,7 +122,7 @@ impl Resolved {
         &self,
         mut object_type: Option<SymbolType>,
         names: impl IntoIterator<Item = &'n str>,
-    ) -> impl Iterator<Item = (&TypeComponent, &DerivedTypeTable)> {
+    ) -> impl Iterator<Item = (&TypedEntity, &DerivedTypeTable)> {
         names.into_iter().map_while(move |name| {
             let (component, owner) = self.component_with_owner(object_type?.derived()?, name)?;
             object_type = component.type_;

@@ -350,9 +350,9 @@ impl Bounds {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct ProcedureInterface {
     /// Dummy arguments in order; an alternate return has the name `*`.
-    pub dummies: Vec<InterfaceDummy>,
+    pub dummies: Vec<TypedEntity>,
     /// A function's result.
-    pub result: Option<InterfaceDummy>,
+    pub result: Option<TypedEntity>,
     /// Whether the procedure is ELEMENTAL.
     pub is_elemental: bool,
     /// Whether the procedure is PURE, SIMPLE, or ELEMENTAL without IMPURE.
@@ -372,24 +372,24 @@ impl ProcedureInterface {
     }
 
     /// Returns the dummy argument that corresponds to an actual argument.
-    pub fn dummy_for(&self, argument: &Argument, position: usize, names: &NameTable) -> Option<&InterfaceDummy> {
+    pub fn dummy_for(&self, argument: &Argument, position: usize, names: &NameTable) -> Option<&TypedEntity> {
         let dummies = self.dummies.iter().map(|dummy| dummy.name.as_str());
         self.dummies.get(argument.dummy_index(position, dummies, names)?)
     }
 }
 
-/// A dummy argument or function result in an interface.
+/// A dummy argument or function result in an interface, or a component of a derived type.
 #[derive(Clone, Debug, Hash)]
-pub struct InterfaceDummy {
+pub struct TypedEntity {
     /// The lower-case name.
     pub name: String,
-    /// The type of the dummy argument or result, if it has one.
+    /// The entity's type, if it has one.
     pub type_: Option<SymbolType>,
-    /// The shape, if the dummy argument or result is an array. Bounds that depend on other dummy arguments are unknown.
+    /// The entity's shape, if it is an array. Bounds that depend on other dummy arguments are unknown.
     pub shape: Option<Shape>,
-    /// The attributes of the dummy argument or result, including INTENT.
+    /// The entity's attributes, including INTENT.
     pub attributes: Properties,
-    /// Whether this is a dummy procedure.
+    /// Whether this is a dummy procedure or a procedure pointer.
     pub is_procedure: bool,
 }
 
@@ -404,7 +404,7 @@ pub struct DerivedTypeTable {
     /// an unparsed statement.
     pub is_incomplete: bool,
     /// Components in order, without inherited ones.
-    pub components: Vec<TypeComponent>,
+    pub components: Vec<TypedEntity>,
     /// The module that defines the type, or `None` if the type is not defined in a module.
     pub module: Option<String>,
     /// Type-bound procedures in order.
@@ -420,6 +420,11 @@ impl DerivedTypeTable {
     pub fn identity(&self) -> DerivedTypeId {
         DerivedTypeId { name: self.name.as_str().into(), unit: self.unit.clone(), file: None }
     }
+
+    pub(super) fn add_component(&mut self, component: TypedEntity) {
+        self.by_name.insert(component.name.clone(), MemberIndex::Component(self.components.len() as u32));
+        self.components.push(component);
+    }
 }
 
 /// The index of a component or type-bound procedure.
@@ -429,21 +434,6 @@ pub(super) enum MemberIndex {
     Component(u32),
     /// An index into `bindings`.
     Binding(u32),
-}
-
-/// A component of a derived type.
-#[derive(Clone, Debug, Hash)]
-pub struct TypeComponent {
-    /// The lower-case name.
-    pub name: String,
-    /// The component's type, if it has one.
-    pub type_: Option<SymbolType>,
-    /// The component's shape, if it is an array.
-    pub shape: Option<Shape>,
-    /// The component's attributes.
-    pub attributes: Properties,
-    /// Whether the component is a procedure pointer.
-    pub is_procedure: bool,
 }
 
 /// The meaning of one part of a reference, such as `a(i)` or `b(j)` in `a(i)%b(j)`.

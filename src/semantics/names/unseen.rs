@@ -7,7 +7,7 @@
 use camfort_syntax::Name;
 use rustc_hash::FxHashMap;
 
-use super::symbol::{DerivedTypeTable, MemberIndex, TypeComponent, TypeId};
+use super::symbol::{DerivedTypeTable, TypeId, TypedEntity};
 
 /// The identity of a type whose declaration was not found.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -62,16 +62,14 @@ impl PlaceholderTypes {
         id
     }
 
-    pub(super) fn components(&self) -> Vec<&[TypeComponent]> {
+    pub(super) fn components(&self) -> Vec<&[TypedEntity]> {
         self.tables.iter().map(|table| &table.components[..]).collect()
     }
 
-    pub(super) fn add_component(&mut self, id: TypeId, component: TypeComponent) {
+    pub(super) fn add_component(&mut self, id: TypeId, component: TypedEntity) {
         let position = id.raw().checked_sub(self.first_id).map(|offset| offset as usize);
         if let Some(table) = position.and_then(|position| self.tables.get_mut(position)) {
-            let index = MemberIndex::Component(table.components.len() as u32);
-            table.by_name.insert(component.name.clone(), index);
-            table.components.push(component);
+            table.add_component(component);
         }
     }
 }

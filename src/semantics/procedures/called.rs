@@ -7,7 +7,7 @@ use camfort_syntax::{Argument, ExpressionKind, Intent, Part, Reference};
 use super::effects::EffectCollector;
 use super::known::{ArgumentEffect, ArgumentEffects};
 use crate::flow::{DefinitionKind, canonical_symbol, scalar_variable};
-use crate::names::{InterfaceDummy, PassedObject, ProcedureInterface, SymbolId, SymbolKind};
+use crate::names::{PassedObject, ProcedureInterface, SymbolId, SymbolKind, TypedEntity};
 
 impl<'t> EffectCollector<'t> {
     /// Records a call, or an undefined macro that may expand to a call. Every argument may change, unless it is known
@@ -86,10 +86,10 @@ impl<'t> EffectCollector<'t> {
     /// Returns the effect on each dummy argument of a procedure whose body or interface is known.
     fn dummy_effects(&self, procedure: &Reference) -> ArgumentEffects {
         let effects = |interface: &ProcedureInterface| -> ArgumentEffects {
-            let intent = |dummy: &InterfaceDummy| {
+            let intent = |dummy: &TypedEntity| {
                 if dummy.attributes.value { Some(Intent::In) } else { dummy.attributes.intent }
             };
-            let effect = |dummy: &InterfaceDummy| ArgumentEffect::from_intent(intent(dummy));
+            let effect = |dummy: &TypedEntity| ArgumentEffect::from_intent(intent(dummy));
             interface.dummies.iter().map(|dummy| (dummy.name.clone(), effect(dummy))).collect()
         };
         let [part] = procedure.parts.as_slice() else {

@@ -1,8 +1,8 @@
 //! Compares actual arguments with the interface of a specific procedure, by type, kind and rank (15.5.5.2, 15.5.2.5).
 
 use camfort_semantics::names::{
-    BaseType, ExpressionContext, ExpressionType, InterfaceDummy, PassedObject, ProcedureInterface, Resolved,
-    SpecificBinding, SpecificProcedure, SymbolType,
+    BaseType, ExpressionContext, ExpressionType, PassedObject, ProcedureInterface, Resolved, SpecificBinding,
+    SpecificProcedure, SymbolType, TypedEntity,
 };
 use camfort_syntax::{Expression, ExpressionKind};
 
@@ -60,7 +60,7 @@ impl<'t> Overload<'t> {
             is_object: argument.is_object,
         });
         let has_type =
-            |index: usize, dummy: &InterfaceDummy| has_type(context, arguments[index].expression()?, dummy.type_?);
+            |index: usize, dummy: &TypedEntity| has_type(context, arguments[index].expression()?, dummy.type_?);
         self.fit = fit(interface, &Vec::from_iter(actuals), has_type);
     }
 }
@@ -99,9 +99,9 @@ pub struct ActualArgument {
 pub fn fit(
     interface: &ProcedureInterface,
     actuals: &[ActualArgument],
-    mut has_type: impl FnMut(usize, &InterfaceDummy) -> Option<bool>,
+    mut has_type: impl FnMut(usize, &TypedEntity) -> Option<bool>,
 ) -> ArgumentFit {
-    let is_missing = |(position, dummy): (usize, &InterfaceDummy)| {
+    let is_missing = |(position, dummy): (usize, &TypedEntity)| {
         !dummy.attributes.optional && actuals.iter().all(|actual| actual.position != Some(position))
     };
     if interface.dummies.iter().enumerate().any(is_missing) {
@@ -127,7 +127,7 @@ pub fn fit(
     fit
 }
 
-fn rank_fit(rank: Option<u8>, dummy: &InterfaceDummy, is_elemental: bool) -> ArgumentFit {
+fn rank_fit(rank: Option<u8>, dummy: &TypedEntity, is_elemental: bool) -> ArgumentFit {
     let declared_rank = dummy.shape.as_ref().map(|shape| shape.rank);
     // A shape of rank 0 is the assumed rank in `a(..)`, which accepts any argument.
     if declared_rank == Some(0) {

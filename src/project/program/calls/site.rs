@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use camfort_semantics::names::{InterfaceDummy, ProcedureInterface, SpecificName, SpecificProcedure, SymbolId};
+use camfort_semantics::names::{ProcedureInterface, SpecificName, SpecificProcedure, SymbolId, TypedEntity};
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_source::Span;
 use camfort_syntax::intrinsics::LibraryProcedure;
@@ -112,7 +112,7 @@ impl<'t> CallSite<'t> {
     pub fn associations<'i>(
         &self,
         interface: &'i ProcedureInterface,
-    ) -> Option<Vec<(&SiteArgument<'t>, &'i InterfaceDummy)>> {
+    ) -> Option<Vec<(&SiteArgument<'t>, &'i TypedEntity)>> {
         let positions = self.associate(interface.dummies.iter().map(|dummy| dummy.name.as_str()));
         let pairs = self.arguments.iter().zip(positions);
         pairs.map(|(argument, position)| Some((argument, interface.dummies.get(position?)?))).collect()

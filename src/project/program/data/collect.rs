@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use camfort_semantics::identity::EntityPath;
-use camfort_semantics::names::InterfaceDummy;
+use camfort_semantics::names::TypedEntity;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::{Expression, Reference, StatementId, UnitId, UnitKind};
 use serde::{Deserialize, Serialize};
@@ -128,7 +128,7 @@ fn stable_vector(sums: &SumEvaluator<'_>, id: StatementId, actual: &Expression) 
 }
 
 /// Returns whether a dummy argument may have an assumed shape. An interface does not distinguish `a(:)` from `a(n)`.
-fn may_assume_shape(dummy: &InterfaceDummy) -> bool {
+fn may_assume_shape(dummy: &TypedEntity) -> bool {
     let is_deferred = dummy.attributes.allocatable || dummy.attributes.pointer;
     let shape = dummy.shape.as_ref().filter(|shape| !is_deferred && !shape.is_explicit && shape.rank > 0);
     shape.is_some_and(|shape| shape.bounds.iter().all(|bounds| bounds.upper.is_none()))

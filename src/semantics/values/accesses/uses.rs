@@ -17,7 +17,7 @@ use rustc_hash::FxHashSet;
 use super::model::AccessKind;
 use super::summary::{AccessSummary, DummySections};
 use crate::flow::{canonical_symbol, is_statement_function, names_in_text};
-use crate::names::{InterfaceDummy, PartClass, SymbolId, SymbolKind};
+use crate::names::{PartClass, SymbolId, SymbolKind, TypedEntity};
 use crate::procedures::{FileProcedures, namelist_symbols, transferred_namelist};
 
 /// A reference that accesses a variable.
@@ -379,7 +379,7 @@ impl<'t> VariableUseCollector<'_, 't> {
     }
 
     /// Records the accesses of a callee to an actual argument.
-    fn argument(&mut self, mut usage: VariableUse<'t>, dummy: Option<&InterfaceDummy>, is_subroutine: bool) {
+    fn argument(&mut self, mut usage: VariableUse<'t>, dummy: Option<&TypedEntity>, is_subroutine: bool) {
         let attributes = dummy.map(|dummy| dummy.attributes).unwrap_or_default();
         let intent = if attributes.value { Some(Intent::In) } else { attributes.intent };
         let sections = usage.callee.as_ref().and_then(SummarisedCall::sections);
