@@ -442,7 +442,6 @@ fn evaluate_array_inquiry<N>(
         Constant::Array(values) => vec![Bounds { lower: Some(1), upper: i64::try_from(values.len()).ok() }],
         _ => return None,
     };
-    let extent = |bounds: &Bounds| Some(bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)?.max(0));
     let selected_bounds = match dimension.first() {
         Some(dimension) => {
             let index = evaluate(dimension, environment)?.checked_sub(1)?;
@@ -450,14 +449,14 @@ fn evaluate_array_inquiry<N>(
         }
         // SIZE without a dimension counts all elements; LBOUND and UBOUND would be arrays.
         None if inquiry == Evaluation::Extent => {
-            return bounds.iter().try_fold(1_i64, |size, bounds| size.checked_mul(extent(bounds)?));
+            return bounds.iter().try_fold(1_i64, |size, bounds| size.checked_mul(bounds.extent()?));
         }
         None => return None,
     };
     match inquiry {
-        Evaluation::Extent => extent(selected_bounds),
+        Evaluation::Extent => selected_bounds.extent(),
         // An empty dimension has the bounds 1:0 (Fortran 2023, 16.9.119 and 16.9.213).
-        _ if extent(selected_bounds) == Some(0) => Some(i64::from(inquiry == Evaluation::LowerBound)),
+        _ if selected_bounds.extent() == Some(0) => Some(i64::from(inquiry == Evaluation::LowerBound)),
         Evaluation::LowerBound => selected_bounds.lower,
         _ => selected_bounds.upper,
     }

@@ -112,8 +112,7 @@ fn scope_title(tree: &Tree, kind: ScopeKind) -> String {
     match kind {
         ScopeKind::File => "file".into(),
         ScopeKind::Unit(unit) => {
-            let name = tree.unit_name(unit);
-            format!("{:?} {}", tree.units[unit].kind, name.map_or("", |name| tree.names.text(name)))
+            format!("{:?} {}", tree.units[unit].kind, tree.unit_name_text(unit))
         }
         ScopeKind::Block(_) => "block".into(),
         ScopeKind::Associate(_) => "associate".into(),

@@ -40,10 +40,7 @@ impl NameEvidence {
             self.is_procedure = true;
         }
         let has_section = || arguments.items.iter().any(|argument| matches!(argument.value, ArgumentValue::Section(_)));
-        let is_range = part.lists.len() == 1
-            && arguments.items.len() == 1
-            && matches!(&arguments.items[0].value, ArgumentValue::Section(section) if section.stride.is_none());
-        if is_range {
+        if part.lists.len() == 1 && arguments.is_range() {
             self.has_range = true;
         } else if access.requires_variable() || !is_last || has_section() {
             self.max_subscripts = self.max_subscripts.max(arguments.items.len());

@@ -72,7 +72,7 @@ pub use index::ModuleIndex;
 pub use namesakes::{BuildTarget, BuildTargets, nearest_files};
 pub use operators::OperatorName;
 pub use placeholders::declared_arrays;
-pub use resolve::missing_modules;
+pub use resolve::{missing_modules, resolve};
 pub use resolved::{BoundProcedure, ImportOrigin, Resolved};
 pub use scopes::ScopeKind;
 pub use storage::{GlobalName, Storage};
@@ -88,9 +88,4 @@ pub fn summarise(tree: &Tree) -> Vec<ModuleSummary> {
         return summary::summary_outside_modules(tree).into_iter().collect();
     }
     summary::module_summaries(tree, &declare::declare(tree))
-}
-
-/// Resolves the names of a file. The file's own modules need not be in the index.
-pub fn resolve(tree: &Tree, index: &ModuleIndex) -> Resolved {
-    resolve::resolve_tree(tree, index)
 }

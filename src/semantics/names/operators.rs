@@ -116,24 +116,14 @@ impl ExpressionContext<'_> {
 
 /// Returns the type families of an intrinsic operator's operands and result. The operands' family is `None` if the
 /// operator accepts several families.
+#[expect(clippy::wildcard_enum_match_arm, reason = "the operators are distinguished by their classes")]
 fn intrinsic_families(operator: &BinaryOperator) -> Option<(Option<TypeFamily>, TypeFamily)> {
     match operator {
-        BinaryOperator::Defined(_) => None,
         BinaryOperator::Concatenate => Some((Some(TypeFamily::Character), TypeFamily::Character)),
-        BinaryOperator::Power
-        | BinaryOperator::Multiply
-        | BinaryOperator::Divide
-        | BinaryOperator::Add
-        | BinaryOperator::Subtract => Some((Some(TypeFamily::Numeric), TypeFamily::Numeric)),
-        BinaryOperator::Equal
-        | BinaryOperator::NotEqual
-        | BinaryOperator::Less
-        | BinaryOperator::LessEqual
-        | BinaryOperator::Greater
-        | BinaryOperator::GreaterEqual => Some((None, TypeFamily::Logical)),
-        BinaryOperator::And | BinaryOperator::Or | BinaryOperator::Equivalent | BinaryOperator::NotEquivalent => {
-            Some((Some(TypeFamily::Logical), TypeFamily::Logical))
-        }
+        _ if operator.is_numeric() => Some((Some(TypeFamily::Numeric), TypeFamily::Numeric)),
+        _ if operator.is_relational() => Some((None, TypeFamily::Logical)),
+        _ if operator.is_logical() => Some((Some(TypeFamily::Logical), TypeFamily::Logical)),
+        _ => None,
     }
 }
 

@@ -48,7 +48,8 @@ pub(super) struct Resolution<'t> {
     may_import_twice: bool,
 }
 
-pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
+/// Resolves the names of a file. The file's own modules need not be in the index.
+pub fn resolve(tree: &Tree, index: &ModuleIndex) -> Resolved {
     let declarations = declare(tree);
     let file_summaries = module_summaries(tree, &declarations);
     let index = index.for_file(&tree.source.texts.root().path, file_summaries);
