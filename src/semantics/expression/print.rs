@@ -4,7 +4,6 @@ use std::fmt::{Debug, Display, Formatter, Result};
 
 use super::{Form, Operator, ResolvedExpression};
 use crate::code::{CodeWriter, Fortran, write_joined};
-use crate::names::OperatorName;
 
 impl Fortran for ResolvedExpression {
     fn write_to(&self, f: &mut dyn CodeWriter) -> Result {
@@ -73,10 +72,7 @@ impl Debug for ResolvedExpression {
 impl Display for Operator {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            Operator::Intrinsic(operator) => match OperatorName::binary(*operator) {
-                OperatorName::Intrinsic(spellings) => f.write_str(spellings[0]),
-                OperatorName::Defined(_) => unreachable!("a defined operator has its own variant"),
-            },
+            Operator::Intrinsic(operator) => f.write_str(operator.spellings()[0]),
             Operator::Not => f.write_str(".not."),
             Operator::Defined(name) => write!(f, ".{name}."),
         }

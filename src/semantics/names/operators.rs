@@ -149,25 +149,10 @@ impl OperatorName {
 
     /// Returns the name of a binary operator.
     pub fn binary(operator: BinaryOperator) -> Self {
-        OperatorName::Intrinsic(match operator {
-            BinaryOperator::Power => &["**"],
-            BinaryOperator::Multiply => &["*"],
-            BinaryOperator::Divide => &["/"],
-            BinaryOperator::Add => &["+"],
-            BinaryOperator::Subtract => &["-"],
-            BinaryOperator::Concatenate => &["//"],
-            BinaryOperator::Equal => &["==", ".eq."],
-            BinaryOperator::NotEqual => &["/=", ".ne."],
-            BinaryOperator::Less => &["<", ".lt."],
-            BinaryOperator::LessEqual => &["<=", ".le."],
-            BinaryOperator::Greater => &[">", ".gt."],
-            BinaryOperator::GreaterEqual => &[">=", ".ge."],
-            BinaryOperator::And => &[".and."],
-            BinaryOperator::Or => &[".or."],
-            BinaryOperator::Equivalent => &[".eqv."],
-            BinaryOperator::NotEquivalent => &[".neqv."],
-            BinaryOperator::Defined(name) => return OperatorName::Defined(name),
-        })
+        if let BinaryOperator::Defined(name) = operator {
+            return OperatorName::Defined(name);
+        }
+        OperatorName::Intrinsic(operator.spellings())
     }
 
     /// Returns the names under which the operator's interfaces and bindings may be declared.

@@ -157,6 +157,29 @@ pub enum BinaryOperator {
 }
 
 impl BinaryOperator {
+    /// Returns the spellings of an intrinsic operator, the modern one first. A defined operator has none.
+    pub fn spellings(self) -> &'static [&'static str] {
+        match self {
+            BinaryOperator::Power => &["**"],
+            BinaryOperator::Multiply => &["*"],
+            BinaryOperator::Divide => &["/"],
+            BinaryOperator::Add => &["+"],
+            BinaryOperator::Subtract => &["-"],
+            BinaryOperator::Concatenate => &["//"],
+            BinaryOperator::Equal => &["==", ".eq."],
+            BinaryOperator::NotEqual => &["/=", ".ne."],
+            BinaryOperator::Less => &["<", ".lt."],
+            BinaryOperator::LessEqual => &["<=", ".le."],
+            BinaryOperator::Greater => &[">", ".gt."],
+            BinaryOperator::GreaterEqual => &[">=", ".ge."],
+            BinaryOperator::And => &[".and."],
+            BinaryOperator::Or => &[".or."],
+            BinaryOperator::Equivalent => &[".eqv."],
+            BinaryOperator::NotEquivalent => &[".neqv."],
+            BinaryOperator::Defined(_) => &[],
+        }
+    }
+
     /// Returns whether this is a numeric operator (R1009), whose operands and result are numbers.
     pub fn is_numeric(&self) -> bool {
         matches!(

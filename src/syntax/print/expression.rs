@@ -120,30 +120,15 @@ impl Writer<'_> {
     }
 
     fn binary_operator(&mut self, operator: BinaryOperator) {
-        let text = match operator {
-            BinaryOperator::Power => "**",
-            BinaryOperator::Multiply => "*",
-            BinaryOperator::Divide => "/",
-            BinaryOperator::Add => " + ",
-            BinaryOperator::Subtract => " - ",
-            BinaryOperator::Concatenate => " // ",
-            BinaryOperator::Equal => " == ",
-            BinaryOperator::NotEqual => " /= ",
-            BinaryOperator::Less => " < ",
-            BinaryOperator::LessEqual => " <= ",
-            BinaryOperator::Greater => " > ",
-            BinaryOperator::GreaterEqual => " >= ",
-            BinaryOperator::And => " .and. ",
-            BinaryOperator::Or => " .or. ",
-            BinaryOperator::Equivalent => " .eqv. ",
-            BinaryOperator::NotEquivalent => " .neqv. ",
-            BinaryOperator::Defined(name) => {
-                self.put(" .");
-                self.name(name);
-                ". "
-            }
-        };
-        self.put(text);
+        let is_tight = matches!(operator, BinaryOperator::Power | BinaryOperator::Multiply | BinaryOperator::Divide);
+        let blank = if is_tight { "" } else { " " };
+        self.put(blank);
+        if let BinaryOperator::Defined(name) = operator {
+            self.put(&format!(".{}.", self.names.text(name)));
+        } else {
+            self.put(operator.spellings()[0]);
+        }
+        self.put(blank);
     }
 
     /// Prints R774 ac-implied-do and the other implied DO forms.
