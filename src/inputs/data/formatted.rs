@@ -6,7 +6,7 @@ use camfort_syntax::intrinsics::largest_integer;
 
 use super::cursor::{Cursor, DataPosition};
 use super::list::truncated_string;
-use super::number::{self, NumberFault};
+use super::number;
 use super::scanned::{Field, Loss, Scanned, ValueFault, ValueFaultKind, text_for_message};
 use crate::expression::{DataType, Value, trimmed};
 
@@ -86,7 +86,7 @@ pub struct FormattedReader {
 const MAX_EXPONENT: i64 = 9999;
 
 /// The result of converting a numeric field.
-type NumberResult<T> = Result<T, NumberFault>;
+type NumberResult<T> = Result<T, ValueFaultKind>;
 
 impl FormattedReader {
     pub fn new() -> Self {
@@ -275,13 +275,8 @@ impl FormattedReader {
         let first = if leading_blanks == text.len() { 0 } else { leading_blanks };
         let position = self.position(start + first);
         let value = |value: Option<Value>| Scanned::Value(Field { value, position, loss: None });
-        let invalid_value = |fault: NumberFault| {
-            let kind = match fault {
-                NumberFault::Malformed => ValueFaultKind::Malformed,
-                NumberFault::Overflow => ValueFaultKind::Overflow,
-            };
-            Scanned::Invalid(ValueFault { position, text: text_for_message(trimmed(&text[first..])), kind })
-        };
+        let invalid_value =
+            |kind| Scanned::Invalid(ValueFault { position, text: text_for_message(trimmed(&text[first..])), kind });
         match (descriptor.letter, data_type) {
             (b'i' | b'g' | b'b' | b'o' | b'z', DataType::Integer(kind)) => {
                 let radix = match descriptor.letter {
@@ -298,7 +293,7 @@ impl FormattedReader {
                 Err(fault) => invalid_value(fault),
             },
             (b'l' | b'g', DataType::Logical(_)) => parse_logical(text).map_or_else(
-                || invalid_value(NumberFault::Malformed),
+                || invalid_value(ValueFaultKind::Malformed),
                 |truth_value| value(Some(Value::Logical(truth_value))),
             ),
             (b'a' | b'g', DataType::Character(length)) => self.scan_string(text, start, length),
@@ -325,7 +320,7 @@ impl FormattedReader {
             Some(_) => (false, text),
         };
         if rest.is_empty() {
-            return Err(NumberFault::Malformed);
+            return Err(ValueFaultKind::Malformed);
         }
         let largest_value = largest_integer(kind);
         // Fast path: a short decimal number needs no wide arithmetic.
@@ -333,7 +328,7 @@ impl FormattedReader {
             let value = rest.iter().fold(0i64, |value, byte| 10 * value + i64::from(byte - b'0'));
             let value = i128::from(if is_negative { -value } else { value });
             return if value > largest_value || value < -largest_value - 1 {
-                Err(NumberFault::Overflow)
+                Err(ValueFaultKind::Overflow)
             } else {
                 Ok(value)
             };
@@ -347,11 +342,11 @@ impl FormattedReader {
                 b' ' => continue,
                 byte => byte,
             };
-            let digit = char::from(byte).to_digit(radix).ok_or(NumberFault::Malformed)?;
+            let digit = char::from(byte).to_digit(radix).ok_or(ValueFaultKind::Malformed)?;
             let next = value.checked_mul(i128::from(radix)).and_then(|value| value.checked_add(i128::from(digit)));
-            value = next.ok_or(NumberFault::Overflow)?;
+            value = next.ok_or(ValueFaultKind::Overflow)?;
             if value > maximum + i128::from(is_negative && radix == 10) {
-                return Err(NumberFault::Overflow);
+                return Err(ValueFaultKind::Overflow);
             }
         }
         if value > largest_value && radix != 10 {
@@ -389,7 +384,7 @@ impl FormattedReader {
                 // The runtime is inconsistent about whether text after a blank belongs to the name.
                 _ if name.starts_with(b"inf ") || name.starts_with(b"infinity ") => infinity,
                 _ if is_nan => Ok((Some(f64::NAN), None)),
-                _ => Err(NumberFault::Malformed),
+                _ => Err(ValueFaultKind::Malformed),
             };
         }
         let mut normalised_text = Vec::with_capacity(text.len() + 8);
@@ -436,7 +431,7 @@ impl FormattedReader {
                     exponent = Some(&text[index + 1..]);
                     break;
                 }
-                _ => return Err(NumberFault::Malformed),
+                _ => return Err(ValueFaultKind::Malformed),
             }
         }
         if !has_digits {
@@ -453,7 +448,7 @@ impl FormattedReader {
             _ => (1, text),
         };
         if rest.is_empty() {
-            return Err(NumberFault::Malformed);
+            return Err(ValueFaultKind::Malformed);
         }
         let mut value: i64 = 0;
         for &byte in rest {
@@ -461,11 +456,11 @@ impl FormattedReader {
                 b' ' if self.blank_zero => 0,
                 b' ' => continue,
                 b'0'..=b'9' => i64::from(byte - b'0'),
-                _ => return Err(NumberFault::Malformed),
+                _ => return Err(ValueFaultKind::Malformed),
             };
             value = 10 * value + digit;
             if value > MAX_EXPONENT {
-                return Err(NumberFault::Malformed);
+                return Err(ValueFaultKind::Malformed);
             }
         }
         Ok(sign * value)

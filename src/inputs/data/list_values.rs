@@ -60,8 +60,7 @@ impl ListReader {
         let digits = text.strip_prefix(b"-").or(text.strip_prefix(b"+")).unwrap_or(text);
         let value = number::parse_integer(digits, is_negative, kind);
         self.skip_separator(cursor);
-        let value = value.map_err(|_| ReadEnd::Invalid(ValueFaultKind::Overflow))?;
-        Ok(self.field(Some(Value::Integer(value))))
+        Ok(self.field(Some(Value::Integer(value.map_err(ReadEnd::Invalid)?))))
     }
 
     pub(super) fn read_real(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {

@@ -2,23 +2,15 @@
 
 use camfort_syntax::intrinsics::largest_integer;
 
+use super::scanned::ValueFaultKind;
 use crate::expression::Value;
-
-/// The reason why a string is not a valid number of a type.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum NumberFault {
-    /// The syntax is wrong.
-    Malformed,
-    /// The integer does not fit into its kind.
-    Overflow,
-}
 
 /// Converts digits to an integer of the given kind.
 ///
 /// # Errors
 ///
 /// When the value does not fit into that kind.
-pub(super) fn parse_integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, NumberFault> {
+pub(super) fn parse_integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, ValueFaultKind> {
     let maximum = largest_integer(kind);
     let mut value: i128 = 0;
     for digit in digits {
@@ -26,9 +18,9 @@ pub(super) fn parse_integer(digits: &[u8], is_negative: bool, kind: u8) -> Resul
         let next = value
             .checked_mul(10)
             .and_then(|value| if is_negative { value.checked_sub(digit) } else { value.checked_add(digit) });
-        value = next.ok_or(NumberFault::Overflow)?;
+        value = next.ok_or(ValueFaultKind::Overflow)?;
         if value > maximum || value < -maximum - 1 {
-            return Err(NumberFault::Overflow);
+            return Err(ValueFaultKind::Overflow);
         }
     }
     Ok(value)
@@ -40,13 +32,13 @@ pub(super) fn parse_integer(digits: &[u8], is_negative: bool, kind: u8) -> Resul
 /// # Errors
 ///
 /// When the text is not a number.
-pub(super) fn parse_real(text: &[u8], kind: u8) -> Result<Option<f64>, NumberFault> {
-    let text = std::str::from_utf8(text).map_err(|_| NumberFault::Malformed)?;
+pub(super) fn parse_real(text: &[u8], kind: u8) -> Result<Option<f64>, ValueFaultKind> {
+    let text = std::str::from_utf8(text).map_err(|_| ValueFaultKind::Malformed)?;
     let value = match kind {
         4 => text.parse::<f32>().map(f64::from),
         _ => text.parse::<f64>(),
     };
-    let value = value.map_err(|_| NumberFault::Malformed)?;
+    let value = value.map_err(|_| ValueFaultKind::Malformed)?;
     Ok((kind == 4 || kind == 8).then_some(value))
 }
 
