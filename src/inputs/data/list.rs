@@ -64,6 +64,11 @@ pub fn is_separator(byte: Option<u8>) -> bool {
     matches!(byte, None | Some(b' ' | b',' | b'/' | b'\n' | b'\t' | b'\r' | b';'))
 }
 
+/// Returns whether a byte is a blank. The runtime treats a carriage return as one.
+pub(crate) fn is_blank(byte: u8) -> bool {
+    matches!(byte, b' ' | b'\t' | b'\r')
+}
+
 impl ListReader {
     pub fn new(decimal_comma: bool) -> Self {
         ListReader {
@@ -102,11 +107,6 @@ impl ListReader {
     /// Returns whether a slash has ended the list.
     pub fn is_complete(&self) -> bool {
         self.is_complete
-    }
-
-    /// Returns the number of further items that receive the last value or null value because of a repeat count.
-    pub fn pending_repeats(&self) -> u32 {
-        self.pending_repeats
     }
 
     /// Discards the remaining repeats of the last value.
@@ -271,7 +271,7 @@ impl ListReader {
     /// Skips blanks and records whether the line ends after them.
     #[inline]
     pub(super) fn skip_blanks(&mut self, cursor: &mut Cursor<'_>) {
-        cursor.consume_while(|byte| matches!(byte, b' ' | b'\t' | b'\r'), |_| {});
+        cursor.consume_while(is_blank, |_| {});
         self.saw_line_end = matches!(cursor.peek(), None | Some(b'\n'));
     }
 

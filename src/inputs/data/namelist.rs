@@ -2,7 +2,7 @@
 //! Values may be repeated or omitted, and may end before the array does.
 
 use super::cursor::{Cursor, DataPosition};
-use super::list::{ListReader, is_separator};
+use super::list::{ListReader, is_blank, is_separator};
 use super::namelist_names::{
     MAX_NAME_LENGTH, NameFault, NameTargets, NamelistVariable, PeekedName, peek_name, read_name,
 };
@@ -345,7 +345,7 @@ impl GroupReader<'_, '_> {
                     element_index: number.flatten(),
                     substring: targets.substring,
                 };
-                let is_repeated = self.list.pending_repeats() > 0;
+                let is_repeated = self.list.pending_repeats > 0;
                 let declared_type = self.variables[run.variable].data_type;
                 let is_text = matches!(declared_type, DataType::Character(_));
                 // The runtime leaves a value that is not a string for the next component.
@@ -365,7 +365,7 @@ impl GroupReader<'_, '_> {
                     self.list.drop_pending_repeats();
                 }
             }
-            if self.list.pending_repeats() > 0 {
+            if self.list.pending_repeats > 0 {
                 let position = self.cursor.position();
                 self.list.drop_pending_repeats();
                 self.emit(NamelistEvent::TooManyValues(run.variable, position, String::new()));
@@ -375,7 +375,7 @@ impl GroupReader<'_, '_> {
 
     /// Returns whether a value comes next, rather than a name or the end of the group.
     fn is_value_next(&mut self, data_type: DataType) -> bool {
-        if self.list.pending_repeats() > 0 {
+        if self.list.pending_repeats > 0 {
             return true;
         }
         if self.list.is_complete() || (self.list.saw_line_end && !self.list.finish_separator(self.cursor)) {
@@ -480,7 +480,7 @@ impl GroupReader<'_, '_> {
 
     /// Looks ahead from `offset`, and returns the offset of the first byte that is not a blank.
     fn offset_after_blanks(&mut self, mut offset: usize) -> usize {
-        while matches!(self.cursor.peek_at(offset), Some(b' ' | b'\t' | b'\r')) {
+        while self.cursor.peek_at(offset).is_some_and(is_blank) {
             offset += 1;
         }
         offset
@@ -586,10 +586,10 @@ fn is_known_name(variables: &[NamelistVariable], name: &str) -> bool {
     variables.iter().any(|variable| variable.name.first_name() == name)
 }
 
-fn is_name_start(byte: u8) -> bool {
+pub(crate) fn is_name_start(byte: u8) -> bool {
     byte.is_ascii_alphabetic() || byte == b'_'
 }
 
-fn is_name_character(byte: u8) -> bool {
+pub(crate) fn is_name_character(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || byte == b'_' || byte == b'$'
 }

@@ -4,7 +4,7 @@
 use camfort_semantics::expression::NamePath;
 
 use super::cursor::{Cursor, DataPosition};
-use super::list::is_separator;
+use super::list::{is_blank, is_separator};
 use crate::expression::DataType;
 
 /// The maximum number of array elements that one name in a namelist file may denote.
@@ -216,7 +216,7 @@ impl NamelistNode {
 }
 
 fn skip_blanks(cursor: &mut Cursor<'_>) {
-    cursor.consume_while(|byte| matches!(byte, b' ' | b'\t' | b'\r'), |_| {});
+    cursor.consume_while(is_blank, |_| {});
 }
 
 /// Reads a subscript and the comma or parenthesis that ends it.

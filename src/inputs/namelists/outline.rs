@@ -5,6 +5,8 @@
 
 use std::ops::Range;
 
+use crate::data::{is_blank, is_name_character, is_name_start, is_separator};
+
 /// The groups of a namelist file.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct NamelistOutline {
@@ -109,9 +111,8 @@ impl OutlineScanner<'_> {
     }
 
     fn name(self, offset: usize) -> Option<OutlineName> {
-        self.byte(offset).filter(|&byte| byte.is_ascii_alphabetic() || byte == b'_')?;
-        let range =
-            offset..self.skip_while(offset, |byte| byte.is_ascii_alphanumeric() || byte == b'_' || byte == b'$');
+        self.byte(offset).filter(|&byte| is_name_start(byte))?;
+        let range = offset..self.skip_while(offset, is_name_character);
         Some(OutlineName { text: String::from_utf8_lossy(&self.text[range.clone()]).to_ascii_lowercase(), range })
     }
 
@@ -227,10 +228,6 @@ impl OutlineScanner<'_> {
     }
 }
 
-fn is_blank(byte: u8) -> bool {
-    matches!(byte, b' ' | b'\t' | b'\r')
-}
-
 fn ends_word(byte: u8) -> bool {
-    is_blank(byte) || matches!(byte, b'\n' | b',' | b';' | b'/' | b'!')
+    is_separator(Some(byte)) || byte == b'!'
 }
