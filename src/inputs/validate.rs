@@ -17,7 +17,7 @@ use super::check::{
     DataFault, DataFaultKind, DataPath, ErrorReaction, candidate_inputs, check_data_files, data_path, findings,
 };
 use super::data::DataPosition;
-use super::namelists::{Catalogue, NamelistCoverage, NamelistOutline, check_namelists};
+use super::namelists::{Catalogue, NamelistCoverage, OutlineGroup, check_namelists, outline_groups};
 use super::plan::{Plan, PlannedForm, ReadStep, all_reads, site_text};
 use super::rules;
 
@@ -34,7 +34,7 @@ pub struct InputFile {
     pub bytes: Option<Vec<u8>>,
     /// The text that is checked instead of the file on disk.
     text: Option<Arc<str>>,
-    outline: NamelistOutline,
+    outline: Vec<OutlineGroup>,
     /// Whether the path names a regular file that is too large to be held in memory.
     is_large: bool,
     /// The reason why the file cannot be read.
@@ -51,20 +51,20 @@ impl InputFile {
             Ok(bytes) => (bytes, None),
             Err(error) => (None, Some(error.to_string())),
         };
-        let outline = NamelistOutline::new(bytes.as_deref().unwrap_or_default());
+        let outline = outline_groups(bytes.as_deref().unwrap_or_default());
         InputFile { name: name.map(str::to_owned), path, bytes, text: None, outline, is_large, failure }
     }
 
     /// Creates an input file from `text`, which may differ from the contents on disk.
     pub fn with_text(name: Option<&str>, path: PathBuf, text: Arc<str>) -> Self {
-        let (bytes, outline) = (Some(text.as_bytes().to_vec()), NamelistOutline::new(text.as_bytes()));
+        let (bytes, outline) = (Some(text.as_bytes().to_vec()), outline_groups(text.as_bytes()));
         let name = name.map(str::to_owned);
         InputFile { name, path, bytes, text: Some(text), outline, is_large: false, failure: None }
     }
 
     /// Returns whether the file contains a namelist group.
     pub fn has_groups(&self) -> bool {
-        !self.outline.groups.is_empty()
+        !self.outline.is_empty()
     }
 
     /// Returns whether a program has an input that fits the unit or name which the user specified, if any.
@@ -79,13 +79,13 @@ impl InputFile {
     }
 
     fn has_known_group(&self, catalogue: &Catalogue) -> bool {
-        self.outline.groups.iter().any(|group| !catalogue.groups_named(&group.name.text).is_empty())
+        self.outline.iter().any(|group| !catalogue.groups_named(&group.name.text).is_empty())
     }
 
     /// Returns the first line, from line `first` onward, that is outside all namelist groups and is neither blank nor a
     /// comment.
     fn first_ungrouped_line(&self, first: u32) -> Option<u32> {
-        let (mut start, mut groups) = (0, self.outline.groups.iter().peekable());
+        let (mut start, mut groups) = (0, self.outline.iter().peekable());
         for (line, text) in (1..).zip(self.bytes.as_deref()?.split_inclusive(|&byte| byte == b'\n')) {
             while groups.next_if(|group| group.range.end <= start).is_some() {}
             start += text.len();
@@ -236,7 +236,7 @@ fn matched_inputs(
     };
     let mut inputs: Vec<Option<usize>> = plans.iter().map(by_name).collect();
     if is_by_group && inputs.iter().all(Option::is_none) {
-        let has_group = |name: &str| file.outline.groups.iter().any(|group| group.name.text == name);
+        let has_group = |name: &str| file.outline.iter().any(|group| group.name.text == name);
         let plan_reads = reads.iter().enumerate().flat_map(|(plan, reads)| reads.iter().map(move |read| (plan, read)));
         let mut candidates = plan_reads
             .filter(|(_, read)| group_name(read).is_some_and(has_group))
@@ -346,7 +346,7 @@ fn group_not_found(
     let DataFaultKind::EndsEarly(_, first_line) = fault.kind else { return None };
     let name = group_name(outcome.group_reads.iter().find(|read| read.at == fault.read_site)?)?;
     let (bytes, mut finding) = (file.bytes.as_ref()?, finding.clone());
-    let Some(group) = file.outline.groups.iter().rfind(|group| group.name.text == name) else {
+    let Some(group) = file.outline.iter().rfind(|group| group.name.text == name) else {
         finding.message = format!("The namelist group '{name}' is missing from the file");
         return Some(finding);
     };
@@ -415,7 +415,7 @@ fn adds_information(
         DataFaultKind::Overflows(.., false) => false,
         // An unclosed group or string makes the runtime read past the groups that follow.
         DataFaultKind::EndsEarly(..) => {
-            let mut assignments = file.outline.groups.iter().flat_map(|group| &group.assignments);
+            let mut assignments = file.outline.iter().flat_map(|group| &group.assignments);
             is_certain
                 && namelist_findings.iter().all(|candidate| candidate.rule != &rules::DATA_ENDS_EARLY)
                 && assignments.all(|assignment| assignment.unclosed_string.is_none())

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError, RwLock};
 
 use camfort_diagnostics::paths;
-use camfort_inputs::namelists::NamelistOutline;
+use camfort_inputs::namelists::outline_groups;
 use camfort_project::workspace::{Files, discovery};
 use camfort_stencil::AssistOutcome;
 use gen_lsp_types::{TextDocumentContentChangeEvent, Uri};
@@ -89,7 +89,7 @@ pub(super) fn is_fortran(path: &Path, language: &str, text: &str) -> bool {
     let first_line = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with(['!', '#']));
     let is_namelist = language.contains("namelist")
         || path.extension().is_some_and(|extension| extension == "nml" || extension == "namelist")
-        || first_line.is_some_and(|line| !NamelistOutline::new(line.as_bytes()).groups.is_empty());
+        || first_line.is_some_and(|line| !outline_groups(line.as_bytes()).is_empty());
     discovery::is_fortran(path) || language.contains("fortran") && !is_namelist
 }
 

@@ -12,7 +12,7 @@ use super::catalogue::Catalogue;
 use super::group::NamelistGroup;
 use super::members::shape_text;
 use super::messages::FileMessages;
-use super::outline::{NamelistOutline, OutlineGroup};
+use super::outline::{OutlineGroup, outline_groups};
 use super::reading::{GroupMatch, GroupReading};
 use crate::data::{DataPosition, SuppliedGroup};
 use crate::expression::DataType;
@@ -94,7 +94,7 @@ impl fmt::Display for NamelistCoverage {
 pub(crate) fn check_namelists(catalogue: &Catalogue, path: &Path, text: &[u8]) -> NamelistCheck {
     let texts = SourceTexts::new(path, text.to_vec());
     let messages = FileMessages { text: texts.root() };
-    let outline = NamelistOutline::new(text);
+    let outline = outline_groups(text);
     // The values of a first reading decide which groups are read, and how large their allocatable arrays are.
     let first = check_groups(catalogue, messages, &outline, &FxHashMap::default());
     let mut contexts = catalogue.conditions.read_contexts(&first.supplied_groups);
@@ -114,11 +114,11 @@ pub(crate) fn check_namelists(catalogue: &Catalogue, path: &Path, text: &[u8]) -
 
 /// Returns the variables of intrinsic type that a file does not set, and that lack a known default in every declaration
 /// of their group. Integers come first and reals next, because switches and file names are more often optional.
-fn unset_variables(catalogue: &Catalogue, outline: &NamelistOutline) -> Vec<String> {
-    let assignments = outline.groups.iter().flat_map(|group| &group.assignments);
+fn unset_variables(catalogue: &Catalogue, outline: &[OutlineGroup]) -> Vec<String> {
+    let assignments = outline.iter().flat_map(|group| &group.assignments);
     let mut seen: FxHashSet<&str> = assignments.map(|assignment| assignment.names[0].text.as_str()).collect();
     let mut unset_members = Vec::new();
-    for candidates in outline.groups.iter().map(|group| catalogue.groups_named(&group.name.text)) {
+    for candidates in outline.iter().map(|group| catalogue.groups_named(&group.name.text)) {
         let Some(group) = candidates.first() else { continue };
         for member in group.members.iter().filter(|member| member.data_type.is_some() && seen.insert(&member.name)) {
             let lacks_default = |group: &NamelistGroup| {
@@ -141,12 +141,12 @@ fn unset_variables(catalogue: &Catalogue, outline: &NamelistOutline) -> Vec<Stri
 fn check_groups(
     catalogue: &Catalogue,
     messages: FileMessages<'_>,
-    outline: &NamelistOutline,
+    outline: &[OutlineGroup],
     contexts: &FxHashMap<&str, ReadContext<'_>>,
 ) -> NamelistCheck {
     let mut check = NamelistCheck::default();
-    check.coverage.groups = outline.groups.len();
-    for occurrence in &outline.groups {
+    check.coverage.groups = outline.len();
+    for occurrence in outline {
         let name = &occurrence.name.text;
         let candidates = catalogue.groups_named(name);
         if catalogue.is_undeclared(name) {
@@ -256,11 +256,11 @@ fn add_ending_fault(messages: FileMessages<'_>, occurrence: &OutlineGroup, inter
 /// required if every declaration of the group requires it.
 fn undefined_variables(
     messages: FileMessages<'_>,
-    outline: &NamelistOutline,
+    outline: &[OutlineGroup],
     occurrence: &OutlineGroup,
     candidates: &[NamelistGroup],
 ) -> Vec<Finding> {
-    let occurrences = outline.groups.iter().filter(|group| group.name.text == occurrence.name.text);
+    let occurrences = outline.iter().filter(|group| group.name.text == occurrence.name.text);
     let assignments = || occurrences.clone().flat_map(|group| &group.assignments);
     let mut findings = Vec::new();
     for member in candidates.iter().take(1).flat_map(|group| &group.members) {

@@ -5,7 +5,7 @@
 //!
 //! 1. `collect` extracts from each file its groups, its namelist READs and its declarations. [`Catalogue`] combines
 //!    them across files and preprocessor branches.
-//! 2. [`NamelistOutline`] finds the groups and assignments of a namelist file.
+//! 2. [`outline_groups`] finds the groups and assignments of a namelist file.
 //! 3. `check_namelists` reads each group with the model of gfortran's runtime in [`data`](super::data), and returns
 //!    the findings, the values and the coverage.
 //!
@@ -33,7 +33,7 @@ pub use checker::NamelistCoverage;
 pub(crate) use checker::check_namelists;
 pub use group::{CodeRange, GroupMember, NamelistGroup};
 pub(crate) use members::shape_text;
-pub use outline::{NamelistOutline, OutlineAssignment, OutlineGroup, OutlineName};
+pub use outline::{OutlineAssignment, OutlineGroup, OutlineName, outline_groups};
 pub use schema::{GroupSchemas, procedure_schemas, reference_schema};
 pub use table::{reference_markdown, reference_text};
 

@@ -7,13 +7,6 @@ use std::ops::Range;
 
 use crate::data::{is_blank, is_name_character, is_name_start, is_separator};
 
-/// The groups of a namelist file.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct NamelistOutline {
-    /// The groups, in the order of the file.
-    pub groups: Vec<OutlineGroup>,
-}
-
 /// One occurrence of a group in a namelist file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct OutlineGroup {
@@ -60,26 +53,24 @@ pub struct OutlineName {
     pub range: Range<usize>,
 }
 
-impl NamelistOutline {
-    /// Finds the groups in the text of a namelist file. A group begins with `&name` or `$name` at the start of a line,
-    /// or directly after the previous group. Other text between groups is ignored, as the runtime ignores it.
-    pub fn new(text: &[u8]) -> Self {
-        let scanner = OutlineScanner { text };
-        let mut groups = Vec::new();
-        let mut offset = if text.starts_with("\u{feff}".as_bytes()) { 3 } else { 0 };
-        while offset < text.len() {
-            offset = scanner.skip_blanks(offset);
-            match scanner.group_name(offset) {
-                Some(name) => {
-                    let group = scanner.group(name);
-                    offset = group.range.end;
-                    groups.push(group);
-                }
-                None => offset = scanner.line_end(offset) + 1,
+/// Finds the groups in the text of a namelist file. A group begins with `&name` or `$name` at the start of a line,
+/// or directly after the previous group. Other text between groups is ignored, as the runtime ignores it.
+pub fn outline_groups(text: &[u8]) -> Vec<OutlineGroup> {
+    let scanner = OutlineScanner { text };
+    let mut groups = Vec::new();
+    let mut offset = if text.starts_with("\u{feff}".as_bytes()) { 3 } else { 0 };
+    while offset < text.len() {
+        offset = scanner.skip_blanks(offset);
+        match scanner.group_name(offset) {
+            Some(name) => {
+                let group = scanner.group(name);
+                offset = group.range.end;
+                groups.push(group);
             }
+            None => offset = scanner.line_end(offset) + 1,
         }
-        NamelistOutline { groups }
     }
+    groups
 }
 
 /// Recognises the parts of a namelist file. Each method takes the offset at which a part may begin.

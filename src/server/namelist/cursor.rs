@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use camfort_inputs::namelists::{NamelistOutline, OutlineGroup};
+use camfort_inputs::namelists::{OutlineGroup, outline_groups};
 use camfort_source::is_name_byte;
 
 /// A name at the cursor. The name is empty if the user could type one there but has not started.
@@ -22,12 +22,11 @@ pub(super) fn name_at(text: &[u8], offset: usize) -> Option<CursorName> {
     let (mut prefix, name) = split_name(&text[line_start..end]);
     let range = end - name.len()..end;
     let mut path = vec![name];
-    let outline = NamelistOutline::new(text);
-    if matches!(prefix.trim_ascii_start(), b"&" | b"$") || outline.groups.iter().any(|group| group.name.range == range)
-    {
+    let outline = outline_groups(text);
+    if matches!(prefix.trim_ascii_start(), b"&" | b"$") || outline.iter().any(|group| group.name.range == range) {
         return Some(CursorName { range, path });
     }
-    let group = outline.groups.iter().find(|group| body_range(group).contains(&offset))?;
+    let group = outline.iter().find(|group| body_range(group).contains(&offset))?;
     if is_in_string_or_comment(&text[line_start..offset]) {
         return None;
     }
