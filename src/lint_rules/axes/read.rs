@@ -10,8 +10,8 @@ use camfort_syntax::visit::{
 };
 use camfort_syntax::{
     Argument, ArgumentValue, ArraySpec, BinaryOperator, ConstructKind, DimensionSpec, DoControl, DummyArgument,
-    Expression, ExpressionKind, Identifier, Initializer, NameTable, Reference, Statement, StatementId, StatementKind,
-    UnitKind, declarative,
+    Expression, ExpressionKind, Identifier, Initializer, NameTable, Reference, Statement, StatementKind, UnitKind,
+    declarative,
 };
 use smallvec::{SmallVec, smallvec};
 
@@ -35,21 +35,21 @@ pub(super) fn read_sites(view: &FileView<'_>) -> FileSites {
 
 fn read_tree(view: &FileView<'_>) -> FileSites {
     let tree = view.tree();
-    let mut reader = SiteReader(IndexReader::new(tree, view.names()));
+    let mut reader = IndexReader::new(tree, view.names());
     let mut masks = MaskShapes::default();
     for (id, statement) in tree.statements.iter_enumerated() {
         let unit = tree.unit_of[id].filter(|&unit| tree.units[unit].kind != UnitKind::InterfaceBody);
         let Some(unit) = unit else { continue };
-        (reader.0.statement, reader.0.unit) = (id, unit);
-        while reader.0.loops.pop_if(|(_, last)| *last < id).is_some() {}
+        (reader.statement, reader.unit) = (id, unit);
+        while reader.loops.pop_if(|(_, last)| *last < id).is_some() {}
         if matches!(statement.kind, declarative!()) {
             reader.read_declaration(&statement.kind);
         } else {
             reader.action(statement);
-            reader.0.read_operands(&statement.kind, &mut masks);
+            reader.read_operands(&statement.kind, &mut masks);
         }
     }
-    reader.0.finish()
+    reader.finish()
 }
 
 /// Returns the size `nx` if a formula is either `nx` or 1, depending on the number of space dimensions, as
@@ -72,9 +72,7 @@ fn switched_size(formula: &Expression) -> Option<&Expression> {
     only_item(sizes)
 }
 
-struct SiteReader<'t>(IndexReader<'t>);
-
-impl<'t> SiteReader<'t> {
+impl<'t> IndexReader<'t> {
     fn read_declaration(&mut self, kind: &'t StatementKind) {
         for (entity, shape) in kind.shapes() {
             self.read_shape(entity.name, shape);
@@ -89,46 +87,46 @@ impl<'t> SiteReader<'t> {
             }
         } else if let StatementKind::Subroutine(subprogram) | StatementKind::Function(subprogram) = kind {
             let dummies = subprogram.dummies.iter().map(|&dummy| self.dummy_site(dummy)).collect();
-            self.0.sites.procedures.push(ProcedureSite { unit: self.0.unit, dummies });
+            self.sites.procedures.push(ProcedureSite { unit: self.unit, dummies });
         }
     }
 
     /// Returns the entity that the current statement declares: a variable, or a component of the enclosing type.
     fn declared_entity(&mut self, name: Identifier) -> Option<usize> {
-        let IndexReader { tree, resolved, statement, .. } = self.0;
+        let IndexReader { tree, resolved, statement, .. } = *self;
         let construct = tree.construct_of[statement].map(|construct| &tree.constructs[construct]);
         let Some(construct) = construct.filter(|construct| construct.kind != ConstructKind::Block) else {
-            return Some(self.0.identities.entity_of_symbol(resolved.symbol_at(statement, name.name)?));
+            return Some(self.identities.entity_of_symbol(resolved.symbol_at(statement, name.name)?));
         };
         let StatementKind::DerivedType { name: type_name, .. } = &tree.statements[*construct.headers.first()?].kind
         else {
             return None;
         };
         let type_ = resolved.symbol(resolved.symbol_at(statement, type_name.name)?).type_?.derived()?;
-        Some(self.0.identities.entity_of_component(Some(type_), name.name))
+        Some(self.identities.entity_of_component(Some(type_), name.name))
     }
 
     fn read_shape(&mut self, name: Identifier, shape: &ArraySpec) {
         let (Some(entity), Some(last)) = (self.declared_entity(name), shape.dimensions.last()) else { return };
-        let array = self.0.intern_array(entity, shape.dimensions.len());
+        let array = self.intern_array(entity, shape.dimensions.len());
         match last {
             DimensionSpec::Colon(_) => return,
-            DimensionSpec::Star(_) if shape.dimensions.len() <= 2 => self.0.sites.arrays[array].is_storage = true,
+            DimensionSpec::Star(_) if shape.dimensions.len() <= 2 => self.sites.arrays[array].is_storage = true,
             DimensionSpec::Star(_) | DimensionSpec::Explicit(..) => {}
         }
         let bounds = |dimension: &DimensionSpec| match dimension {
-            DimensionSpec::Explicit(lower, upper) => self.0.read_range([lower.as_ref(), Some(upper)], None),
+            DimensionSpec::Explicit(lower, upper) => self.read_range([lower.as_ref(), Some(upper)], None),
             DimensionSpec::Colon(_) | DimensionSpec::Star(_) => opaque_index(shape.span),
         };
         let indices = shape.dimensions.iter().map(bounds).collect();
-        self.0.add_tuple(array, TupleRole::Declaration, shape.span, indices);
+        self.add_tuple(array, TupleRole::Declaration, shape.span, indices);
     }
 
     fn read_initial_value(&mut self, name: Identifier, value: &Expression) {
         if let Some(entity) =
-            self.declared_entity(name).filter(|&entity| self.0.identities.entities[entity].may_be_integer())
+            self.declared_entity(name).filter(|&entity| self.identities.entities[entity].may_be_integer())
         {
-            let variable = self.0.intern_variable(entity, EntityPart::Scalar);
+            let variable = self.intern_variable(entity, EntityPart::Scalar);
             self.record_definition(variable, switched_size(value).unwrap_or(value));
         }
     }
@@ -136,25 +134,25 @@ impl<'t> SiteReader<'t> {
     fn dummy_site(&mut self, dummy: DummyArgument) -> (String, DummySite) {
         let DummyArgument::Name(name) = dummy else { return (String::new(), DummySite::Other) };
         let reference = Reference::from_name(name);
-        let array = self.0.last_array(&reference).map(DummySite::Array);
-        let site = array.or_else(|| self.0.designated_variable(&reference).map(DummySite::Integer));
-        (self.0.tree.names.text(name.name).to_owned(), site.unwrap_or(DummySite::Other))
+        let array = self.last_array(&reference).map(DummySite::Array);
+        let site = array.or_else(|| self.designated_variable(&reference).map(DummySite::Integer));
+        (self.tree.names.text(name.name).to_owned(), site.unwrap_or(DummySite::Other))
     }
 
     fn record_definition(&mut self, variable: usize, expression: &Expression) {
-        let value = self.0.read_index(expression);
-        if self.0.sites.sets[value.set].contains(&variable) {
-            let (is_in_loop, tree, id) = (self.is_in_loop(), self.0.tree, self.0.statement);
+        let value = self.read_index(expression);
+        if self.sites.sets[value.set].contains(&variable) {
+            let (is_in_loop, tree, id) = (self.is_in_loop(), self.tree, self.statement);
             let is_conditional = tree.statements[id].kind.action().is_some()
                 || tree.constructs_around(id).next().is_some_and(|construct| construct.kind == ConstructKind::If);
             if is_conditional
-                && let Some(range) = self.0.innermost_loop()
+                && let Some(range) = self.innermost_loop()
                 && ShiftedExpression::new(expression).offset == 1
             {
-                let limit = self.0.sites.ranges[range].length;
-                self.0.sites.parts.extend(limit.map(|limit| (variable, limit)));
+                let limit = self.sites.ranges[range].length;
+                self.sites.parts.extend(limit.map(|limit| (variable, limit)));
             }
-            let variable = &mut self.0.sites.variables[variable];
+            let variable = &mut self.sites.variables[variable];
             variable.is_incremented |= variable.is_local && is_in_loop;
             return;
         }
@@ -162,18 +160,18 @@ impl<'t> SiteReader<'t> {
             && product.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Multiply)
         {
             for factor in product.operands().filter_map(as_reference) {
-                let factor = self.0.designated_variable(factor);
-                self.0.sites.parts.extend(factor.map(|factor| (factor, variable)));
+                let factor = self.designated_variable(factor);
+                self.sites.parts.extend(factor.map(|factor| (factor, variable)));
             }
         }
         if let ExpressionKind::Reference(table) = &expression.kind
             && value.origin == IndexOrigin::Variable
         {
-            self.0.add_lookup(variable, table);
-        } else if value.set == NO_VARIABLES && self.0.loops.len() > 1 {
+            self.add_lookup(variable, table);
+        } else if value.set == NO_VARIABLES && self.loops.len() > 1 {
             self.record_flattening(variable, expression);
         }
-        self.0.sites.assignments.push(AssignmentSite { unit: self.0.unit, variable, value });
+        self.sites.assignments.push(AssignmentSite { unit: self.unit, variable, value });
     }
 
     /// Records that a variable is a flattened index over several loops, as in `column = i + (j-1)*nx`.
@@ -185,15 +183,15 @@ impl<'t> SiteReader<'t> {
                 ExpressionKind::Binary(operations) => pending.extend(operations.operands()),
                 ExpressionKind::Parenthesised(operand) => pending.push(operand),
                 ExpressionKind::Reference(name) => {
-                    counters.extend(name.as_name().and_then(|identifier| self.0.loop_over(identifier.name)))
+                    counters.extend(name.as_name().and_then(|identifier| self.loop_over(identifier.name)))
                 }
                 _ => {}
             }
         }
         if counters.iter().any(|&range| range != counters[0]) {
-            let variable_set = self.0.intern_set(smallvec![variable]);
+            let variable_set = self.intern_set(smallvec![variable]);
             for range in counters {
-                self.0.sites.lookups.push((self.0.unit, variable_set, self.0.sites.ranges[range].set));
+                self.sites.lookups.push((self.unit, variable_set, self.sites.ranges[range].set));
             }
         }
     }
@@ -204,56 +202,49 @@ impl<'t> SiteReader<'t> {
         let (ExpressionKind::Reference(left), ExpressionKind::Reference(right)) = (&left.kind, &right.kind) else {
             return None;
         };
-        let counter = |argument: &Argument| self.0.loop_over(argument.reference()?.as_name()?.name);
+        let counter = |argument: &Argument| self.loop_over(argument.reference()?.as_name()?.name);
         let mut exchanges = left.arguments().zip(right.arguments()).filter_map(|(left_argument, right_argument)| {
             Some((counter(left_argument)?, counter(right_argument)?)).filter(|(first, second)| first != second)
         });
         if let Some((left_loop, right_loop)) = exchanges.next() {
             let is_symmetry = exchanges.next() == Some((right_loop, left_loop))
                 && left.parts[0].name.name == right.parts[0].name.name;
-            return is_symmetry.then(|| (self.0.sites.ranges[left_loop].set, self.0.sites.ranges[right_loop].set));
+            return is_symmetry.then(|| (self.sites.ranges[left_loop].set, self.sites.ranges[right_loop].set));
         }
         drop(exchanges);
         let [left, right] = [left, right].map(|operand| {
-            let is_counter = operand.as_name().is_some_and(|name| self.0.loop_over(name.name).is_some());
-            let variable = self.0.designated_variable(operand)?;
+            let is_counter = operand.as_name().is_some_and(|name| self.loop_over(name.name).is_some());
+            let variable = self.designated_variable(operand)?;
             if is_counter {
                 return None;
             }
-            Some(self.0.intern_set(smallvec![variable]))
+            Some(self.intern_set(smallvec![variable]))
         });
         left.zip(right)
     }
 
     fn is_in_loop(&self) -> bool {
-        let tree = self.0.tree;
-        tree.constructs_around(self.0.statement).take(MAX_NESTING).any(|construct| construct.kind == ConstructKind::Do)
-    }
-
-    /// Returns the last statement of the construct that the current statement opens, or else the statement itself.
-    fn end_of_construct(&self) -> StatementId {
-        let IndexReader { tree, statement, .. } = self.0;
-        let construct = tree.construct_of[statement].map(|construct| &tree.constructs[construct]);
-        construct.filter(|block| block.headers.first() == Some(&statement)).map_or(statement, |block| block.last)
+        let tree = self.tree;
+        tree.constructs_around(self.statement).take(MAX_NESTING).any(|construct| construct.kind == ConstructKind::Do)
     }
 
     fn open_loop(&mut self, counter: Identifier, lower: Option<&Expression>, upper: &Expression) {
-        if !limits::reached!(MAX_LOOPS, self.0.loops.len() >= MAX_LOOPS)
-            && let IndexOrigin::Range(range) = self.0.read_range([lower, Some(upper)], Some(counter)).origin
+        if !limits::reached!(MAX_LOOPS, self.loops.len() >= MAX_LOOPS)
+            && let IndexOrigin::Range(range) = self.read_range([lower, Some(upper)], Some(counter)).origin
         {
-            self.0.loops.push((range, self.end_of_construct()));
+            self.loops.push((range, self.tree.last_statement(self.statement)));
         }
     }
 
     fn read_subscript(&mut self, subscript: &Argument, role: TupleRole) -> IndexSite {
         match &subscript.value {
             ArgumentValue::Section(section) => {
-                self.0.read_range([section.lower.as_deref(), section.upper.as_deref()], None)
+                self.read_range([section.lower.as_deref(), section.upper.as_deref()], None)
             }
             ArgumentValue::Expression(upper) if role == TupleRole::Declaration => {
-                self.0.read_range([None, Some(upper)], None)
+                self.read_range([None, Some(upper)], None)
             }
-            ArgumentValue::Expression(index) => self.0.read_index(index),
+            ArgumentValue::Expression(index) => self.read_index(index),
             ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => {
                 opaque_index(subscript.span)
             }
@@ -262,7 +253,7 @@ impl<'t> SiteReader<'t> {
 
     /// Records the parts of a designator that are arrays with subscripts.
     fn read_tuples(&mut self, reference: &Reference, classes: &[PartClass], access: Access) {
-        let entities = self.0.identities.entities_of_parts(self.0.statement, &reference.parts);
+        let entities = self.identities.entities_of_parts(self.statement, &reference.parts);
         for (position, (part, entity)) in reference.parts.iter().zip(entities).enumerate() {
             let (PartClass::Array { rank }, Some(list)) = (classes[position], part.lists.first()) else { continue };
             let is_last = position + 1 == reference.parts.len();
@@ -270,17 +261,17 @@ impl<'t> SiteReader<'t> {
                 Access::Allocated | Access::PointerAssigned if is_last => TupleRole::Declaration,
                 _ => TupleRole::Reference,
             };
-            let array = self.0.intern_array(entity, rank as usize);
+            let array = self.intern_array(entity, rank as usize);
             let indices = list.items.iter().map(|subscript| self.read_subscript(subscript, role)).collect();
             let start = reference.parts[0].name.span.start;
-            self.0.add_tuple(array, role, Span::new(start, list.span.end.max(start)), indices);
+            self.add_tuple(array, role, Span::new(start, list.span.end.max(start)), indices);
         }
     }
 
     fn read_call(&mut self, procedure: &Reference) -> Option<()> {
         let [part] = &procedure.parts[..] else { return None };
-        let callee = self.0.identities.procedure_path(self.0.resolved.symbol_at(self.0.statement, part.name.name)?)?;
-        let (tree, statement) = (self.0.tree, self.0.statement);
+        let callee = self.identities.procedure_path(self.resolved.symbol_at(self.statement, part.name.name)?)?;
+        let (tree, statement) = (self.tree, self.statement);
         let mut arguments = Vec::new();
         for (position, argument) in procedure.arguments().enumerate() {
             if let Some(value) = argument.expression().and_then(|value| self.passed_value(value)) {
@@ -289,37 +280,37 @@ impl<'t> SiteReader<'t> {
             }
         }
         let branching_construct = tree.construct_of[statement].filter(|&id| tree.constructs[id].headers.len() > 1);
-        self.0.sites.calls.push(CallWithAxes { statement, unit: self.0.unit, callee, arguments, branching_construct });
+        self.sites.calls.push(CallWithAxes { statement, unit: self.unit, callee, arguments, branching_construct });
         Some(())
     }
 
     fn passed_value(&mut self, value: &Expression) -> Option<PassedValue> {
         if let ExpressionKind::Reference(reference) = &value.kind
-            && let Some(array) = self.0.last_array(reference)
+            && let Some(array) = self.last_array(reference)
         {
             let Some(list) = reference.parts.last()?.lists.first() else {
-                return Some(PassedValue::Array(array, (0..self.0.sites.arrays[array].rank).collect()));
+                return Some(PassedValue::Array(array, (0..self.sites.arrays[array].rank).collect()));
             };
             let is_section = |&dimension: &usize| matches!(list.items[dimension].value, ArgumentValue::Section(_));
             let section_dimensions: SmallVec<_> = (0..list.items.len()).filter(is_section).collect();
             if !section_dimensions.is_empty() {
                 return Some(PassedValue::Array(array, section_dimensions));
-            } else if self.0.designated_variable(reference).is_none() {
+            } else if self.designated_variable(reference).is_none() {
                 return Some(PassedValue::Element(array));
             }
         }
-        Some(self.0.read_index(value)).filter(|index| index.set != NO_VARIABLES).map(PassedValue::Integer)
+        Some(self.read_index(value)).filter(|index| index.set != NO_VARIABLES).map(PassedValue::Integer)
     }
 }
 
-impl<'t> Visitor<'t> for SiteReader<'t> {
+impl<'t> Visitor<'t> for IndexReader<'t> {
     fn name(&mut self, _: Identifier, _: Access) {}
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
         if reference.parts.iter().all(|part| part.lists.is_empty()) {
             return;
         }
-        let classes = self.0.resolved.classify(self.0.tree, self.0.statement, reference);
+        let classes = self.resolved.classify(self.tree, self.statement, reference);
         if access == Access::Called || classes[..] == [PartClass::Function] {
             self.read_call(reference);
         } else {
@@ -329,7 +320,7 @@ impl<'t> Visitor<'t> for SiteReader<'t> {
     }
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
-        let depth = self.0.loops.len();
+        let depth = self.loops.len();
         if let ExpressionKind::ImpliedDo(implied_do) = &expression.kind {
             self.open_loop(implied_do.variable, Some(&implied_do.lower), &implied_do.upper);
         } else if let ExpressionKind::Binary(comparison) = &expression.kind
@@ -337,16 +328,16 @@ impl<'t> Visitor<'t> for SiteReader<'t> {
             && operator.is_relational()
             && let Some((left, right)) = self.compared_sets(&comparison.first, second)
         {
-            self.0.sites.comparisons.push((self.0.unit, left, right));
+            self.sites.comparisons.push((self.unit, left, right));
         }
         walk_expression(self, expression, access);
-        self.0.loops.truncate(depth);
+        self.loops.truncate(depth);
     }
 }
 
-impl<'t> StatementVisitor<'t> for SiteReader<'t> {
+impl<'t> StatementVisitor<'t> for IndexReader<'t> {
     fn names(&self) -> &'t NameTable {
-        &self.0.tree.names
+        &self.tree.names
     }
 
     fn action(&mut self, statement: &'t Statement) {
@@ -364,7 +355,7 @@ impl<'t> StatementVisitor<'t> for SiteReader<'t> {
             let is_cyclic = step.as_deref().and_then(as_reference).is_some();
             self.open_loop(counter, (!is_cyclic).then_some(lower), upper);
         } else if let StatementKind::Assignment { target, value } = kind
-            && let Some(variable) = self.0.designated_variable(target)
+            && let Some(variable) = self.designated_variable(target)
         {
             self.record_definition(variable, value);
         }
