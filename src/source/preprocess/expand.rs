@@ -137,17 +137,7 @@ pub(super) fn unquoted_name(text: &[u8]) -> Option<&[u8]> {
 
 impl MacroTable {
     pub(super) fn expand_text(&mut self, text: &[u8]) -> Result<Vec<u8>, ExpansionError> {
-        let mut expansion = MacroExpansion {
-            table: self,
-            in_progress: Vec::new(),
-            depth: 0,
-            remaining_bytes: MAX_EXPANSION_BYTES.min(self.fuel),
-        };
-        let limit = expansion.remaining_bytes;
-        let result = expansion.expand(text);
-        let spent_fuel = limit - expansion.remaining_bytes;
-        self.fuel = self.fuel.saturating_sub(spent_fuel);
-        result.map(|expanded| without_markers(expanded.text))
+        self.with_fuel(|expansion| expansion.expand(text)).map(|expanded| without_markers(expanded.text))
     }
 
     /// Expands the macro whose name ends at `name_end`, and returns the result with the index after its arguments. If
@@ -159,16 +149,7 @@ impl MacroTable {
         name_end: usize,
         may_go_on: bool,
     ) -> Result<(Vec<u8>, usize), ExpansionError> {
-        let mut expansion = MacroExpansion {
-            table: self,
-            in_progress: Vec::new(),
-            depth: 0,
-            remaining_bytes: MAX_EXPANSION_BYTES.min(self.fuel),
-        };
-        let limit = expansion.remaining_bytes;
-        let result = expansion.expand_use(definition, text, name_end);
-        let spent_fuel = limit - expansion.remaining_bytes;
-        self.fuel = self.fuel.saturating_sub(spent_fuel);
+        let result = self.with_fuel(|expansion| expansion.expand_use(definition, text, name_end));
         let ExpandedUse { expanded: ExpandedText { text: expanded_text, unclosed_call }, arguments_end } = result?;
         if may_go_on && let Some(name) = unclosed_call {
             let mut scan = ArgumentScan::default();
@@ -180,6 +161,16 @@ impl MacroTable {
             }
         }
         Ok((without_markers(expanded_text), arguments_end))
+    }
+
+    /// Runs one expansion, and deducts the bytes that it has spent from the table's fuel.
+    fn with_fuel<T>(&mut self, expand: impl FnOnce(&mut MacroExpansion<'_>) -> T) -> T {
+        let limit = MAX_EXPANSION_BYTES.min(self.fuel);
+        let mut expansion = MacroExpansion { table: self, in_progress: Vec::new(), depth: 0, remaining_bytes: limit };
+        let result = expand(&mut expansion);
+        let spent_fuel = limit - expansion.remaining_bytes;
+        self.fuel = self.fuel.saturating_sub(spent_fuel);
+        result
     }
 }
 
