@@ -3,7 +3,7 @@
 //! A statement is finished only when the next initial line begins, because any earlier line could continue it.
 
 use super::classes::{first_nonblank, is_blank, trim_end};
-use super::cook::{CookingEnd, LexicalContext, TextOrigin};
+use super::cook::{CookingEnd, LexicalContext};
 use super::lookback::label_value;
 use super::prescan::Prescanner;
 use super::span::Span;
@@ -176,10 +176,5 @@ impl Prescanner<'_> {
         if count > 0 {
             self.cooker.set_label(label_value(&digits[..count]), span);
         }
-    }
-
-    /// Cooks statement text whose bytes are contiguous in the source.
-    pub(super) fn cook_line(&mut self, text: &[u8], offset: u32) -> CookingEnd {
-        self.cooker.cook(text, TextOrigin::Sequential(offset))
     }
 }

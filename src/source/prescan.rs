@@ -17,7 +17,7 @@ use std::sync::Arc;
 use super::c_comments::CommentState;
 use super::comments::{is_conditional_line, is_directive};
 use super::configuration::Configuration;
-use super::cook::{Cooker, CookingEnd};
+use super::cook::{Cooker, CookingEnd, TextOrigin};
 use super::directives::split_sentinel;
 use super::form::{form_of_extension, guess_form};
 use super::headers::{Header, HeaderCache};
@@ -346,7 +346,7 @@ impl<'o> Prescanner<'o> {
         if self.cooker.awaits_arguments || self.preprocessor.uses_macro(text) {
             return self.feed_expanded(text, offset);
         }
-        self.cook_line(text, offset)
+        self.cooker.cook(text, TextOrigin::Sequential(offset))
     }
 
     /// Records a comment or directive line whose comment character is at `sign`.

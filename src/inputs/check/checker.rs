@@ -111,7 +111,7 @@ pub fn check_data_files(plan: &Plan, data_files: &[DataPath]) -> CheckedData {
                     index,
                     cursor,
                     list_reader: ListReader::new(file.decimal_comma),
-                    formatted_reader: FormattedReader::new(),
+                    formatted_reader: FormattedReader::default(),
                     is_used: false,
                     was_ever_read: false,
                     is_position_unknown: false,

@@ -89,10 +89,6 @@ const MAX_EXPONENT: i64 = 9999;
 type NumberResult<T> = Result<T, ValueFaultKind>;
 
 impl FormattedReader {
-    pub fn new() -> Self {
-        FormattedReader::default()
-    }
-
     /// Resets the reader for another READ statement.
     pub fn restart(&mut self, decimal_comma: bool, blank_zero: bool) {
         self.start = None;

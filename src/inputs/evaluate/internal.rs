@@ -16,7 +16,7 @@ pub(crate) fn scan_text(read: &InternalRead, text: &[u8]) -> Option<(usize, Scan
         None => None,
     };
     let mut cursor = Cursor::new(std::io::Cursor::new([text, b"\n"].concat()));
-    let (mut list_reader, mut formatted_reader) = (ListReader::new(false), FormattedReader::new());
+    let (mut list_reader, mut formatted_reader) = (ListReader::new(false), FormattedReader::default());
     let mut last = None;
     for (index, &(_, data_type)) in read.items.iter().enumerate() {
         last = Some(match &format {

@@ -109,7 +109,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
 
         // In `do i = 1, n, 8`, neither the count nor the last value is linear in `n`.
-        self.observe_tile_size(extent, Integer { value: step.value.saturating_abs(), ..step });
+        W::observe(self, Event::Modulus(extent, Integer { value: step.value.saturating_abs(), ..step }));
         let count = (extent.value.max(0) as u64).div_ceil(step.value.unsigned_abs()) as i64;
         let last = Integer {
             value: first.value.saturating_add((count - 1).saturating_mul(step.value)),

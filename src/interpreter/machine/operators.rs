@@ -276,7 +276,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 if right.value == 0 {
                     W::observe(self, Event::DivisionByZero);
                 }
-                self.observe_tile_size(left, right);
+                W::observe(self, Event::Modulus(left, right));
                 // `n/2` is not linear in the inputs, but still depends on the inputs of `n`.
                 left.form.approximate()
             }
@@ -285,11 +285,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         value.map_or(Data::Undefined(Type::Integer(kind)), |value| {
             Data::Integer(Integer { value: wrap_to_kind(value.into(), kind) as i64, form }, kind)
         })
-    }
-
-    /// Records a constant that divides or limits an integer which depends on the inputs.
-    pub(crate) fn observe_tile_size(&mut self, index: Integer, size: Integer) {
-        W::observe(self, Event::Modulus(index, size));
     }
 
     fn real_power(&mut self, mut base: Number, exponent: Number, kind: u8) -> Number {

@@ -216,7 +216,7 @@ fn own(number: usize, case: &Case, output: &mut String) {
     let mut cursor = Cursor::new(case.data.as_slice());
     let steps = case.format.as_ref().map(|format| FormatSteps::new(&FormatSpecification::parse(format).unwrap()));
     let mut list_reader = ListReader::new(case.comma);
-    let mut formatted_reader = FormattedReader::new();
+    let mut formatted_reader = FormattedReader::default();
     for read in 1..=READS {
         list_reader.restart(case.comma);
         formatted_reader.restart(case.comma, false);

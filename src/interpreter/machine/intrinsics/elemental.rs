@@ -119,8 +119,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if let (Data::Integer(left, _), Data::Integer(right, _)) = (&mut one, &mut other) {
             // MAX(1, n) is n for all but the smallest grids, whereas a limit is often the size of a tile.
             if !is_maximum {
-                self.observe_tile_size(*left, *right);
-                self.observe_tile_size(*right, *left);
+                W::observe(self, Event::Modulus(*left, *right));
+                W::observe(self, Event::Modulus(*right, *left));
             }
             let is_lower_limit = is_maximum && (left.form == Form::CONSTANT || right.form == Form::CONSTANT);
             // Other inputs may select the other operand, so the formula of the result is not exact.
@@ -226,7 +226,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         // `mod(i, 8)` and `iand(i, 7)` may give the position within a tile.
         if let ("mod" | "modulo" | "iand", &[index, size]) = (name, &integers[..]) {
-            self.observe_tile_size(index, size);
+            W::observe(self, Event::Modulus(index, size));
         }
 
         let form = match integers[0].form {
