@@ -35,8 +35,7 @@ use crate::layout::subscripts::removed_dimensions::report_overwritten_slices;
 use crate::layout::subscripts::removed_uses::RemovedUses;
 use crate::layout::{ChangedArrays, KeptArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
-use crate::snapshot::affine::is_inquiry;
-use crate::snapshot::affine::{SymbolicSubscript, designators_in_sum};
+use crate::snapshot::affine::{SymbolicSubscript, designators_in_sum, is_inquiry};
 use crate::snapshot::{ArrayUse, Provenance, Snapshot};
 
 /// The result of comparing two programs.

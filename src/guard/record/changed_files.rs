@@ -1,12 +1,10 @@
 //! Finds the files whose statements changed, and decides how much analysis the others need.
 
-use camfort_project::workspace::is_long_line;
 use camfort_project::workspace::program::{SourceFile, Versions};
 use camfort_project::workspace::words::{FileWords, WordScanner};
-use camfort_project::workspace::{Driver, Project};
-use camfort_source::SourceForm;
+use camfort_project::workspace::{Driver, Project, is_long_line};
 use camfort_source::form::form_of_extension;
-use camfort_source::{SourceText, is_name_byte};
+use camfort_source::{SourceForm, SourceText, is_name_byte};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ProgramRecorder;

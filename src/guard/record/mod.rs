@@ -36,8 +36,7 @@ use camfort_semantics::identity::UnitPath;
 use camfort_source::{Configuration, SourceNote};
 use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
 use camfort_syntax::UnitKind;
-use rustc_hash::FxHashMap;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::affected::{Reach, Relevance, retain_affected_uses};
 use self::branches::add_configuration;

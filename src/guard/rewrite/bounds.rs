@@ -5,8 +5,7 @@
 
 use camfort_diagnostics::Location;
 use camfort_project::program::definitions::shared_variable;
-use camfort_semantics::identity::EntityId;
-use camfort_semantics::identity::UnitPath;
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::accesses::DataAccess;
 use camfort_syntax::{StatementId, UnitId, UnitKind};

@@ -28,8 +28,7 @@ pub use self::report::PairRecord;
 pub use self::units::{UnitPair, Unpaired};
 use super::types::MovedTypes;
 use crate::snapshot::affine::NewNames;
-use crate::snapshot::outline::expression_of;
-use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline, path_of};
+use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline, expression_of, path_of};
 use crate::snapshot::{Snapshot, UnitSnapshot};
 
 /// A variable with some of its components, or some components of every object of a type.

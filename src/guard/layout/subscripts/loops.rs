@@ -11,8 +11,7 @@ use crate::influence::Influence;
 use crate::layout::ChangedArrays;
 use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use crate::message::{message, quoted};
-use crate::snapshot::affine::designators_in_sum;
-use crate::snapshot::affine::{Atom, SymbolicSum, map_atoms};
+use crate::snapshot::affine::{Atom, SymbolicSum, designators_in_sum, map_atoms};
 use crate::snapshot::footprints::CounterTerm;
 use crate::snapshot::{ArrayUse, LoopBounds, UnitSnapshot};
 

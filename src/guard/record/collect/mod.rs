@@ -27,8 +27,7 @@ pub(crate) use self::reordering::listed_values;
 use super::footprints::IndexValue;
 use super::outline::is_procedure;
 use super::units::FileRecorder;
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, sum_of};
+use crate::snapshot::affine::{Atom, SumEvaluator, SymbolicSubscript, sum_of};
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArrayUse, ImpliedLoop, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact};
 

@@ -31,8 +31,7 @@ pub(crate) use self::values::{IndexValue, UnitValues, comparison_context, compar
 use super::branches::extend_with_new;
 use super::collect::argument_position;
 use super::units::FileRecorder;
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum};
 use crate::snapshot::footprints::{ActualArgument, ConfigurationId, Footprint, FootprintKind, UnitFootprints};
 use crate::snapshot::{Provenance, UnitSnapshot};
 

@@ -10,11 +10,11 @@ use crate::align::{AlignedVersions, StatementPairs};
 use crate::layout::all_bounds;
 use crate::layout::changes::ChangedArrays;
 use crate::layout::changes::votes::count_votes;
-use crate::snapshot::Head;
-use crate::snapshot::affine::designators_in_list;
-use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_inquiry, names_in_list, replace_references};
+use crate::snapshot::affine::{
+    Atom, SymbolicSubscript, SymbolicSum, designators_in_list, is_inquiry, names_in_list, replace_references,
+};
 use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
-use crate::snapshot::{ArrayUse, Provenance, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayUse, Head, Provenance, UnitSnapshot, UseKind};
 
 /// The inquiries about swapped arrays on which the bounds of an array depend.
 #[derive(Default)]
