@@ -5,7 +5,7 @@
 //! leaves unchanged. Statements between two aligned statements are matched by a short description such as `call step`,
 //! and moved statements by their text.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
 use std::ops::Range;
 use std::sync::Arc;
@@ -24,71 +24,51 @@ use crate::snapshot::{ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, UseKi
 
 /// Returns the indices of the matching program units as (old, new), in the order of the new units.
 pub(crate) fn match_units(old: &Snapshot, new: &Snapshot, correspondence: &Correspondence) -> Vec<(usize, usize)> {
-    let mut matching = UnitMatching {
-        old: &old.units,
-        new: &new.units,
-        old_unmatched: vec![true; old.units.len()],
-        new_unmatched: vec![true; new.units.len()],
-        pairs: Vec::new(),
-    };
-    matching.pair_by_key(|unit| (unit.path.clone(), unit.kind, unit.file.clone()));
-    matching.pair_by_key(|unit| (unit.path.clone(), unit.kind));
-    matching.pair_renamed(correspondence);
-    matching.pair_by_key(|unit| (unit.path.name().to_owned(), unit.kind, unit.file.clone()));
-    matching.pairs.sort_unstable_by_key(|&(_, new)| new);
-    matching.pairs
-}
+    let units = [&old.units, &new.units];
+    let unit = |side: Side, index: usize| &units[side][index];
+    let mut left = units.map(|units| Vec::from_iter(0..units.len()));
 
-struct UnitMatching<'s> {
-    old: &'s [UnitSnapshot],
-    new: &'s [UnitSnapshot],
-    old_unmatched: Vec<bool>,
-    new_unmatched: Vec<bool>,
-    pairs: Vec<(usize, usize)>,
-}
-
-impl UnitMatching<'_> {
-    fn pair(&mut self, old: usize, new: usize) {
-        self.old_unmatched[old] = false;
-        self.new_unmatched[new] = false;
-        self.pairs.push((old, new));
-    }
-
-    /// Pairs old and new program units that have equal keys, in order. A key is used only if both versions have the
-    /// same number of units with that key.
-    fn pair_by_key<K: Hash + Eq>(&mut self, key: impl Fn(&UnitSnapshot) -> K) {
-        let by_key = |units: &[UnitSnapshot], is_unmatched: &[bool]| {
-            let mut by_key: FxHashMap<_, Vec<usize>> = FxHashMap::default();
-            for (index, unit) in units.iter().enumerate().filter(|(index, _)| is_unmatched[*index]) {
-                by_key.entry(key(unit)).or_default().push(index);
-            }
-            by_key
+    let mut pairs = take_pairs_by_key(&mut left, usize::MAX, |side, index| {
+        let UnitSnapshot { path, kind, file, .. } = unit(side, index);
+        (path, kind, file)
+    });
+    pairs.extend(take_pairs_by_key(&mut left, usize::MAX, |side, index| {
+        (&unit(side, index).path, unit(side, index).kind)
+    }));
+    for UnitPair { paths, files, .. } in correspondence.units.iter().filter(|pair| pair.paths[Old] != pair.paths[New]) {
+        let find = |side: Side| {
+            let is_meant = |unit: &UnitSnapshot| unit.file == files[side] && unit.path.with_file(None) == paths[side];
+            left[side].iter().position(|&index| is_meant(unit(side, index)))
         };
-        let old_by_key = by_key(self.old, &self.old_unmatched);
-        let new_by_key = by_key(self.new, &self.new_unmatched);
-        for (key, old_indices) in old_by_key {
-            if let Some(new_indices) = new_by_key.get(&key).filter(|indices| indices.len() == old_indices.len()) {
-                old_indices.iter().zip(new_indices).for_each(|(&old, &new)| self.pair(old, new));
-            }
+        if let (Some(old), Some(new)) = (find(Old), find(New)) {
+            pairs.push([left[Old].remove(old), left[New].remove(new)]);
         }
     }
+    pairs.extend(take_pairs_by_key(&mut left, usize::MAX, |side, index| {
+        let UnitSnapshot { path, kind, file, .. } = unit(side, index);
+        (path.name(), kind, file)
+    }));
 
-    /// Pairs the units that were renamed or have moved.
-    fn pair_renamed(&mut self, correspondence: &Correspondence) {
-        for UnitPair { paths, files, .. } in
-            correspondence.units.iter().filter(|pair| pair.paths[Old] != pair.paths[New])
-        {
-            let find = |side: Side, units: &[UnitSnapshot], is_unmatched: &[bool]| {
-                let is_it = |unit: &UnitSnapshot| unit.file == files[side] && unit.path.with_file(None) == paths[side];
-                (0..units.len()).find(|&index| is_unmatched[index] && is_it(&units[index]))
-            };
-            if let (Some(old), Some(new)) =
-                (find(Old, self.old, &self.old_unmatched), find(New, self.new, &self.new_unmatched))
-            {
-                self.pair(old, new);
-            }
-        }
+    pairs.sort_unstable_by_key(|&[_, new]| new);
+    pairs.into_iter().map(|[old, new]| (old, new)).collect()
+}
+
+/// Removes and pairs, in order, the items with a key that both versions have equally often, and at most `max_count`
+/// times. The pairs are sorted by their keys.
+pub(super) fn take_pairs_by_key<T: Copy, K: Ord>(
+    items: &mut [Vec<T>; 2],
+    max_count: usize,
+    key: impl Fn(Side, T) -> K,
+) -> Vec<[T; 2]> {
+    let mut groups: BTreeMap<K, [Vec<T>; 2]> = BTreeMap::new();
+    for side in [Old, New] {
+        items[side].iter().for_each(|&item| groups.entry(key(side, item)).or_default()[side].push(item));
     }
+    groups.retain(|_, [old, new]| old.len() == new.len() && old.len() <= max_count);
+    for side in [Old, New] {
+        items[side].retain(|&item| !groups.contains_key(&key(side, item)));
+    }
+    groups.into_values().flat_map(|[old, new]| old.into_iter().zip(new).map(<[T; 2]>::from)).collect()
 }
 
 /// The state of matching the statements of two units.

@@ -10,6 +10,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::take_best_pairs;
+use crate::align::matching::take_pairs_by_key;
 use crate::snapshot::affine::{Atom, NewNames};
 use crate::snapshot::outline::UnitOutline;
 
@@ -71,8 +72,11 @@ pub struct Unpaired {
     pub candidates: Vec<UnitPath>,
 }
 
+/// The old and the new version of some units.
+type Pairs<'s> = Vec<[&'s UnitOutline; 2]>;
+
 /// Pairs the units of the changed files, and returns the procedures that remain.
-pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Vec<[&'s UnitOutline; 2]>, [Vec<Unpaired>; 2]) {
+pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Pairs<'s>, [Vec<Unpaired>; 2]) {
     let is_procedure =
         |unit: &UnitOutline| !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule | UnitKind::BlockData);
     let changed =
@@ -87,87 +91,54 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Vec<[&'s 
         })
     };
 
-    let mut outer = Pairing { left: part(false), pairs: Vec::new() };
-    outer.pair_by_key(|unit| (&unit.path, unit.file.as_str()));
-    outer.pair_by_key(|unit| &unit.path);
-    outer.pair_by_key(|unit| unit.path.name());
-    outer.left.iter_mut().for_each(|units| units.retain(|unit| is_procedure(unit)));
-    let ties = outer.pair_by_similarity();
+    let mut left = part(false);
+    let mut pairs = take_pairs_by_key(&mut left, 1, |_, unit| (&unit.path, &unit.file, unit.kind));
+    pairs.extend(take_pairs_by_key(&mut left, 1, |_, unit| (&unit.path, unit.kind)));
+    pairs.extend(take_pairs_by_key(&mut left, 1, |_, unit| (unit.path.name(), unit.kind)));
+    left.iter_mut().for_each(|units| units.retain(|unit| is_procedure(unit)));
+    let (similar_pairs, ties) = take_similar_pairs(&mut left);
+    pairs.extend(similar_pairs);
 
     let describe = |side: Side, unit: &UnitOutline| {
         let candidates =
             ties.iter().filter(|tie| std::ptr::eq(tie[side], unit)).map(|tie| tie[side.other()].path.clone());
         Unpaired { path: unit.path.clone(), file: unit.file.clone(), candidates: candidates.collect() }
     };
-    let unpaired = [Old, New].map(|side| outer.left[side].iter().map(|unit| describe(side, unit)).collect());
+    let unpaired = [Old, New].map(|side| left[side].iter().map(|unit| describe(side, unit)).collect());
 
     // Internal procedures are paired only within a pair of hosts.
-    let mut pairs = outer.pairs.clone();
     let internal = part(true);
-    for hosts in outer.pairs {
+    for hosts in pairs.clone() {
         let is_inside = |side: Side, unit: &'s UnitOutline| {
             host(side, unit) == Some(&hosts[side].path) && unit.file == hosts[side].file
         };
-        let left = [Old, New].map(|side| internal[side].iter().copied().filter(|unit| is_inside(side, unit)).collect());
-        let mut inner = Pairing { left, pairs: Vec::new() };
-        inner.pair_by_key(|unit| unit.path.name());
-        inner.pair_by_similarity();
-        pairs.append(&mut inner.pairs);
+        let mut left =
+            [Old, New].map(|side| internal[side].iter().copied().filter(|unit| is_inside(side, unit)).collect());
+        pairs.extend(take_pairs_by_key(&mut left, 1, |_, unit| (unit.path.name(), unit.kind)));
+        pairs.extend(take_similar_pairs(&mut left).0);
     }
     (pairs, unpaired)
 }
 
-struct Pairing<'s> {
-    /// The units of each version that have no partner yet.
-    left: [Vec<&'s UnitOutline>; 2],
-    pairs: Vec<[&'s UnitOutline; 2]>,
-}
-
-impl<'s> Pairing<'s> {
-    /// Pairs the units of the same kind whose key no other unit has.
-    fn pair_by_key<K: Ord>(&mut self, key: impl Fn(&'s UnitOutline) -> K) {
-        let mut groups: BTreeMap<_, [Vec<usize>; 2]> = BTreeMap::new();
-        for (side, units) in Side::enumerate(&self.left) {
-            for (position, &unit) in units.iter().enumerate() {
-                groups.entry((key(unit), unit.kind)).or_default()[side].push(position);
-            }
-        }
-        let unique = groups.values().filter(|group| group.iter().all(|positions| positions.len() == 1));
-        self.take(unique.map(|[old, new]| [old[0], new[0]]).collect());
-    }
-
-    /// Pairs the units that resemble each other more than any other. Returns the pairs that are equally likely.
-    fn pair_by_similarity(&mut self) -> Vec<[&'s UnitOutline; 2]> {
-        let features = self.left.each_ref().map(|units| Vec::from_iter(units.iter().map(|unit| features(unit))));
-        let mut scores = BTreeMap::new();
-        for (old, new) in (0..features[Old].len()).flat_map(|old| (0..features[New].len()).map(move |new| (old, new))) {
-            let similarity = similarity([&features[Old][old], &features[New][new]]);
-            if self.left[Old][old].kind == self.left[New][new].kind && similarity >= MIN_SIMILARITY {
-                scores.insert([old, new], similarity);
-            }
-        }
-        let pairs = take_best_pairs(&mut scores);
-        let ties = scores.keys().map(|&positions| self.units_at(positions)).collect();
-        self.take(pairs);
-        ties
-    }
-
-    fn units_at(&self, positions: [usize; 2]) -> [&'s UnitOutline; 2] {
-        [Old, New].map(|side| self.left[side][positions[side]])
-    }
-
-    fn take(&mut self, pairs: Vec<[usize; 2]>) {
-        let units = Vec::from_iter(pairs.iter().map(|&positions| self.units_at(positions)));
-        self.pairs.extend(units);
-        for (side, left) in Side::enumerate(&mut self.left) {
-            let taken = BTreeSet::from_iter(pairs.iter().map(|positions| positions[side]));
-            *left = (0..)
-                .zip(left.iter().copied())
-                .filter(|(position, _)| !taken.contains(position))
-                .map(|(_, unit)| unit)
-                .collect();
+/// Removes and pairs the units that resemble each other more than any other. Also returns the pairs that are equally
+/// likely.
+fn take_similar_pairs<'s>(units: &mut [Vec<&'s UnitOutline>; 2]) -> (Pairs<'s>, Pairs<'s>) {
+    let features = units.each_ref().map(|units| Vec::from_iter(units.iter().map(|unit| features(unit))));
+    let mut scores = BTreeMap::new();
+    for (old, new) in (0..features[Old].len()).flat_map(|old| (0..features[New].len()).map(move |new| (old, new))) {
+        let similarity = similarity([&features[Old][old], &features[New][new]]);
+        if units[Old][old].kind == units[New][new].kind && similarity >= MIN_SIMILARITY {
+            scores.insert([old, new], similarity);
         }
     }
+
+    let units_at = |[old, new]: [usize; 2]| [units[Old][old], units[New][new]];
+    let pairs = Vec::from_iter(take_best_pairs(&mut scores).into_iter().map(units_at));
+    let ties = scores.into_keys().map(units_at).collect();
+    for side in [Old, New] {
+        units[side].retain(|&unit| !pairs.iter().any(|pair| std::ptr::eq(pair[side], unit)));
+    }
+    (pairs, ties)
 }
 
 /// Counts the features of a unit. Each statement has two that survive a renaming of its variables, and one that
