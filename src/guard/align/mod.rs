@@ -12,7 +12,6 @@ pub(crate) mod types;
 
 use std::collections::hash_map::DefaultHasher;
 use std::hash::{Hash, Hasher};
-use std::sync::Arc;
 
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::identity::{EntityId, UnitPath};
@@ -40,9 +39,6 @@ impl StatementPairs {
         }
     }
 }
-
-/// The new version of a program unit, its old version, and the pairs of matching statements.
-type MatchedUnit<'a, 's> = (&'s UnitSnapshot, &'s UnitSnapshot, &'a StatementPairs);
 
 /// The old and the new version of an array use.
 #[derive(Clone, Copy)]
@@ -199,16 +195,13 @@ impl<'s> AlignedVersions<'s> {
     /// Returns the current names of the arrays for which the subscripts of at least one use changed.
     pub(super) fn arrays_with_changed_subscripts(&self) -> FxHashSet<&'s EntityId> {
         let mut moved_arrays = FxHashSet::default();
-        for (unit, old_unit, pairs) in self.matched_units() {
+        for (_, statements @ [old, new]) in self.matched_statements() {
             // Shared statements are equal. After a renaming, however, their uses may not pair by position.
-            if self.renamings.is_empty() && Arc::ptr_eq(&unit.statements, &old_unit.statements) {
+            if self.renamings.is_empty() && std::ptr::eq(old, new) || new.uses.is_empty() {
                 continue;
             }
-            self.visit_uses((unit, old_unit, pairs), &|_| true, &mut |MatchedUse { old, new, .. }| {
-                if old.subscripts != new.subscripts {
-                    moved_arrays.insert(&new.array);
-                }
-            });
+            let uses = self.renamings.matched_uses(statements).into_iter();
+            moved_arrays.extend(uses.filter(|[old, new]| old.subscripts != new.subscripts).map(|[_, new]| &new.array));
         }
         moved_arrays
     }
@@ -220,39 +213,27 @@ impl<'s> AlignedVersions<'s> {
         is_wanted: &dyn Fn(&EntityId) -> bool,
     ) -> FxHashMap<&'s EntityId, Vec<MatchedUse<'s>>> {
         let mut uses: FxHashMap<&EntityId, Vec<_>> = FxHashMap::default();
-        for matched_unit in self.matched_units() {
-            self.visit_uses(matched_unit, is_wanted, &mut |matched @ MatchedUse { new, .. }| {
+        for (_, statements @ [_, statement]) in self.matched_statements() {
+            if !statement.uses.iter().any(|array_use| is_wanted(&array_use.array)) {
+                continue;
+            }
+            for [old, new] in self.renamings.matched_uses(statements) {
                 if is_wanted(&new.array) {
-                    uses.entry(&new.array).or_default().push(matched);
+                    uses.entry(&new.array).or_default().push(MatchedUse { old, new, statement });
                 }
-            });
+            }
         }
         uses
     }
 
-    /// Returns each new unit that has an old counterpart, together with that counterpart.
-    fn matched_units(&self) -> impl Iterator<Item = MatchedUnit<'_, 's>> {
-        let units = self.new.units.iter().zip(&self.statements);
-        units.filter_map(|(unit, statements)| statements.as_ref().map(|(old_unit, pairs)| (unit, *old_unit, pairs)))
-    }
-
-    /// Visits the matched array uses of a unit. Only statements whose new version uses a wanted array are
-    /// visited.
-    fn visit_uses(
-        &self,
-        (unit, old_unit, pairs): MatchedUnit<'_, 's>,
-        is_wanted: &dyn Fn(&EntityId) -> bool,
-        visit: &mut dyn FnMut(MatchedUse<'s>),
-    ) {
-        for (new_index, statement) in unit.statements.iter().enumerate() {
-            let Some(old_index) = pairs.old_index(new_index) else { continue };
-            if !statement.uses.iter().any(|array_use| is_wanted(&array_use.array)) {
-                continue;
-            }
-            for [old, new] in self.renamings.matched_uses([&old_unit.statements[old_index], statement]) {
-                visit(MatchedUse { old, new, statement });
-            }
-        }
+    /// Returns the old and the new version of each statement that has both, with its new unit.
+    pub(super) fn matched_statements(&self) -> impl Iterator<Item = (&'s UnitSnapshot, [&'s StatementSnapshot; 2])> {
+        let units = self.new.units.iter().zip(&self.statements).filter_map(|(unit, old)| Some((unit, old.as_ref()?)));
+        units.flat_map(|(unit, &(old_unit, ref pairs))| {
+            let statements = unit.statements.iter().enumerate();
+            statements
+                .filter_map(move |(index, new)| Some((unit, [&old_unit.statements[pairs.old_index(index)?], new])))
+        })
     }
 }
 

@@ -1,7 +1,6 @@
 //! Reports the uses that may reach a namesake of the array or the procedure with which they were compared.
 
 use std::cell::LazyCell;
-use std::sync::Arc;
 
 use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -20,26 +19,19 @@ use crate::snapshot::{ArrayUse, Snapshot, UseKind};
 /// Reports the unchanged uses that now denote a namesake with other bounds, as after a type was split into two.
 pub(crate) fn report_redirected_uses(versions: &AlignedVersions<'_>, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
     let bounds = LazyCell::new(|| [versions.old, versions.new].map(bounds_by_array));
-    for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
-        let Some((old_unit, pairs)) = pairs else { continue };
-        if Arc::ptr_eq(&old_unit.statements, &unit.statements) {
-            continue;
-        }
-        for (index, statement) in unit.statements.iter().enumerate() {
-            let old_uses = pairs.old_index(index).into_iter().flat_map(|index| &old_unit.statements[index].uses);
-            for (old, new) in old_uses.zip(&statement.uses) {
-                if old.name == new.name
-                    && old.subscripts == new.subscripts
-                    && are_namesakes(&versions.renamings.current_name(&old.array), &new.array)
-                    && let [old_bounds, new_bounds] = &*bounds
-                    && let Some((old_bounds, new_bounds)) = old_bounds.get(&old.array).zip(new_bounds.get(&new.array))
-                    && !new_bounds.is_subset(old_bounds)
-                {
-                    let owner = quoted(new.array.owner_name());
-                    let message = message!(quoted(&new.name), " now belongs to another ", owner, ", with other bounds");
-                    let report = ComparedUse::not_compared(Doubt::Namesake, &new.provenance, &unit.path, message);
-                    ArrayReport::entry(arrays, &new.array).uses.push(report);
-                }
+    for (unit, [old, new]) in versions.matched_statements().filter(|&(_, [old, new])| !std::ptr::eq(old, new)) {
+        for (old, new) in old.uses.iter().zip(&new.uses) {
+            if old.name == new.name
+                && old.subscripts == new.subscripts
+                && are_namesakes(&versions.renamings.current_name(&old.array), &new.array)
+                && let [old_bounds, new_bounds] = &*bounds
+                && let Some((old_bounds, new_bounds)) = old_bounds.get(&old.array).zip(new_bounds.get(&new.array))
+                && !new_bounds.is_subset(old_bounds)
+            {
+                let owner = quoted(new.array.owner_name());
+                let message = message!(quoted(&new.name), " now belongs to another ", owner, ", with other bounds");
+                let report = ComparedUse::not_compared(Doubt::Namesake, &new.provenance, &unit.path, message);
+                ArrayReport::entry(arrays, &new.array).uses.push(report);
             }
         }
     }
