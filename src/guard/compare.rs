@@ -170,12 +170,7 @@ impl ProgramComparison {
         (versions, changes)
     }
 
-    /// Compares the layouts again, after some bounds in the new snapshot have changed.
-    pub(crate) fn repeated_with(&self, snapshots: [&Snapshot; 2]) -> ProgramComparison {
-        self.keeping([], snapshots)
-    }
-
-    /// Compares the layouts again, with further arrays that stay as they are.
+    /// Compares the layouts again, with further arrays that stay as they are. The new snapshot may have other bounds.
     pub(crate) fn keeping(&self, arrays: impl IntoIterator<Item = EntityId>, snapshots: [&Snapshot; 2]) -> Self {
         let kept = self.kept.iter().cloned().chain(arrays).collect();
         let (versions, changes) = self.deduce_layouts(snapshots, &kept);

@@ -1,23 +1,14 @@
 //! Asks what the author's other edits [influence](crate::influence), once the layouts have been compared. A fix must
 //! leave that alone: a subscript that looks stale may be right, because its index was adapted where it is computed.
 
-use camfort_project::workspace::Driver;
-use camfort_project::workspace::program::Versions;
-
 use crate::compare::ProgramComparison;
 use crate::influence::{Influence, Layouts, Question, Subject};
 use crate::layout::array_report::{ComparedUse, Doubt, UseClass};
 use crate::message::{message, quoted};
-use crate::record::RecordedVersions;
+use crate::record::Sources;
 
 /// Follows all edits that a comparison does not explain to the text that a fix would change.
-pub(crate) fn influence_on(
-    subject: Subject,
-    driver: &Driver,
-    recordings: &RecordedVersions,
-    versions: &Versions,
-    comparison: &ProgramComparison,
-) -> Influence {
+pub(crate) fn influence_on(subject: Subject, sources: Sources<'_>, comparison: &ProgramComparison) -> Influence {
     let ProgramComparison { arrays, correspondence, .. } = comparison;
     let mut layouts = Layouts::default();
     for array in arrays.iter().filter(|array| array.is_changed()) {
@@ -38,22 +29,17 @@ pub(crate) fn influence_on(
     };
     let edited_uses = arrays.iter().flat_map(|array| &array.uses).filter(is_edit);
     layouts.edited_uses = edited_uses.map(|array_use| array_use.location.location()).collect();
-    Influence::new(Question::Text { subject, driver, recordings, versions }, &layouts)
+    Influence::new(Question::Text { subject, sources }, &layouts)
 }
 
 /// Leaves each use for review whose repair would shift a subscript that an edit may influence.
-pub(crate) fn withhold_shifts(
-    driver: &Driver,
-    recordings: &RecordedVersions,
-    versions: &Versions,
-    comparison: &mut ProgramComparison,
-) {
+pub(crate) fn withhold_shifts(sources: Sources<'_>, comparison: &mut ProgramComparison) {
     let is_repaired = |array_use: &ComparedUse| matches!(array_use.repair, Some(Ok(_)));
     if !comparison.arrays.iter().any(|array| array.layout.shifts_indices() && array.uses.iter().any(is_repaired)) {
         return;
     }
 
-    let influence = influence_on(Subject::Subscripts, driver, recordings, versions, comparison);
+    let influence = influence_on(Subject::Subscripts, sources, comparison);
     for array in comparison.arrays.iter_mut().filter(|array| array.layout.shifts_indices()) {
         for stale in array.uses.iter_mut().filter(|array_use| is_repaired(array_use)) {
             let Some(edit) = influence.edit_of_subscripts(stale.location.location()) else { continue };

@@ -26,7 +26,7 @@ use crate::compare::{Follower, ProgramComparison, merge_meanings};
 use crate::findings::{complete_comparison, unsuppressed_findings};
 use crate::layout::array_report::{Cause, ComparedUse, UseClass};
 use crate::layout::repair::{Purpose, UseEdit};
-use crate::record::RecordedVersions;
+use crate::record::{RecordedVersions, Sources};
 use crate::rewrite::{Rewriter, Rewriting};
 use crate::snapshot::{ArrayUse, Snapshot, UnitSnapshot, subscripts_text};
 
@@ -80,7 +80,8 @@ pub fn plan_repair(
     comparison: &mut ProgramComparison,
     limits: RepairLimits<'_>,
 ) -> RepairPlan {
-    let whole_plan = plan_within_border(driver, recordings, versions, comparison, limits);
+    let sources = Sources { driver, recordings, versions };
+    let whole_plan = plan_within_border(sources, comparison, limits);
     if whole_plan.places_left == 0 {
         return whole_plan;
     }
@@ -90,8 +91,8 @@ pub fn plan_repair(
     let Some(mut kept_arrays) = whole_plan.obstacles(leaders) else { return whole_plan };
     for _ in 0..MAX_BORDER_MOVES {
         let mut narrower = driver.install(|| comparison.keeping(kept_arrays.keys().cloned(), snapshots));
-        complete_comparison(driver, recordings, versions, &mut narrower);
-        let plan = plan_within_border(driver, recordings, versions, &mut narrower, limits);
+        complete_comparison(sources, &mut narrower);
+        let plan = plan_within_border(sources, &mut narrower, limits);
         comparison.add_needs_of(&narrower);
         if plan.places_left == 0 {
             // The calls at the border may have been accepted as they are.
@@ -106,9 +107,7 @@ pub fn plan_repair(
 
 /// Plans a repair in which all arrays follow, except those that the comparison keeps.
 fn plan_within_border(
-    driver: &Driver,
-    recordings: &RecordedVersions,
-    versions: &Versions,
+    sources: Sources<'_>,
     comparison: &mut ProgramComparison,
     limits: RepairLimits<'_>,
 ) -> RepairPlan {
@@ -121,11 +120,9 @@ fn plan_within_border(
         .filter(|(_, report)| edits_bounds(report))
         .partition(|(array, report)| is_about_follower(array, report));
     let mut planner = Planner {
-        driver,
-        recordings,
-        versions,
+        sources,
         limits,
-        rewriter: Rewriter::new(driver, &recordings.project, recordings.speller()),
+        rewriter: Rewriter::new(sources.driver, &sources.recordings.project, sources.recordings.speller()),
         first_followers: followers.into_iter().map(|(array, _)| array.clone()).collect(),
         frozen: FxHashSet::default(),
         stale_bounds: others.into_iter().map(|(array, report)| (array.clone(), report.clone())).collect(),
@@ -148,9 +145,7 @@ fn is_about_follower(array: &EntityId, report: &ComparedUse) -> bool {
 }
 
 struct Planner<'p> {
-    driver: &'p Driver,
-    recordings: &'p RecordedVersions,
-    versions: &'p Versions,
+    sources: Sources<'p>,
     limits: RepairLimits<'p>,
     rewriter: Rewriter<'p>,
     /// The arrays that the present code shows to need new bounds.
@@ -165,7 +160,8 @@ struct Planner<'p> {
 impl Planner<'_> {
     /// Makes a plan. Returns `None` if some bounds cannot be written, which the next attempt leaves as they are.
     fn attempt(&mut self, present: &mut ProgramComparison) -> Option<RepairPlan> {
-        let (old, new) = (&self.recordings.old.snapshot, &self.recordings.new.snapshot);
+        let recordings = self.sources.recordings;
+        let (old, new) = (&recordings.old.snapshot, &recordings.new.snapshot);
         let (mut bounds, followers) = present.complete_groups([old, new], &self.first_followers, &self.frozen);
         bounds.extend(self.stale_bounds.iter().cloned());
 
@@ -174,13 +170,13 @@ impl Planner<'_> {
             _ => self.comparison_with(&bounds, present),
         };
         present.add_needs_of(&comparison);
-        if !self.recordings.has_users_of(&present.wanted_words) {
+        if !recordings.has_users_of(&present.wanted_words) {
             return Some(RepairPlan::default());
         }
 
         let (faults, mut repairs) = self.faults_and_repairs(&comparison, &bounds);
         present.wanted_words.extend(self.included_names(&repairs));
-        if !self.recordings.has_users_of(&present.wanted_words) {
+        if !recordings.has_users_of(&present.wanted_words) {
             return Some(RepairPlan::default());
         }
         let rewriting = self.write(&comparison, &mut repairs);
@@ -222,7 +218,7 @@ impl Planner<'_> {
     /// Returns the names of the included files that some repairs edit. All their includers must be compared, because
     /// `h(i,j)` may denote another array in each.
     fn included_names(&self, repairs: &[ComparedUse]) -> impl Iterator<Item = String> {
-        let RecordedVersions { project, unrecorded_words, .. } = self.recordings;
+        let RecordedVersions { project, unrecorded_words, .. } = self.sources.recordings;
         let paths = BTreeSet::from_iter(repairs.iter().flat_map(ComparedUse::edits).map(|edit| &*edit.location.path));
         paths.into_iter().filter_map(|path| {
             let name = real_file_name(&project.options().files, path);
@@ -232,16 +228,16 @@ impl Planner<'_> {
 
     /// Compares the old version with the new one as it will be once some bounds are repaired. Their reports are added.
     fn comparison_with(&self, bounds: &[(EntityId, ComparedUse)], present: &ProgramComparison) -> ProgramComparison {
-        let new = with_new_bounds(&self.recordings.new.snapshot, bounds.iter().flat_map(|(_, report)| report.edits()));
-        let old = &self.recordings.old.snapshot;
-        let mut comparison = self.driver.install(|| present.repeated_with([old, &new]));
+        let RecordedVersions { old, new, .. } = self.sources.recordings;
+        let new = with_new_bounds(&new.snapshot, bounds.iter().flat_map(|(_, report)| report.edits()));
+        let mut comparison = self.sources.driver.install(|| present.keeping([], [&old.snapshot, &new]));
         for (array, report) in bounds {
             let Some(array) = comparison.arrays.iter_mut().find(|other| other.array == *array) else { continue };
             array.uses.retain(|other| other.location.location() != report.location.location());
             array.uses.push(report.clone());
         }
         comparison.arrays.iter_mut().for_each(merge_meanings);
-        complete_comparison(self.driver, self.recordings, self.versions, &mut comparison);
+        complete_comparison(self.sources, &mut comparison);
         comparison
     }
 
@@ -252,8 +248,9 @@ impl Planner<'_> {
         comparison: &ProgramComparison,
         bounds: &[(EntityId, ComparedUse)],
     ) -> (FxHashSet<Location>, Vec<ComparedUse>) {
+        let recordings = self.sources.recordings;
         let (groups, _) =
-            unsuppressed_findings(comparison, self.recordings.speller(), &mut self.recordings.new.suppressions.clone());
+            unsuppressed_findings(comparison, recordings.speller(), &mut recordings.new.suppressions.clone());
         let findings = groups.iter().flat_map(|group| &group.uses);
         let mut faults = FxHashSet::from_iter(
             findings.filter(|finding| (self.limits.is_reported)(finding)).map(|finding| finding.location.clone()),

@@ -17,8 +17,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use camfort_diagnostics::Location;
-use camfort_project::workspace::Driver;
-use camfort_project::workspace::program::{SourceFile, Versions};
+use camfort_project::workspace::program::SourceFile;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -32,8 +31,8 @@ use crate::compare::{ProgramComparison, merge_meanings};
 use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use crate::layout::storage::mentions::{changes_directives, directive_doubt};
 use crate::message::{Message, message, quoted};
-use crate::record::RecordedVersions;
 use crate::record::referents::Referent;
+use crate::record::{RecordedVersions, Sources};
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{MentionKind, Provenance, Snapshot, UnitSnapshot};
 
@@ -64,16 +63,11 @@ struct AccountEntry {
 }
 
 /// Reports the occurrences of changed arrays that the comparison does not account for.
-pub(crate) fn account_for_names(
-    driver: &Driver,
-    recordings: &RecordedVersions,
-    versions: &Versions,
-    comparison: &mut ProgramComparison,
-) {
+pub(crate) fn account_for_names(sources: Sources<'_>, comparison: &mut ProgramComparison) {
     if !comparison.has_changed_layout() {
         return;
     }
-    for AccountEntry { array, unit, provenance, verdict } in entries(driver, recordings, versions, &comparison.arrays) {
+    for AccountEntry { array, unit, provenance, verdict } in entries(sources, &comparison.arrays) {
         let ArrayReport { array, uses, .. } = &mut comparison.arrays[array];
         let (doubt, message) = match verdict {
             Verdict::AnotherEntity | Verdict::Independent | Verdict::Compared => continue,
@@ -105,14 +99,10 @@ pub(crate) fn account_for_names(
 }
 
 /// Returns a verdict for each changed array and each occurrence of one of its names, in the files that it may reach.
-fn entries(
-    driver: &Driver,
-    recordings: &RecordedVersions,
-    versions: &Versions,
-    arrays: &[ArrayReport],
-) -> Vec<AccountEntry> {
+fn entries(sources: Sources<'_>, arrays: &[ArrayReport]) -> Vec<AccountEntry> {
+    let Sources { driver, recordings, versions } = sources;
     let program = &recordings.new.snapshot;
-    let files = Vec::from_iter(versions.new.files.iter().filter(|file| recordings.contains(file)));
+    let files = recordings.recorded_files(&versions.new);
     let vocabulary = Vocabulary::new(driver, &files, recordings.project.options(), &program.source.macros);
     let evidence = Evidence::new(program, arrays);
     let mut namesakes = NamesakeIndex::new(program);

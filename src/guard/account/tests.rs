@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use camfort_project::workspace::SourceOptions;
 use camfort_project::workspace::discovery::Exclusions;
-use camfort_project::workspace::program::versions_from_directory;
+use camfort_project::workspace::program::{Versions, versions_from_directory};
+use camfort_project::workspace::{Driver, SourceOptions};
 use camfort_source::SourceText;
 use camfort_source::plain::PlainItem;
 
@@ -67,7 +67,7 @@ fn the_account_covers_each_word_that_the_lexer_finds() {
         let (versions, recordings) = record(driver, &directory);
         let arrays = changed_arrays(&recordings.new.snapshot);
         let evidence = Evidence::new(&recordings.new.snapshot, &arrays);
-        let entries = entries(driver, &recordings, &versions, &arrays);
+        let entries = entries(Sources { driver, recordings: &recordings, versions: &versions }, &arrays);
 
         for (position, ArrayReport { array, .. }) in arrays.iter().enumerate() {
             let own_entries = entries.iter().filter(|entry| entry.array == position);
@@ -101,6 +101,7 @@ fn a_use_that_the_recorder_overlooks_is_not_compared() {
     let use_count = units.iter().flat_map(UnitSnapshot::uses).count();
     units.iter_mut().for_each(|unit| unit.statements = Default::default());
 
-    let entries = entries(driver, &recordings, &versions, &changed_arrays(&recordings.new.snapshot));
+    let sources = Sources { driver, recordings: &recordings, versions: &versions };
+    let entries = entries(sources, &changed_arrays(&recordings.new.snapshot));
     assert_eq!(entries.iter().filter(|entry| matches!(entry.verdict, Verdict::NotCompared(_))).count(), use_count);
 }

@@ -23,13 +23,12 @@ impl CommentChecker<'_> {
         comparison: &ProgramComparison,
         outcomes: &UseOutcomes<'_>,
     ) {
-        let influence =
-            LazyCell::new(|| influence_on(Subject::Claims, self.driver, self.recordings, self.versions, comparison));
-        let old_session = Session::new(&self.recordings.old_project, self.options.clone());
+        let influence = LazyCell::new(|| influence_on(Subject::Claims, self.sources, comparison));
+        let old_session = Session::new(&self.sources.recordings.old_project, self.options.clone());
         for FileComments { path, comments, .. } in files {
             let old_file = LazyCell::new(|| {
-                let name = &self.versions.new.files.iter().find(|file| file.path == *path)?.name;
-                let old = self.versions.old.files.iter().find(|file| file.name == *name)?;
+                let name = &self.sources.versions.new.files.iter().find(|file| file.path == *path)?.name;
+                let old = self.sources.versions.old.files.iter().find(|file| file.name == *name)?;
                 self.collect_comments(&old_session, std::slice::from_ref(&old.path), None).pop()
             });
             for comment in comments {

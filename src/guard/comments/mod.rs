@@ -17,9 +17,9 @@ use std::path::{Path, PathBuf};
 use camfort_diagnostics::edit::{self, LineChange};
 use camfort_diagnostics::{Finding, Fix, Location, Note};
 use camfort_project::analysis::Session;
-use camfort_project::workspace::program::{Program, Versions};
+use camfort_project::workspace::program::Program;
 use camfort_project::workspace::words::FileWords;
-use camfort_project::workspace::{Driver, FileView, ModuleSearch, OtherFiles, SourceOptions};
+use camfort_project::workspace::{FileView, ModuleSearch, OtherFiles, SourceOptions};
 use camfort_source::{LineColumn, contains_word};
 use camfort_stencil::{Check, CheckOptions, rules, spec};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -28,15 +28,12 @@ use self::file_comments::{CommentLocation, FileComments};
 use self::out_of_date::UseOutcomes;
 use self::region_variables::{CommentUpdate, RegionUpdate, region_updates};
 use crate::compare::ProgramComparison;
-use crate::record::RecordedVersions;
+use crate::record::Sources;
 use crate::rules::SPECIFICATION_OUT_OF_DATE;
 
 /// The context for checking the comments of a program.
 pub(crate) struct CommentChecker<'c> {
-    /// The driver that analyses files in parallel.
-    pub driver: &'c Driver,
-    pub recordings: &'c RecordedVersions,
-    pub versions: &'c Versions,
+    pub sources: Sources<'c>,
     pub options: CheckOptions,
 }
 
@@ -49,14 +46,14 @@ impl CommentChecker<'_> {
         }
 
         let paths = self.commented_paths();
-        let session = Session::new(&self.recordings.project, self.options.clone());
+        let session = Session::new(&self.sources.recordings.project, self.options.clone());
         let outcomes = UseOutcomes::new(comparison);
         let mut files = self.collect_comments(&session, &paths, Some(&outcomes));
         self.mark_broken_claims(&mut files, comparison, &outcomes);
         let recorded_count = files.len();
         self.add_files_sharing_regions(&mut files, &outcomes);
 
-        let updates = self.driver.install(|| region_updates(&files, &outcomes));
+        let updates = self.sources.driver.install(|| region_updates(&files, &outcomes));
         let verified_updates = self.verified_updates(&files, &updates);
         let updated_comments: FxHashSet<(usize, usize)> =
             verified_updates.iter().flat_map(|update| &update.comments).copied().collect();
@@ -68,7 +65,7 @@ impl CommentChecker<'_> {
             replacement_findings(&session, file, &outcomes, &is_updated)
         };
         let numbered_files: Vec<(usize, &FileComments)> = files[..recorded_count].iter().enumerate().collect();
-        findings.extend(self.driver.map(&numbered_files, file_findings).into_iter().flatten());
+        findings.extend(self.sources.driver.map(&numbered_files, file_findings).into_iter().flatten());
 
         // Report a comment once even if several files include it.
         findings
@@ -80,11 +77,11 @@ impl CommentChecker<'_> {
     /// Returns the recorded files that may have or include a specification comment, without parsing them. A file
     /// without a use of a changed array may still call a function that reads one.
     fn commented_paths(&self) -> Vec<PathBuf> {
-        let Program { files, options, .. } = &self.versions.new;
+        let program @ Program { options, .. } = &self.sources.versions.new;
         let search = ModuleSearch::new(options);
         let read = |path: &Path| options.files.read(path).unwrap_or_default();
-        let recorded_files = Vec::from_iter(files.iter().filter(|file| self.recordings.contains(file)));
-        let paths = self.driver.map(&recorded_files, |file| {
+        let recorded_files = self.sources.recordings.recorded_files(program);
+        let paths = self.sources.driver.map(&recorded_files, |file| {
             let text = read(&file.path);
             let is_commented = has_keyword(&text)
                 || search.included_files(&file.path, &text).iter().any(|path| has_keyword(&read(path)));
@@ -109,7 +106,7 @@ impl CommentChecker<'_> {
             let views = session.project().read(path).ok()?.configurations();
             views.iter().map(view_comments).reduce(FileComments::with_configuration)
         };
-        self.driver.map(paths, file_comments).into_iter().flatten().collect()
+        self.sources.driver.map(paths, file_comments).into_iter().flatten().collect()
     }
 
     /// Adds to `files` the other files that use an exported region variable, if the variable's declaration may have to
@@ -126,16 +123,16 @@ impl CommentChecker<'_> {
         }
 
         // The modules of unaffected files are not indexed yet.
-        let Program { options, .. } = &self.versions.new;
-        let paths = self.versions.new.paths();
-        let project = self.driver.build_project(&paths, &paths, options.clone(), OtherFiles::Never, &mut || ());
+        let Program { options, .. } = &self.sources.versions.new;
+        let paths = self.sources.versions.new.paths();
+        let project = self.sources.driver.build_project(&paths, &paths, options.clone(), OtherFiles::Never, &mut || ());
         let session = Session::new(&project, self.options.clone());
         let read_words = |path: &PathBuf| {
             FileWords::new(options.files.read(path).unwrap_or_default().split(|byte| matches!(byte, b'\n' | b'\r')))
         };
         let described_paths: FxHashSet<PathBuf> = files.iter().map(|file| file.path.clone()).collect();
         let left: Vec<PathBuf> = paths.into_iter().filter(|path| !described_paths.contains(path)).collect();
-        let words = self.driver.map(&left, read_words);
+        let words = self.sources.driver.map(&left, read_words);
         let mut left: Vec<(PathBuf, FileWords)> = left.into_iter().zip(words).collect();
 
         // An added file may use further region variables, whose users are then needed too.
@@ -178,7 +175,7 @@ impl CommentChecker<'_> {
                 changes.entry(&lines.path).or_default().push(lines.replacement(&text.text));
             }
         }
-        let Program { options, .. } = &self.versions.new;
+        let Program { options, .. } = &self.sources.versions.new;
         let new_texts: FxHashMap<PathBuf, Vec<u8>> = changes
             .into_iter()
             .filter_map(|(path, changes)| {
@@ -187,8 +184,8 @@ impl CommentChecker<'_> {
             })
             .collect();
         let options = SourceOptions { files: options.files.with_texts(new_texts), ..options.clone() };
-        let paths = self.versions.new.paths();
-        let project = self.driver.build_project(&paths, &paths, options, OtherFiles::Never, &mut || ());
+        let paths = self.sources.versions.new.paths();
+        let project = self.sources.driver.build_project(&paths, &paths, options, OtherFiles::Never, &mut || ());
         let session = Session::new(&project, self.options.clone());
 
         let affected_files: FxHashSet<usize> =

@@ -28,7 +28,7 @@ use crate::layout::array_report::{UseClass, WRONG_HEADER};
 use crate::other_edits::withhold_shifts;
 use crate::record::affected::Reach;
 use crate::record::spelling::Speller;
-use crate::record::{Guard, ProgramRecorder, RecordedVersions};
+use crate::record::{Guard, ProgramRecorder, RecordedVersions, Sources};
 use crate::rewrite::Rewriter;
 use crate::rules;
 
@@ -61,9 +61,9 @@ pub fn compare_versions(
     goal: Goal<'_>,
 ) -> GuardOutcome {
     let mut comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot, goal));
-    complete_comparison(driver, recordings, versions, &mut comparison);
-    let checker = CommentChecker { driver, recordings, versions, options };
-    let mut comments = checker.out_of_date_findings(&comparison);
+    let sources = Sources { driver, recordings, versions };
+    complete_comparison(sources, &mut comparison);
+    let mut comments = CommentChecker { sources, options }.out_of_date_findings(&comparison);
 
     let speller = Speller { new: &recordings.new.spellings, old: &recordings.old.spellings };
     let suppressions = &mut recordings.new.suppressions;
@@ -88,17 +88,12 @@ pub fn compare_versions(
 }
 
 /// Adds the uses that a comparison has missed, and withholds the repairs that other edits make unsafe.
-pub(crate) fn complete_comparison(
-    driver: &Driver,
-    recordings: &RecordedVersions,
-    versions: &Versions,
-    comparison: &mut ProgramComparison,
-) {
+pub(crate) fn complete_comparison(sources: Sources<'_>, comparison: &mut ProgramComparison) {
     // If some users were not recorded, `Scope::widen` has the comparison repeated.
-    if recordings.has_users_of(&comparison.wanted_words) {
-        account_for_names(driver, recordings, versions, comparison);
+    if sources.recordings.has_users_of(&comparison.wanted_words) {
+        account_for_names(sources, comparison);
     }
-    withhold_shifts(driver, recordings, versions, comparison);
+    withhold_shifts(sources, comparison);
 }
 
 /// Returns the findings about arrays and uses that no comment suppresses, and their causes.
@@ -166,7 +161,7 @@ pub fn compare_layouts(driver: &Driver, versions: &Versions, rules: Registry) ->
         }
         words.extend(comparison.wanted_words);
     };
-    account_for_names(driver, &recordings, versions, &mut comparison);
+    account_for_names(Sources { driver, recordings: &recordings, versions }, &mut comparison);
     let groups = findings_by_array(&comparison, recordings.speller());
     groups.into_iter().map(|group| group.without_suppressed(&mut recordings.new.suppressions)).collect()
 }

@@ -17,8 +17,8 @@ mod names;
 mod steps;
 
 use camfort_diagnostics::Location;
-use camfort_project::workspace::program::{SourceFile, Versions};
-use camfort_project::workspace::{Driver, Side, digest};
+use camfort_project::workspace::program::SourceFile;
+use camfort_project::workspace::{Side, digest};
 use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -26,7 +26,7 @@ use self::graph::{DependenceGraph, InfluencedNodes, Node};
 use self::integers::IntegerFacts;
 pub(crate) use self::integers::RecordedIntegers;
 use crate::align::dimensions::LayoutChange;
-use crate::record::RecordedVersions;
+use crate::record::Sources;
 use crate::snapshot::{ArrayUse, Provenance, UseKind};
 
 /// The part of a program about which an [`Influence`] can tell.
@@ -34,7 +34,7 @@ pub(crate) enum Question<'q, 's> {
     /// The integers of the new version. Neither the order of statements nor the conditions around them count.
     Integers(RecordedIntegers<'q, 's>),
     /// The text that a fix would change, in the recorded files.
-    Text { subject: Subject, driver: &'q Driver, recordings: &'q RecordedVersions, versions: &'q Versions },
+    Text { subject: Subject, sources: Sources<'q> },
 }
 
 /// The text that a fix would change.
@@ -64,8 +64,8 @@ impl Influence {
                 let (graph, integers) = recorded.graph(layouts);
                 (graph, integers, Subject::Subscripts)
             }
-            Question::Text { subject, driver, recordings, versions } => {
-                (graph_of_files(driver, recordings, versions, subject, layouts), IntegerFacts::default(), subject)
+            Question::Text { subject, sources } => {
+                (graph_of_files(sources, subject, layouts), IntegerFacts::default(), subject)
             }
         };
 
@@ -101,17 +101,12 @@ impl Influence {
 }
 
 /// Returns the graph of all steps in the recorded files. If one is unreadable, everything counts as edited.
-fn graph_of_files(
-    driver: &Driver,
-    recordings: &RecordedVersions,
-    versions: &Versions,
-    subject: Subject,
-    layouts: &Layouts<'_>,
-) -> DependenceGraph {
+fn graph_of_files(sources: Sources<'_>, subject: Subject, layouts: &Layouts<'_>) -> DependenceGraph {
+    let Sources { driver, recordings, versions } = sources;
     let mut graph = DependenceGraph::default();
     let programs = [(&versions.old, &recordings.old_project), (&versions.new, &recordings.project)];
     for (side, (program, project)) in Side::enumerate(programs) {
-        let files = Vec::from_iter(program.files.iter().filter(|file| recordings.contains(file)));
+        let files = recordings.recorded_files(program);
         let file_graph = |file: &&SourceFile| {
             let mut graph = DependenceGraph::default();
             let view = recordings.new.counterpart(file, &project.read(&file.path).ok()?);

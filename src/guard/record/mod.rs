@@ -229,9 +229,10 @@ pub struct RecordedVersions {
 }
 
 impl RecordedVersions {
-    /// Returns whether either version of a file was recorded.
-    pub(crate) fn contains(&self, file: &SourceFile) -> bool {
-        [&self.old, &self.new].iter().any(|version| version.configurations.contains_key(&file.name))
+    /// Returns the files of a program that were recorded in either version.
+    pub(crate) fn recorded_files<'p>(&self, program: &'p Program) -> Vec<&'p SourceFile> {
+        let has = |version: &RecordedProgram, file: &SourceFile| version.configurations.contains_key(&file.name);
+        program.files.iter().filter(|file| has(&self.old, file) || has(&self.new, file)).collect()
     }
 
     /// Returns whether the users of some names were all recorded.
@@ -243,6 +244,14 @@ impl RecordedVersions {
     pub(crate) fn speller(&self) -> Speller<'_> {
         Speller { new: &self.new.spellings, old: &self.old.spellings }
     }
+}
+
+/// The recordings with the files from which they were made, for the steps that read these files again.
+#[derive(Clone, Copy)]
+pub(crate) struct Sources<'r> {
+    pub driver: &'r Driver,
+    pub recordings: &'r RecordedVersions,
+    pub versions: &'r Versions,
 }
 
 /// Records programs as snapshots.
