@@ -34,7 +34,7 @@ use camfort_project::workspace::{
 };
 use camfort_semantics::identity::UnitPath;
 use camfort_source::{Configuration, SourceNote};
-use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
+use camfort_stencil::computations::FileReadSummaries;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -137,21 +137,6 @@ struct FileContribution {
     syntax_errors: Vec<(String, Finding)>,
     long_line: Option<Finding>,
     configurations: Vec<Configuration>,
-}
-
-impl FileContribution {
-    /// Completes the recording of a file. `name` is the name by which the comparison knows the file.
-    fn new(recorded_file: RecordedFile, view: &FileView<'_>, name: &str, relevance: Relevance) -> Self {
-        let is_changed = relevance == Relevance::Changed;
-        FileContribution {
-            recorded_file,
-            configurations: further_configurations(view),
-            syntax_errors: if is_changed { syntax_errors(view) } else { Vec::new() },
-            long_line: if is_changed { first_long_line(view) } else { None },
-            outlines: outlines(view, name, is_changed),
-            coverage: Coverage::new(view),
-        }
-    }
 }
 
 impl RecordedProgram {
@@ -273,14 +258,14 @@ pub struct ProgramRecorder<'r> {
 impl ProgramRecorder<'_> {
     /// Records the files of a program that must be compared. The modules of all relevant files are available to them.
     /// `new_version` is the recording of the new version, if this is the old one. `configure` chooses the preprocessor
-    /// configurations of a file, and `adapt` edits its units before they are stored.
+    /// configurations of a file, and `changed_words` are the words of the changed files.
     fn record_files(
         &mut self,
         program: &Program,
         new_version: Option<&RecordedProgram>,
         relevance: &(dyn Fn(&SourceFile) -> Relevance + Sync),
         configure: &(dyn for<'p> Fn(&SourceFile, &FileView<'p>) -> FileView<'p> + Sync),
-        adapt: &(impl Fn(&SourceFile, &FileView<'_>, &dyn SummaryLibrary, &mut [UnitSnapshot]) + Sync),
+        changed_words: &FileWords,
     ) -> (RecordedProgram, Project) {
         let files_from = |least: Relevance| program.files.iter().filter(move |file| relevance(file) >= least);
         let indexed_paths: Vec<PathBuf> = files_from(Relevance::ModulesOnly).map(|file| file.path.clone()).collect();
@@ -302,13 +287,34 @@ impl ProgramRecorder<'_> {
         let snapshot = new_version.map(|new_version| new_version.shared.clone()).unwrap_or_default();
         let mut recording = RecordedProgram { snapshot, ..RecordedProgram::default() };
         let mut all_spellings = Vec::new();
+        let new_units = new_version.iter().flat_map(|new_version| &new_version.snapshot.units);
+        let new_units = FxHashMap::from_iter(new_units.map(|unit| (unit_key(unit), unit)));
         let record = |file: &SourceFile, view: &FileView<'_>| {
             let view = &configure(file, view);
 
             let mut recorded_file = session.analyse(view);
-            recorded_file.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
-            session.query_file(view, |_, context| adapt(file, view, &context.summaries, &mut recorded_file.units));
-            FileContribution::new(recorded_file, view, &file.name, relevance(file))
+            let is_changed = relevance(file) == Relevance::Changed;
+            let units = &mut recorded_file.units;
+            for unit in units.iter_mut() {
+                unit.file.clone_from(&file.name);
+                unit.bound_dummies = footprints::bound_dummies(unit);
+            }
+            session.query_file(view, |_, context| {
+                if is_changed {
+                    footprints::record_footprints(view, &context.summaries, units)
+                } else {
+                    retain_affected_uses(units, changed_words)
+                }
+            });
+            units.iter_mut().for_each(|unit| share_statements(unit, &new_units));
+            FileContribution {
+                recorded_file,
+                configurations: further_configurations(view),
+                syntax_errors: if is_changed { syntax_errors(view) } else { Vec::new() },
+                long_line: if is_changed { first_long_line(view) } else { None },
+                outlines: outlines(view, &file.name, is_changed),
+                coverage: Coverage::new(view),
+            }
         };
         self.driver.for_each_file(
             &project,
@@ -341,10 +347,6 @@ impl ProgramRecorder<'_> {
         let (relevance_of, changed_words, unrecorded_words) = file_relevance(self, versions);
         let relevance = |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::Changed);
 
-        let adapt =
-            |file: &SourceFile, view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]| {
-                adapt_units(units, view, library, relevance(file), &changed_words);
-            };
         let old_project = Project::new(&old_program.paths(), Vec::new(), old_program.options.clone());
         let old_view = |file: &SourceFile| {
             let text = old_program.read(old_program.files.iter().find(|old| old.name == file.name)?)?;
@@ -359,24 +361,17 @@ impl ProgramRecorder<'_> {
                 Relevance::Changed if let Some(old) = old_view(file) => with_old_configurations(view, &old),
                 _ => view.clone(),
             },
-            &adapt,
+            &changed_words,
         );
 
-        let units_now: FxHashMap<_, _> =
-            recorded_now.snapshot.units.iter().map(|unit| (unit_key(unit), unit)).collect();
-        let adapt_and_share =
-            |file: &SourceFile, view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]| {
-                adapt(file, view, library, units);
-                units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
-            };
         let (mut recorded_before, old_project) = self.record_files(
             old_program,
             Some(&recorded_now),
             &relevance,
             &|file, view| recorded_now.counterpart(file, view),
-            &adapt_and_share,
+            &changed_words,
         );
-        drop(units_now);
+
         let failure = old_program.revision.as_ref().and_then(|revision| revision.check_complete().err());
         recorded_before.failures.extend(failure.map(|error| error.to_string()));
 
@@ -394,22 +389,6 @@ impl ProgramRecorder<'_> {
             unrecorded_words,
             wanted_words: self.wanted_words.clone(),
         }
-    }
-}
-
-/// Adds the footprints to the units of a changed file, or drops the unaffected uses from the units of another file.
-fn adapt_units(
-    units: &mut [UnitSnapshot],
-    view: &FileView<'_>,
-    library: &dyn SummaryLibrary,
-    relevance: Relevance,
-    changed_words: &FileWords,
-) {
-    units.iter_mut().for_each(|unit| unit.bound_dummies = footprints::bound_dummies(unit));
-    if relevance < Relevance::Changed {
-        retain_affected_uses(units, changed_words);
-    } else {
-        footprints::record_footprints(view, library, units);
     }
 }
 
