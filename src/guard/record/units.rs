@@ -122,26 +122,20 @@ pub(crate) struct FileRecorder<'t> {
 
 impl<'t> FileRecorder<'t> {
     pub(crate) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
-        let texts = Interner::default();
-        let subscripts = Interner::default();
-        let bounds = Interner::default();
-        let paths = tree.source.texts.all().iter().map(|text| Arc::new(text.path.clone())).collect();
-        let branches = tree.source.texts.all().iter().map(|_| OnceCell::new()).collect();
-        let units = tree.units.indices().map(|unit| UnitPath::new(tree, unit)).collect();
-        let (types, identities, components) = Default::default();
+        let texts = tree.source.texts.all();
         FileRecorder {
             tree,
             resolved,
             procedures: FileProcedures::new(tree, resolved),
-            paths,
-            branches,
-            texts,
-            subscripts,
-            bounds,
-            types,
-            units,
-            identities,
-            components,
+            paths: texts.iter().map(|text| Arc::new(text.path.clone())).collect(),
+            branches: texts.iter().map(|_| OnceCell::new()).collect(),
+            texts: Interner::default(),
+            subscripts: Interner::default(),
+            bounds: Interner::default(),
+            types: Interner::default(),
+            units: tree.units.indices().map(|unit| UnitPath::new(tree, unit)).collect(),
+            identities: RefCell::default(),
+            components: Interner::default(),
             designators: RefCell::default(),
             integers: RefCell::default(),
             contiguous_names: OnceCell::new(),
@@ -292,47 +286,30 @@ impl<'t> FileRecorder<'t> {
         let contiguous = self.contiguous_names.get_or_init(|| contiguous_names(self.tree, self.resolved));
         let is_contiguous = contiguous.contains(&(self.resolved.scope_of(id), name));
 
-        if let Some(owner) = self.defined_type(id) {
-            let kind = match shape.dimensions.first() {
-                Some(DimensionSpec::Colon(_)) => DeclarationKind::DeferredShape,
-                _ => DeclarationKind::ExplicitShape,
-            };
-            let array = owner.component(self.text(name));
-            let type_ = self.types.intern(Code::default());
-            return Some(ArrayDeclaration {
-                array,
-                type_,
-                kind,
-                bounds,
-                constant_bounds: None,
-                written_bounds,
-                is_optional: false,
-                is_target: false,
-                is_volatile: false,
-                is_intent_in: false,
-                is_dummy_or_result: false,
-                is_contiguous,
-                provenance,
-            });
-        }
-
-        let symbol_id = self.resolved.symbol_at(id, name)?;
-        let symbol = self.resolved.symbol(symbol_id);
-        let type_ = symbol.type_.map(|type_| self.type_text(type_)).unwrap_or_default();
-        let named_bounds = symbol.shape.as_ref().filter(|shape| shape.has_named_bounds);
-        let constant_bounds = named_bounds.and_then(|shape| shape.bounds.iter().map(constant_section).collect());
+        // A component has no symbol, so its type and its attributes are not recorded.
+        let (array, symbol) = match self.defined_type(id) {
+            Some(owner) => (owner.component(self.text(name)), None),
+            None => self.resolved.symbol_at(id, name).map(|id| (self.identity(id), Some(self.resolved.symbol(id))))?,
+        };
+        let kind = match (symbol, shape.dimensions.first()) {
+            (Some(symbol), _) => declaration_kind(symbol, shape),
+            (None, Some(DimensionSpec::Colon(_))) => DeclarationKind::DeferredShape,
+            (None, _) => DeclarationKind::ExplicitShape,
+        };
+        let type_ = symbol.and_then(|symbol| symbol.type_).map(|type_| self.type_text(type_)).unwrap_or_default();
+        let named_bounds = symbol.and_then(|symbol| symbol.shape.as_ref()).filter(|shape| shape.has_named_bounds);
         Some(ArrayDeclaration {
-            array: self.identity(symbol_id),
+            array,
             type_: self.types.intern(type_),
-            kind: declaration_kind(symbol, shape),
+            kind,
             bounds,
-            constant_bounds,
+            constant_bounds: named_bounds.and_then(|shape| shape.bounds.iter().map(constant_section).collect()),
             written_bounds,
-            is_optional: symbol.is_optional,
-            is_target: symbol.is_target,
-            is_volatile: symbol.is_volatile,
-            is_intent_in: symbol.intent == Some(Intent::In),
-            is_dummy_or_result: symbol.is_dummy || symbol.is_result,
+            is_optional: symbol.is_some_and(|symbol| symbol.is_optional),
+            is_target: symbol.is_some_and(|symbol| symbol.is_target),
+            is_volatile: symbol.is_some_and(|symbol| symbol.is_volatile),
+            is_intent_in: symbol.is_some_and(|symbol| symbol.intent == Some(Intent::In)),
+            is_dummy_or_result: symbol.is_some_and(|symbol| symbol.is_dummy || symbol.is_result),
             is_contiguous,
             provenance,
         })
