@@ -26,7 +26,7 @@ use super::collect::{IndexEvaluator, UseCollector};
 use super::definitions::{IntegerOwner, integer_definitions};
 use super::directives::add_directives;
 use super::footprints::{UnitValues, comparison_context, comparison_flow};
-use super::heads::{opens_loop, statement_action, statement_head};
+use super::heads::{opens_loop, statement_head};
 use super::written::Branches;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, designators_in_list, designators_in_sum, sum_of};
 use crate::snapshot::{
@@ -383,7 +383,6 @@ impl<'t> FileRecorder<'t> {
         let has_shape = uses.iter().any(|array_use| array_use.spanned_dimensions != 0);
         Arc::make_mut(&mut unit.statements).push(StatementSnapshot {
             head: statement_head(&statement.kind, self),
-            action: statement_action(&statement.kind),
             opens_loop: opens_loop(&statement.kind),
             hash: fnv1a(&self.unmasked_text(id, masked_spans)) as u64,
             branch: self.branch_at(statement.span.start),

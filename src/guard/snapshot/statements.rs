@@ -11,7 +11,6 @@ use super::{ArrayUse, Provenance};
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct StatementSnapshot {
     pub head: Head,
-    pub action: Action,
     /// Whether this is a DO or FORALL statement.
     pub opens_loop: bool,
     /// A hash of the statement's text, excluding array subscripts and loop bounds.
@@ -34,8 +33,7 @@ pub(crate) struct StatementSnapshot {
 pub(crate) struct Head {
     /// The keyword of an IF, WHERE or FORALL statement around the action. It is empty for any other statement.
     pub control: &'static str,
-    /// The keywords of the action, or the sign of an assignment.
-    pub keywords: &'static str,
+    pub action: Action,
     /// The variable that is assigned or allocated, or the procedure that is called.
     pub subject: Option<Atom>,
 }
@@ -47,14 +45,15 @@ impl Head {
 }
 
 /// The kind of a statement, or of the action of an IF, WHERE or FORALL statement.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Action {
     Assignment,
     PointerAssignment,
-    /// DEALLOCATE or NULLIFY.
-    Release,
+    Deallocate,
+    Nullify,
     Data,
-    Other,
+    /// Another statement, by its keywords.
+    Other(&'static str),
 }
 
 impl StatementSnapshot {
@@ -65,20 +64,20 @@ impl StatementSnapshot {
 
     /// Returns whether this is an assignment, or an IF, WHERE or FORALL statement with one.
     pub(crate) fn is_assignment(&self) -> bool {
-        self.action == Action::Assignment
+        self.head.action == Action::Assignment
     }
 
     /// Returns whether this is a DEALLOCATE or NULLIFY statement, or an IF statement with one.
     pub(crate) fn is_deallocation(&self) -> bool {
-        self.action == Action::Release
+        matches!(self.head.action, Action::Deallocate | Action::Nullify)
     }
 
     pub(crate) fn is_pointer_assignment(&self) -> bool {
-        self.action == Action::PointerAssignment
+        self.head.action == Action::PointerAssignment
     }
 
     pub(crate) fn is_data(&self) -> bool {
-        self.action == Action::Data
+        self.head.action == Action::Data
     }
 }
 

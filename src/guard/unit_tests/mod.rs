@@ -10,7 +10,7 @@ use camfort_project::workspace::{Project, SourceOptions};
 
 use super::layout::array_report::UseClass;
 use super::record::affected::retain_affected_uses;
-use super::snapshot::Snapshot;
+use super::snapshot::{Action, Snapshot};
 use super::{Guard, ProgramComparison};
 
 fn snapshot(files: &[(&str, &str)]) -> Snapshot {
@@ -472,10 +472,9 @@ fn uses_that_no_changed_file_names_are_dropped() {
                 subroutine quiet\n real :: a(9)\n do i = 1, 9\n  a(i) = 0\n end do\nend\n";
     let mut units = snapshot(&[("a.f90", text)]).units;
     retain_affected_uses(&mut units, &changed_words);
-    let heads =
-        |unit: usize| units[unit].statements.iter().map(|statement| statement.head.keywords).collect::<Vec<_>>();
+    let heads = |unit: usize| units[unit].statements.iter().map(|statement| statement.head.action).collect::<Vec<_>>();
     let unit = |name: &str| units.iter().position(|unit| unit.path.name() == name).expect("recorded");
-    assert_eq!(heads(unit("s")), ["do", "=", "call"]);
+    assert_eq!(heads(unit("s")), [Action::Other("do"), Action::Assignment, Action::Other("call")]);
     assert!(heads(unit("quiet")).is_empty());
     assert_eq!(units[unit("s")].arrays.len(), 5, "declarations stay");
 }

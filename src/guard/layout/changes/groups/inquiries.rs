@@ -14,7 +14,7 @@ use crate::snapshot::affine::{
     Atom, SymbolicSubscript, SymbolicSum, designators_in_list, is_inquiry, names_in_list, replace_references,
 };
 use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
-use crate::snapshot::{ArrayUse, Head, Provenance, UnitSnapshot, UseKind};
+use crate::snapshot::{Action, ArrayUse, Head, Provenance, UnitSnapshot, UseKind};
 
 /// The inquiries about swapped arrays on which the bounds of an array depend.
 #[derive(Default)]
@@ -86,7 +86,8 @@ impl<'s> ChangedArrays<'s> {
     ) -> Inquiries<'s> {
         let mut inquiries = Inquiries::default();
         for size in designators_in_list(bounds) {
-            let (name, head) = (size.path(), Head { control: "", keywords: "=", subject: Some(size.clone()) });
+            let (name, head) =
+                (size.path(), Head { control: "", action: Action::Assignment, subject: Some(size.clone()) });
             for (index, statement) in unit.statements.iter().enumerate().filter(|(_, statement)| statement.head == head)
             {
                 if let [inquiry @ ArrayUse { role: UseKind::Inquiry(function, number @ 1..), .. }] = &statement.uses[..]
