@@ -265,7 +265,7 @@ fn edited_integers<'s>(
     changes.changed_arrays().for_each(|(array, layout)| layouts.add(array, layout));
     let integers = RecordedIntegers {
         versions,
-        callee: &|side, caller, procedure| calls.callee_in(side, caller, procedure),
+        callee: &|side, caller, procedure| calls.callee(side, caller, procedure),
         unchanged_constants: changes.unchanged_constants(versions),
         sizes: changes.sizes_of_shifted_arrays(),
     };

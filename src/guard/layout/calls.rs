@@ -1,6 +1,6 @@
 //! Finds the procedure and the dummy array that an actual argument is passed to, in each version.
 
-use camfort_project::workspace::Side;
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
@@ -26,9 +26,8 @@ pub(crate) struct ProceduresByName<'a, 's> {
     changes: &'a ChangedArrays<'s>,
     /// The new program.
     pub(super) program: &'s Snapshot,
-    old: Procedures<'s>,
-    new: Procedures<'s>,
-    /// The new units other than interface bodies, by their public paths.
+    by_name: [Procedures<'s>; 2],
+    /// The [`definitions_by_path`] of the new program.
     definitions: FxHashMap<&'s UnitPath, Vec<&'s UnitSnapshot>>,
     /// The new units that each host contains directly.
     contained_units: FxHashMap<&'s UnitPath, Vec<&'s UnitSnapshot>>,
@@ -36,53 +35,39 @@ pub(crate) struct ProceduresByName<'a, 's> {
 
 impl<'a, 's> ProceduresByName<'a, 's> {
     pub(crate) fn new(versions: &AlignedVersions<'s>, changes: &'a ChangedArrays<'s>) -> Self {
-        let mut definitions: FxHashMap<_, Vec<_>> = FxHashMap::default();
         let mut contained_units: FxHashMap<_, Vec<_>> = FxHashMap::default();
         for unit in &versions.new.units {
-            if unit.kind != UnitKind::InterfaceBody {
-                definitions.entry(&unit.public_path).or_default().push(unit);
-            }
             if let Some(host) = unit.path.host() {
                 contained_units.entry(host).or_default().push(unit);
             }
         }
         ProceduresByName {
             changes,
-            definitions,
+            definitions: definitions_by_path(versions.new),
             contained_units,
             program: versions.new,
-            old: procedures_by_name(versions.old),
-            new: procedures_by_name(versions.new),
+            by_name: [versions.old, versions.new].map(procedures_by_name),
         }
     }
 
     /// Returns the old and new version of a procedure that both versions of a unit call.
     pub(crate) fn callees(&self, [old, new]: [&UnitSnapshot; 2], procedure: &str) -> Option<[&'s UnitSnapshot; 2]> {
-        Some([find_callee(&self.old, old, procedure)?, find_callee(&self.new, new, procedure)?])
-    }
-
-    /// Returns the current version of a procedure that a unit calls.
-    pub(super) fn callee<'n>(
-        &self,
-        caller: &UnitSnapshot,
-        procedure: impl Into<PartName<&'n str>>,
-    ) -> Option<&'s UnitSnapshot> {
-        find_callee(&self.new, caller, procedure)
+        Some([self.callee(Old, old, procedure)?, self.callee(New, new, procedure)?])
     }
 
     /// Returns the procedure that a unit of one version calls.
-    pub(crate) fn callee_in(
+    pub(crate) fn callee<'n>(
         &self,
         side: Side,
         caller: &UnitSnapshot,
-        procedure: PartName<&str>,
+        procedure: impl Into<PartName<&'n str>>,
     ) -> Option<&'s UnitSnapshot> {
-        find_callee([&self.old, &self.new][side], caller, procedure)
+        find_callee(&self.by_name[side], caller, procedure)
     }
 
     /// Returns the procedure that a current use is passed to, or else an interface body for it.
     pub(super) fn callee_of(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> Option<&'s UnitSnapshot> {
-        callee_of(&self.new, caller, argument)
+        callee_of(&self.by_name[New], caller, argument)
     }
 
     /// Returns the cause that all reviews of the arguments of one procedure share, if its source is missing.
@@ -119,7 +104,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
 
     /// Returns the dummy array that a current use is passed to.
     pub(super) fn dummy(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> Option<Dummy<'s>> {
-        dummy_declaration(&self.new, caller, argument)
+        dummy_declaration(&self.by_name[New], caller, argument)
     }
 
     /// Returns the old version of a dummy array, if an old use could be passed to it. Several files may define the
@@ -127,7 +112,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     pub(super) fn old_dummy(&self, argument: &ArrayUse, new_dummy: &ArrayDeclaration) -> Option<Dummy<'s>> {
         let UseKind::Argument(procedure, Some(position)) = &argument.role else { return None };
         let name = argument.callee.as_ref().map(|callee| callee.path.name()).or(procedure.borrowed().plain())?;
-        let mut dummies = self.old.get(name)?.iter().filter_map(|callee| dummy_at(callee, position));
+        let mut dummies = self.by_name[Old].get(name)?.iter().filter_map(|callee| dummy_at(callee, position));
         dummies.find(|&(_, dummy)| self.changes.is_same_array([dummy, new_dummy]))
     }
 
@@ -220,6 +205,15 @@ pub(super) fn interface_arrays<'s>(
 ) -> impl Iterator<Item = (&'s str, &'s ArrayDeclaration)> {
     let names = procedure.dummies.iter().zip(&body.dummies).chain(procedure.result.iter().zip(&body.result));
     names.filter_map(|(name, name_in_body)| Some((name.as_str(), body.declaration(&body.path.entity(name_in_body))?)))
+}
+
+/// Returns the units other than interface bodies, by their public paths.
+pub(super) fn definitions_by_path(program: &Snapshot) -> FxHashMap<&UnitPath, Vec<&UnitSnapshot>> {
+    let mut definitions: FxHashMap<_, Vec<_>> = FxHashMap::default();
+    for unit in program.units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody) {
+        definitions.entry(&unit.public_path).or_default().push(unit);
+    }
+    definitions
 }
 
 pub(super) fn procedures_by_name(snapshot: &Snapshot) -> Procedures<'_> {

@@ -11,7 +11,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::namesakes::NamesakeIndex;
-use crate::layout::calls::{Dummy, dummy_declaration, interface_arrays, namesake_dummies, procedures_by_name};
+use crate::layout::calls::{
+    Dummy, definitions_by_path, dummy_declaration, interface_arrays, namesake_dummies, procedures_by_name,
+};
 use crate::layout::shapes::callers::IndirectCalls;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
 
@@ -166,13 +168,9 @@ impl<'s> Links<'s> {
     fn add_procedures(&mut self, program: &'s Snapshot, namesakes: &mut NamesakeIndex<'s>) {
         let (bodies, units): (Vec<_>, Vec<_>) =
             program.units.iter().partition(|unit| unit.kind == UnitKind::InterfaceBody);
-        let mut definitions: FxHashMap<_, Vec<_>> = FxHashMap::default();
-        for &unit in &units {
-            definitions.entry(&unit.public_path).or_default().push(unit);
-            if unit.kind == UnitKind::ModuleProcedure {
-                self.separate_bodies.insert(&unit.public_path);
-            }
-        }
+        let separate_bodies = units.iter().filter(|unit| unit.kind == UnitKind::ModuleProcedure);
+        self.separate_bodies.extend(separate_bodies.map(|&unit| &unit.public_path));
+        let definitions = definitions_by_path(program);
         for body in bodies {
             let procedures = definitions.get(&body.public_path).map_or(&[][..], Vec::as_slice);
             for procedure in namesakes.built_with(procedures, &body.file) {

@@ -10,6 +10,7 @@ mod statements;
 
 use std::cell::LazyCell;
 
+use camfort_project::workspace::Side::New;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -111,7 +112,7 @@ fn call_reports<'s>(
     for outline in program.outlines.iter().filter(|outline| outline.callees.contains_key(procedure)) {
         // A caller that has no arrays may have no snapshot.
         let caller = units.get(&(outline.file.as_str(), outline.path.clone())).copied();
-        let callee = caller.and_then(|caller| calls.callee(caller, procedure));
+        let callee = caller.and_then(|caller| calls.callee(New, caller, procedure));
         if callee.is_some_and(|callee| Some(&callee.path) != array.unit()) {
             continue;
         }
