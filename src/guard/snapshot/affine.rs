@@ -107,8 +107,8 @@ pub(crate) fn is_offset_from(sum: &SymbolicSum, variable: &str) -> bool {
 pub(crate) type NewNames = FxHashMap<String, Atom>;
 
 /// Renames the variables of a sum simultaneously, so that two names can be swapped.
-pub(crate) fn renamed_sum(sum: &SymbolicSum, names: &FxHashMap<String, String>) -> SymbolicSum {
-    replace_atoms(sum, &|atom| Some(Atom::variable(names.get(atom.as_variable()?)?)))
+pub(crate) fn renamed_sum(sum: &SymbolicSum, names: &NewNames) -> SymbolicSum {
+    replace_atoms(sum, &|atom| new_name(atom, names))
 }
 
 /// Returns the new name of an atom, if it is a variable that has one.
@@ -398,7 +398,7 @@ mod tests {
 
     #[test]
     fn sums_are_renamed_and_compared_by_their_terms() {
-        let names = FxHashMap::from_iter([("i".to_owned(), "z".to_owned())]);
+        let names = FxHashMap::from_iter([("i".to_owned(), Atom::variable("z"))]);
         assert_eq!(renamed_sum(&sum("i + n").0, &names), sum("n + z").0);
         assert!(is_offset_from(&sum("i - 3").0, "i") && !is_offset_from(&sum("2*i").0, "i"));
         assert_eq!(sum("i + n + 1").0.distance_from(&sum("n - 1 + i").0), Some(2));

@@ -230,10 +230,7 @@ impl Misfit {
 pub(super) fn review(changes: &ChangedArrays<'_>, array: &EntityId) -> Option<ComparedUse> {
     let message = message!("All subscripts of ", quoted(array.name()), " were permuted, but its bounds were not");
     let location = changes.declarations[array].location_of_bounds()?;
-    Some(ComparedUse {
-        cause: Some(Cause::Doubt(Doubt::Layout)),
-        ..ComparedUse::new(UseClass::NotCompared, location, None, message)
-    })
+    Some(ComparedUse::not_compared(Doubt::Layout, location, None, message))
 }
 
 /// Reports the forgotten bounds of an array. Only a follower gets a repair.

@@ -36,7 +36,7 @@ use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
 use crate::influence::Influence;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::{SymbolicSubscript, renamed_sum, replace_references};
+use crate::snapshot::affine::{NewNames, SymbolicSubscript, renamed_sum, replace_references};
 use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
@@ -438,7 +438,7 @@ impl<'s> ComparedStatement<'_, 's> {
 }
 
 /// Returns the names in the subscripts of a use, after some variables are renamed.
-fn subscript_names(array_use: &ArrayUse, renamings: &FxHashMap<String, String>) -> FxHashSet<String> {
+fn subscript_names(array_use: &ArrayUse, renamings: &NewNames) -> FxHashSet<String> {
     let mut names = FxHashSet::default();
     for subscript in array_use.subscripts.as_deref().unwrap_or_default() {
         let renamed = subscript.map(&|sum| renamed_sum(sum, renamings));

@@ -25,7 +25,7 @@ use super::repair::{NewSubscript, Replacement};
 use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{
-    Atom, SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in_sum, plus_scaled, renamed_sum,
+    Atom, NewNames, SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in_sum, plus_scaled, renamed_sum,
 };
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind, subscripted};
@@ -97,7 +97,7 @@ impl UseVerdict {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LoopChange {
     /// The new name of each loop variable that was renamed.
-    pub renamings: FxHashMap<String, String>,
+    pub renamings: NewNames,
     /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
     pub shift: FxHashMap<String, SymbolicSum>,
     /// The variables of the loops that gained or lost a constant number of iterations.
@@ -165,14 +165,14 @@ impl LoopChange {
             }
         }
         if old_loop.variable != new_loop.variable {
-            self.renamings.insert(old_loop.variable.to_string(), new_loop.variable.to_string());
+            self.renamings.insert(old_loop.variable.to_string(), Atom::variable(&new_loop.variable));
         }
     }
 
     /// Returns the renaming and the shift of the loop with this new variable.
     pub(super) fn of_loop(&self, variable: &str) -> Self {
         let mut change = LoopChange::merged([self]);
-        change.renamings.retain(|_, name| name == variable);
+        change.renamings.retain(|_, name| name.as_variable() == Some(variable));
         change.shift.retain(|name, _| name == variable);
         change
     }

@@ -496,7 +496,7 @@ fn in_terms_of_callee(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSna
             let is_hidden =
                 callee.has_local(name) || call.unit.has_local(name) && callee.path.host() != Some(&call.unit.path);
             match dummy {
-                Some(dummy) => _ = names.insert(name.to_owned(), dummy.clone()),
+                Some(dummy) => _ = names.insert(name.to_owned(), Atom::variable(dummy)),
                 None if is_hidden => return None,
                 None => {}
             }
