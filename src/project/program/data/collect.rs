@@ -10,9 +10,7 @@ use camfort_syntax::{Expression, Reference, StatementId, UnitId, UnitKind};
 use serde::{Deserialize, Serialize};
 
 use crate::program::definitions::size::KnownExtents;
-use crate::program::definitions::{
-    DeclaredData, ExtentEvaluator, FactOrigin, FileRecord, SizeSum, SumEvaluator, declared_data,
-};
+use crate::program::definitions::{DeclaredData, FactOrigin, FileRecord, SizeEvaluator, SizeSum, declared_data};
 use crate::program::scan::{CalleeId, FileScan};
 use crate::workspace::FileView;
 
@@ -56,18 +54,17 @@ pub(super) struct ActualSizes {
 impl FileData {
     /// Collects the data of a file in one configuration, given its scan.
     pub(crate) fn collect(view: &FileView<'_>, scan: &FileScan<'_>) -> Self {
-        let sums = SumEvaluator::new(scan);
-        let extents = ExtentEvaluator::new(&sums);
+        let sizes = SizeEvaluator::new(scan);
         let mut procedures = Vec::from_iter(scan.units.iter().map(|&unit| declared_procedure(scan, unit)));
         for call in scan.text.mentions.iter().filter(|mention| mention.is_called) {
             if let Some(caller) = scan.procedure_index(call.statement) {
-                procedures[caller].calls.push((call.callee, actual_sizes(&extents, call.statement, call.reference)));
+                procedures[caller].calls.push((call.callee, actual_sizes(&sizes, call.statement, call.reference)));
             }
         }
         procedures.push(ProcedureCalls::default());
 
         FileData {
-            record: Arc::new(FileRecord::of_sums(view, &extents)),
+            record: Arc::new(FileRecord::of_sums(view, &sizes)),
             declarations: declared_data(scan),
             procedures,
             is_incomplete: scan.is_incomplete(),
@@ -89,42 +86,41 @@ fn declared_procedure(scan: &FileScan<'_>, id: UnitId) -> ProcedureCalls {
 
 /// Returns the integer values and array extents that a call passes. Returns `None` if the callee's interface cannot
 /// have an assumed-shape dummy argument.
-fn actual_sizes(extents: &ExtentEvaluator<'_, '_>, id: StatementId, call: &Reference) -> Option<ActualSizes> {
+fn actual_sizes(sizes: &SizeEvaluator<'_>, id: StatementId, call: &Reference) -> Option<ActualSizes> {
     if call.parts.len() != 1 {
         return None;
     }
-    let sums = extents.sums;
-    let interface = sums.resolved.symbol(sums.scan.symbol(id, call)?).kind.interface()?;
+    let interface = sizes.resolved.symbol(sizes.scan.symbol(id, call)?).kind.interface()?;
     if !interface.dummies.iter().any(may_assume_shape) {
         return None;
     }
 
     let (mut scalars, mut vectors, mut arrays) = (Vec::new(), Vec::new(), Vec::new());
     for (position, argument) in call.arguments().enumerate() {
-        let dummy = interface.dummy_for(argument, position, &sums.tree.names)?;
+        let dummy = interface.dummy_for(argument, position, &sizes.tree.names)?;
         let (actual, name) = (argument.expression()?, || dummy.name.clone());
         if may_assume_shape(dummy) {
-            arrays.push((name(), extents.extents(id, actual).unwrap_or_default()));
+            arrays.push((name(), sizes.extents(id, actual).unwrap_or_default()));
         }
         match &dummy.shape {
             _ if !dummy.type_.is_some_and(|type_| type_.is_integer()) => {}
-            None => scalars.extend(sums.sum(id, actual).map(|sum| (name(), sum))),
+            None => scalars.extend(sizes.sum(id, actual).map(|sum| (name(), sum))),
             Some(shape) if matches!(shape.bounds[..], [bounds] if bounds.lower == Some(1)) => {
-                vectors.extend(stable_vector(sums, id, actual).map(|vector| (name(), vector)));
+                vectors.extend(stable_vector(sizes, id, actual).map(|vector| (name(), vector)));
             }
             Some(_) => {}
         }
     }
-    Some(ActualSizes { origin: FactOrigin::new(sums.tree, id), scalars, vectors, arrays })
+    Some(ActualSizes { origin: FactOrigin::new(sizes.tree, id), scalars, vectors, arrays })
 }
 
 /// Returns an actual argument that is a local rank-1 array with lower bound 1, if the array does not change from this
 /// statement on.
-fn stable_vector(sums: &SumEvaluator<'_>, id: StatementId, actual: &Expression) -> Option<EntityPath> {
-    let symbol = sums.resolved.symbol_at(id, as_reference(actual)?.as_name()?.name)?;
-    let bounds = &sums.resolved.symbol(symbol).shape.as_ref()?.bounds;
+fn stable_vector(sizes: &SizeEvaluator<'_>, id: StatementId, actual: &Expression) -> Option<EntityPath> {
+    let symbol = sizes.resolved.symbol_at(id, as_reference(actual)?.as_name()?.name)?;
+    let bounds = &sizes.resolved.symbol(symbol).shape.as_ref()?.bounds;
     let is_vector = matches!(bounds[..], [bounds] if bounds.lower == Some(1));
-    (is_vector && sums.is_unchanged_from(id, symbol)).then(|| sums.resolved.identity(sums.tree, symbol).into())
+    (is_vector && sizes.is_unchanged_from(id, symbol)).then(|| sizes.resolved.identity(sizes.tree, symbol).into())
 }
 
 /// Returns whether a dummy argument may have an assumed shape. An interface does not distinguish `a(:)` from `a(n)`.

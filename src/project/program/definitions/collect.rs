@@ -16,11 +16,9 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::ExpressionClass;
 use super::expressions::ExpressionRecorder;
-use super::extents::ExtentEvaluator;
-use super::position::ControlPositions;
 use super::record::*;
 use super::size::SizeSum;
-use super::sums::SumEvaluator;
+use super::sums::SizeEvaluator;
 use super::variable::{components, has_aliases, shared_variable};
 use crate::program::calls::DesignatedCalls;
 use crate::program::effects::dummy_effects;
@@ -52,26 +50,23 @@ impl FileRecord {
             let hidden = (configuration == 0).then(|| inactive_tree(view.tree(), &is_analysed)).flatten();
             let text = ScannedText::new(&calls, hidden.as_ref());
             let scan = FileScan::new(&text);
-            let sums = SumEvaluator::new(&scan);
-            record.add_configuration(view, &ExtentEvaluator::new(&sums), ExpressionClass::Any);
+            record.add_configuration(view, &SizeEvaluator::new(&scan), ExpressionClass::Any);
         }
         record.finish()
     }
 
     /// Lists the changes of sizes and of deferred arrays in one configuration of a file, as sums, and its calls.
-    pub(in crate::program) fn of_sums(view: &FileView<'_>, extents: &ExtentEvaluator<'_, '_>) -> Self {
+    pub(in crate::program) fn of_sums(view: &FileView<'_>, sizes: &SizeEvaluator<'_>) -> Self {
         let mut record = FileRecord::default();
-        record.add_configuration(view, extents, ExpressionClass::Sums);
+        record.add_configuration(view, sizes, ExpressionClass::Sums);
         record.finish()
     }
 
-    fn add_configuration(&mut self, view: &FileView<'_>, extents: &ExtentEvaluator<'_, '_>, class: ExpressionClass) {
-        let sums = extents.sums;
-        let units = sums.scan.units.iter().copied().filter(|&unit| !view.repeats_primary(unit));
+    fn add_configuration(&mut self, view: &FileView<'_>, sizes: &SizeEvaluator<'_>, class: ExpressionClass) {
+        let units = sizes.scan.units.iter().copied().filter(|&unit| !view.repeats_primary(unit));
         let collector = Collector {
-            scan: sums.scan,
-            positions: &sums.positions,
-            extents,
+            scan: sizes.scan,
+            sizes,
             class,
             view,
             configuration: self.callees.len(),
@@ -100,8 +95,7 @@ pub(super) struct Collector<'c, 't> {
     pub scan: &'c FileScan<'t>,
     view: &'c FileView<'c>,
     configuration: usize,
-    pub positions: &'c ControlPositions<'t>,
-    pub extents: &'c ExtentEvaluator<'c, 't>,
+    pub sizes: &'c SizeEvaluator<'t>,
     pub class: ExpressionClass,
     /// The position in the record of each procedure that the primary configuration does not already have.
     procedures: FxHashMap<UnitId, usize>,
@@ -139,7 +133,7 @@ impl Collector<'_, '_> {
             {
                 record.procedures[caller]
                     .calls
-                    .push((call.callee, self.positions.position_after_jumps(call.statement)));
+                    .push((call.callee, self.sizes.positions.position_after_jumps(call.statement)));
             } else {
                 record.untimed_callees.push(name.clone());
             }
@@ -278,7 +272,7 @@ impl Collector<'_, '_> {
         change.is_protected = reference.parts.len() == 1 && scan.is_protected(base);
         change.elements = self.elements(header, reference);
         change.subscripts = self.subscript_hash(header, reference);
-        change.object = self.extents.sums.object(header, reference);
+        change.object = self.sizes.object(header, reference);
         // An associate name is neither ALLOCATABLE nor a POINTER.
         if header == id {
             change.bounds = self.bounds_change(&mut change, write);
@@ -294,7 +288,7 @@ impl Collector<'_, '_> {
             (WriteKind::Assigned(value), _) if is_reliable && header == id => self.assign(&mut change, write, value),
             (WriteKind::Allocated(None), _) => change.value = ValueChange::Kept,
             (WriteKind::Released, _) => {
-                (change.value, change.position) = (ValueChange::Kept, self.positions.release_position(id))
+                (change.value, change.position) = (ValueChange::Kept, self.sizes.positions.release_position(id))
             }
             (WriteKind::Allocated(_) | WriteKind::Reshaped, _) => change.elements.clear(),
             (WriteKind::Passed(argument, _), _) => {
@@ -333,7 +327,7 @@ impl Collector<'_, '_> {
             }
             None => (self.variable(base)?, self.is_reliable(base) && reference.parts.len() == 1),
         };
-        let is_wanted = self.class != ExpressionClass::Sums || self.extents.sums.class(id, reference).is_some();
+        let is_wanted = self.class != ExpressionClass::Sums || self.sizes.class(id, reference).is_some();
         is_wanted.then_some((Subject::Variable(variable), is_reliable))
     }
 
@@ -436,7 +430,7 @@ impl Collector<'_, '_> {
 
     /// Returns the change of a statement that gives its subject an unknown value.
     fn change(&self, id: StatementId, subject: Subject) -> Change {
-        let position = self.positions.position_after_jumps(id);
+        let position = self.sizes.positions.position_after_jumps(id);
         Change { procedure: self.procedure(id), position, ..Change::untimed(subject, self.place(id)) }
     }
 }

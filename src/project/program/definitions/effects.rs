@@ -43,14 +43,14 @@ impl<'t> Collector<'_, 't> {
         for (construct, counters) in &loops {
             counters.iter().flat_map(|(_, bounds)| bounds).for_each(|bound| builder.add(construct.headers[0], bound));
         }
-        let first_read = self.positions.position(builder.first_read);
+        let first_read = self.sizes.positions.position(builder.first_read);
         let is_usable =
             |formula: &DefiningExpression| follows_locals || formula.is_closed && formula.dummies.is_empty();
         let Some(formula) = builder.finish().filter(is_usable) else { return };
         let mut statements = id.raw()..id.raw();
         if let Some((outermost, _)) = loops.last() {
             statements = outermost.headers[0].raw()..outermost.last.raw() + 1;
-            change.position = change.position.in_block_of(&self.positions.entry_position(outermost.headers[0]));
+            change.position = change.position.in_block_of(&self.sizes.positions.entry_position(outermost.headers[0]));
         }
         let (block, loops) = (change.position.block_start(), (loops.len(), statements));
         let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(value);
@@ -63,9 +63,8 @@ impl<'t> Collector<'_, 't> {
 
     /// Gives the change of a size its sum, if it has one in terms of other sizes.
     fn assign_sum(&self, change: &mut Change, write: &VariableWrite<'_>, value: &Expression) {
-        let sums = self.extents.sums;
-        let Some(DataClass::Size(size)) = sums.class(write.statement, &write.reference) else { return };
-        let formula = sums.formulas(change, write, &[Some(value)]).remove(0);
+        let Some(DataClass::Size(size)) = self.sizes.class(write.statement, &write.reference) else { return };
+        let formula = self.sizes.formulas(change, write, &[Some(value)]).remove(0);
         if formula.is_closed && formula.operands.iter().all(|(operand, _)| *operand != size) {
             let (block, loops) = (change.position.block_start(), (0, 0..0));
             change.value = ValueChange::Assigned(Box::new(Assignment { formula, offset: None, block, loops }));
@@ -78,7 +77,7 @@ impl<'t> Collector<'_, 't> {
         let kind = &tree.statements[id].kind;
         let has_mask =
             matches!(kind, StatementKind::Do { control: DoControl::Concurrent(header), .. } if header.mask.is_some());
-        if construct.kind != ConstructKind::Do || has_mask || self.positions.has_jump(id..=construct.last) {
+        if construct.kind != ConstructKind::Do || has_mask || self.sizes.positions.has_jump(id..=construct.last) {
             return None;
         }
         let counter = |(variable, first, last, step): (Identifier, _, _, Option<&Expression>)| {
@@ -112,7 +111,7 @@ impl<'t> Collector<'_, 't> {
             };
             indices.retain(|&index| is_copy(&changes[index]) && changes[index].object == changes[first].object);
             let mut positions = Vec::from_iter(indices.iter().map(|&index| changes[index].position.clone()));
-            self.positions.merge_branches(&mut positions);
+            self.sizes.positions.merge_branches(&mut positions);
             indices.into_iter().zip(positions).for_each(|(index, position)| changes[index].position = position);
         }
     }
@@ -128,7 +127,7 @@ impl<'t> Collector<'_, 't> {
             {
                 let bounds = Vec::from_iter(list.items.iter().flat_map(Argument::allocation_bounds));
                 let formulas = match self.class {
-                    ExpressionClass::Sums => self.extents.sums.formulas(change, write, &bounds),
+                    ExpressionClass::Sums => self.sizes.formulas(change, write, &bounds),
                     ExpressionClass::Closed | ExpressionClass::Any => {
                         bounds.iter().map(|&bound| self.bound(write, bound)).collect()
                     }
@@ -141,7 +140,7 @@ impl<'t> Collector<'_, 't> {
                 BoundsChange::Passed(self.actual_arguments(write, statement))
             }
             (WriteKind::Assigned(value), None, _) if self.may_reshape(write) && !tree.is_masked(id) => {
-                self.extents.operand_extents(id, reference, value).map_or(BoundsChange::Kept, BoundsChange::Like)
+                self.sizes.operand_extents(id, reference, value).map_or(BoundsChange::Kept, BoundsChange::Like)
             }
             (WriteKind::Assigned(_) | WriteKind::Passed(..) | WriteKind::Defined | WriteKind::Aliased, ..) => {
                 BoundsChange::Kept
@@ -152,7 +151,7 @@ impl<'t> Collector<'_, 't> {
     /// Returns whether an assignment or a call may give its whole variable other bounds, judging by the declaration.
     fn may_reshape(&self, write: &VariableWrite<'_>) -> bool {
         let (id, reference) = (write.statement, &*write.reference);
-        match self.extents.sums.class(id, reference) {
+        match self.sizes.class(id, reference) {
             Some(DataClass::Allocatable(_)) => true,
             Some(DataClass::Pointer(_)) => !matches!(write.kind, WriteKind::Assigned(_)),
             Some(DataClass::Size(_)) => false,

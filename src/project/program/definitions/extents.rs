@@ -1,34 +1,18 @@
 //! Evaluates the extents of arrays as sums of sizes.
 
-use std::cell::RefCell;
-
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::intrinsics::ResultShape;
-use camfort_syntax::{ArgumentValue, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, UnitKind};
-use rustc_hash::FxHashMap;
+use camfort_syntax::{
+    Argument, ArgumentValue, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, UnitKind,
+};
 
 use super::size::{KnownExtents, SizeOperand, SizeSum, bounds_distance};
-use super::sums::{SumEvaluator, allocation_bounds};
+use super::sums::SizeEvaluator;
 use super::variable::DataClass;
-use crate::program::DeclaredArrays;
 use crate::program::scan::WriteKind;
 
-/// Evaluates the extents of the arrays in one file.
-pub(in crate::program) struct ExtentEvaluator<'e, 't> {
-    pub sums: &'e SumEvaluator<'t>,
-    declared: DeclaredArrays<'t>,
-    /// The cached extents of local arrays.
-    extents: RefCell<FxHashMap<SymbolId, Option<KnownExtents>>>,
-}
-
-impl<'e, 't> ExtentEvaluator<'e, 't> {
-    /// Indexes the array declarations of a file.
-    pub(in crate::program) fn new(evaluator: &'e SumEvaluator<'t>) -> Self {
-        let declared = DeclaredArrays::new(evaluator.tree, evaluator.resolved);
-        ExtentEvaluator { sums: evaluator, declared, extents: RefCell::default() }
-    }
-
+impl SizeEvaluator<'_> {
     /// Returns the extents of the array operands of an expression that is assigned to `target`. Each operand has the
     /// shape of the expression. Returns `None` if the assignment cannot give `target` another shape: the expression is
     /// a scalar, or has `target` itself as an operand.
@@ -39,7 +23,7 @@ impl<'e, 't> ExtentEvaluator<'e, 't> {
         value: &Expression,
     ) -> Option<Vec<KnownExtents>> {
         let operands = self.array_operands(id, value)?;
-        let context = self.sums.scan.context(id);
+        let context = self.scan.context(id);
         let resolved_target = context.resolve_reference(target);
 
         let mut all_extents = Vec::new();
@@ -61,14 +45,14 @@ impl<'e, 't> ExtentEvaluator<'e, 't> {
         if target.as_name().is_none() || copy.as_name().is_none() {
             return None;
         }
-        let original = self.sums.scan.symbol(id, target)?;
-        let symbol = self.sums.scan.symbol(id, copy)?;
+        let original = self.scan.symbol(id, target)?;
+        let symbol = self.scan.symbol(id, copy)?;
         self.allocated_extents(symbol, Some(original))
     }
 
     /// Returns the operands of an elemental expression that may be arrays, or `None` if it is certainly a scalar.
     fn array_operands<'v>(&self, id: StatementId, value: &'v Expression) -> Option<Vec<&'v Expression>> {
-        let context = self.sums.scan.context(id);
+        let context = self.scan.context(id);
         if context.is_scalar(value) {
             return None;
         }
@@ -90,14 +74,13 @@ impl<'e, 't> ExtentEvaluator<'e, 't> {
     /// Returns the extents of a whole array that is a component of the same object as `target`, such as `g%b` for the
     /// target `g%a`.
     fn sibling_extents(&self, id: StatementId, target: &Reference, array: &Reference) -> Option<KnownExtents> {
-        let evaluator = self.sums;
-        let (DataClass::Allocatable(name) | DataClass::Pointer(name)) = evaluator.class(id, array)? else {
+        let (DataClass::Allocatable(name) | DataClass::Pointer(name)) = self.class(id, array)? else {
             return None;
         };
-        if array.arguments().next().is_some() || evaluator.object(id, array) != evaluator.object(id, target) {
+        if array.arguments().next().is_some() || self.object(id, array) != self.object(id, target) {
             return None;
         }
-        let rank = evaluator.resolved.part_shapes(evaluator.tree, id, array).last().copied()??.rank;
+        let rank = self.resolved.part_shapes(self.tree, id, array).last().copied()??.rank;
         Some((0..usize::from(rank)).map(|dimension| extent_of(SizeOperand::Sibling(name.clone()), dimension)).collect())
     }
 
@@ -117,7 +100,7 @@ impl<'e, 't> ExtentEvaluator<'e, 't> {
                         _ => None,
                     })
                 }
-                ArgumentValue::Expression(subscript) if self.sums.scan.context(id).is_scalar(subscript) => {}
+                ArgumentValue::Expression(subscript) if self.scan.context(id).is_scalar(subscript) => {}
                 _ => return None,
             }
         }
@@ -125,18 +108,18 @@ impl<'e, 't> ExtentEvaluator<'e, 't> {
     }
 
     fn distance(&self, id: StatementId, lower: Option<&Expression>, upper: &Expression) -> Option<SizeSum> {
-        let lower = lower.map_or(Some(SizeSum::constant(1)), |lower| self.sums.sum(id, lower))?;
-        bounds_distance(&lower, &self.sums.sum(id, upper)?)
+        let lower = lower.map_or(Some(SizeSum::constant(1)), |lower| self.sum(id, lower))?;
+        bounds_distance(&lower, &self.sum(id, upper)?)
     }
 
     fn whole_extents(&self, id: StatementId, array: &Reference) -> Option<KnownExtents> {
-        let symbol = self.sums.scan.symbol(id, array)?;
-        let rank = usize::from(self.sums.resolved.symbol(symbol).shape.as_ref()?.rank);
-        if let Some(DataClass::Allocatable(name) | DataClass::Pointer(name)) = self.sums.class(id, array) {
+        let symbol = self.scan.symbol(id, array)?;
+        let rank = usize::from(self.resolved.symbol(symbol).shape.as_ref()?.rank);
+        if let Some(DataClass::Allocatable(name) | DataClass::Pointer(name)) = self.class(id, array) {
             let extent = |dimension| extent_of(SizeOperand::Variable(name.clone()), dimension);
             return Some((0..rank).map(extent).collect());
         }
-        if !self.sums.is_own_variable(id, symbol) {
+        if !self.is_own_variable(id, symbol) {
             return None;
         }
         if let Some(extents) = self.extents.borrow().get(&symbol) {
@@ -150,12 +133,12 @@ impl<'e, 't> ExtentEvaluator<'e, 't> {
     }
 
     fn local_extents(&self, symbol: SymbolId) -> Option<KnownExtents> {
-        let variable = self.sums.resolved.symbol(symbol);
+        let variable = self.resolved.symbol(symbol);
         if variable.is_allocatable || variable.is_pointer {
             return self.allocated_extents(symbol, None);
         }
         let (id, spec) = self.declared.spec(symbol)?;
-        let array = SizeOperand::Local(self.sums.resolved.identity(self.sums.tree, symbol).into(), None);
+        let array = SizeOperand::Local(self.resolved.identity(self.tree, symbol).into(), None);
         let extent = |(dimension, spec): (usize, &DimensionSpec)| match spec {
             DimensionSpec::Explicit(lower, upper) => self.distance(id, lower.as_ref(), upper),
             DimensionSpec::Colon(_) => extent_of(array.clone(), dimension),
@@ -167,10 +150,9 @@ impl<'e, 't> ExtentEvaluator<'e, 't> {
     /// Returns the extents in the only ALLOCATE statement of a local array. Other statements may give the array only
     /// the bounds of the array `original`.
     fn allocated_extents(&self, symbol: SymbolId, original: Option<SymbolId>) -> Option<KnownExtents> {
-        let evaluator = self.sums;
-        let variable = evaluator.resolved.symbol(symbol);
+        let variable = self.resolved.symbol(symbol);
         let mut allocation = None;
-        for write in evaluator.scan.writes_of(symbol)? {
+        for write in self.scan.writes_of(symbol)? {
             let is_whole_array = write.reference.as_name().is_some();
             match write.kind {
                 _ if write.reference.parts.len() > 1 => {}
@@ -183,7 +165,7 @@ impl<'e, 't> ExtentEvaluator<'e, 't> {
                         if array.as_name().is_none() {
                             return false;
                         }
-                        let array = evaluator.scan.symbol(write.statement, array);
+                        let array = self.scan.symbol(write.statement, array);
                         array.is_some_and(|array| array == symbol || Some(array) == original)
                     };
                     let operands = self.array_operands(write.statement, value);
@@ -201,14 +183,13 @@ impl<'e, 't> ExtentEvaluator<'e, 't> {
         let (write, model) = allocation?;
         let id = write.statement;
         // A dummy argument or a saved array may have been allocated in another call, with other sizes.
-        let is_main =
-            evaluator.tree.unit_of[id].is_some_and(|unit| evaluator.tree.units[unit].kind == UnitKind::MainProgram);
-        if variable.is_dummy || variable.is_saved && !is_main || !evaluator.is_own_variable(id, symbol) {
+        let is_main = self.tree.unit_of[id].is_some_and(|unit| self.tree.units[unit].kind == UnitKind::MainProgram);
+        if variable.is_dummy || variable.is_saved && !is_main || !self.is_own_variable(id, symbol) {
             return None;
         }
         let Some(shape) = write.reference.parts.first()?.lists.first() else { return self.extents(id, model?) };
-        let bounds = allocation_bounds(&shape.items)?;
-        Some(bounds.chunks(2).map(|limits| self.distance(id, limits[0], limits[1]?)).collect())
+        let bounds = shape.items.iter().map(Argument::allocation_bounds);
+        bounds.map(|[lower, upper]| Some(self.distance(id, lower, upper?))).collect()
     }
 }
 

@@ -40,14 +40,13 @@ use camfort_source::dependencies::Traced;
 use serde::{Deserialize, Serialize};
 
 pub use bounds::{AllocatingCall, Allocation, AllocationSite};
-pub(super) use extents::ExtentEvaluator;
 pub(super) use record::FileRecord;
 pub use record::Place;
 use search::{Calls, Found, Search, VariableKey};
 pub use size::{SizeOperand, SizeSum};
 pub use sizes::{DataFact, DataFactKind, FactOrigin};
 pub(super) use sizes::{DeclaredData, SizeFacts, declared_data};
-pub(super) use sums::SumEvaluator;
+pub(super) use sums::SizeEvaluator;
 pub use value::{Relation, RelationKind};
 pub use variable::{DataClass, data_class, shared_variable};
 

@@ -3,6 +3,7 @@
 //! A local variable that is assigned once stands for its expression. Any other local variable becomes an operand of the
 //! sum, provided that it cannot change after the current statement.
 
+use std::cell::RefCell;
 use std::hash::BuildHasher;
 
 use camfort_semantics::identity::{EntityId, EntityPath};
@@ -10,27 +11,31 @@ use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::sums::linear_sum;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::walk_subexpressions;
-use camfort_syntax::{Argument, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};
+use camfort_syntax::{Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::position::ControlPositions;
 use super::record::{Change, DefiningExpression, ObjectKey};
-use super::size::{SizeOperand, SizeSum, replace_operands, solve_for};
+use super::size::{KnownExtents, SizeOperand, SizeSum, replace_operands, solve_for};
 use super::variable::{DataClass, data_class};
+use crate::program::DeclaredArrays;
 use crate::program::scan::{FileScan, VariableWrite, WriteKind};
 
 /// The maximum number of copies between local variables, as in `m = n; k = m`, that are traced back to evaluate a
 /// variable.
 const MAX_COPIES: usize = 4;
 
-/// Evaluates the integer expressions of one file as linear sums of sizes.
-pub(in crate::program) struct SumEvaluator<'t> {
+/// Evaluates the integer expressions and the [extents](super::extents) of one file as linear sums of sizes.
+pub(in crate::program) struct SizeEvaluator<'t> {
     pub scan: &'t FileScan<'t>,
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     pub positions: ControlPositions<'t>,
     /// The assignments to sizes in each unit, each with its size.
     stores: FxHashMap<Option<UnitId>, Vec<(EntityId, &'t VariableWrite<'t>)>>,
+    pub(super) declared: DeclaredArrays<'t>,
+    /// The cached extents of local arrays.
+    pub(super) extents: RefCell<FxHashMap<SymbolId, Option<KnownExtents>>>,
 }
 
 /// The state while the value in one assignment, or the bounds in one ALLOCATE, are evaluated.
@@ -43,11 +48,13 @@ struct SumContext {
     depth: usize,
 }
 
-impl<'t> SumEvaluator<'t> {
-    /// Indexes the assignments to sizes in a file.
+impl<'t> SizeEvaluator<'t> {
+    /// Indexes the assignments to sizes and the array declarations in a file.
     pub(in crate::program) fn new(scan: &'t FileScan<'t>) -> Self {
         let (tree, resolved, positions) = (scan.tree, scan.resolved, ControlPositions::new(scan.tree));
-        let mut evaluator = SumEvaluator { scan, tree, resolved, positions, stores: FxHashMap::default() };
+        let declared = DeclaredArrays::new(tree, resolved);
+        let (stores, extents) = Default::default();
+        let mut evaluator = SizeEvaluator { scan, tree, resolved, positions, stores, declared, extents };
         for write in &scan.text.writes {
             if let WriteKind::Assigned(_) = write.kind
                 && let Some(DataClass::Size(name)) = evaluator.class(write.statement, &write.reference)
@@ -235,14 +242,4 @@ fn mentions(tree: &Tree, expression: &Expression, local: &SizeOperand) -> bool {
         }
     });
     is_mentioned
-}
-
-/// Returns the lower and the upper bound of each dimension in ALLOCATE. `None` is an omitted lower bound.
-pub(super) fn allocation_bounds(dimensions: &[Argument]) -> Option<Vec<Option<&Expression>>> {
-    let mut bounds = Vec::new();
-    for dimension in dimensions {
-        let [lower, upper] = dimension.allocation_bounds();
-        bounds.extend([lower, Some(upper?)]);
-    }
-    Some(bounds)
 }
