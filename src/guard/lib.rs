@@ -53,7 +53,7 @@ mod rules;
 mod scope;
 mod snapshot;
 #[cfg(test)]
-mod unit_tests;
+mod tests;
 
 pub use base::open_base;
 pub use compare::{Follower, Goal, ProgramComparison};

@@ -14,7 +14,11 @@ fn version(text: &str, side: usize) -> String {
 #[test]
 fn the_marked_lines_are_reported() {
     let mut failures = String::new();
-    for case in include_str!("../../fixtures/guard/changes/account.txt").split("\n\n") {
+    let tables = [
+        include_str!("../../fixtures/guard/changes/account.txt"),
+        include_str!("../../fixtures/guard/changes/uses.txt"),
+    ];
+    for case in tables.into_iter().flat_map(|table| table.split("\n\n")) {
         let mut parts = case.split("! file ");
         let title = parts.next().unwrap();
         let mut files = vec![("new/camfort.toml".to_owned(), String::new())];

@@ -33,8 +33,7 @@ fn steps_import_only_earlier_steps() {
     for entry in walkdir::WalkDir::new(&root).sort_by_file_name() {
         let path = entry.unwrap().into_path();
         let name = path.strip_prefix(&root).unwrap().to_string_lossy().replace('\\', "/");
-        let Some(module) = name.strip_suffix(".rs").filter(|stem| *stem != "lib" && !stem.starts_with("unit_tests/"))
-        else {
+        let Some(module) = name.strip_suffix(".rs").filter(|stem| !["lib", "tests"].contains(stem)) else {
             continue;
         };
         let modules: Vec<&str> = module.trim_end_matches("/mod").split('/').collect();
