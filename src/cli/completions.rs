@@ -1,9 +1,8 @@
 //! `camfort-rs completions SHELL`.
 
-use super::Exit;
 use super::arguments::CompletionsArguments;
-use super::help;
 use super::terminal::Terminal;
+use super::{Exit, help};
 
 pub(super) fn run(arguments: &CompletionsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let mut script = Vec::new();

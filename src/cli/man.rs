@@ -6,9 +6,8 @@ use std::{fs, io};
 use anyhow::Context;
 use camfort_diagnostics::edit;
 
-use super::Exit;
 use super::arguments::ManArguments;
-use super::help;
+use super::{Exit, help};
 
 /// Writes a man page for the program and a man page for each command.
 pub(super) fn run(arguments: &ManArguments) -> anyhow::Result<Exit> {

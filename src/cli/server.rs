@@ -3,8 +3,7 @@
 use std::path::PathBuf;
 
 use anyhow::anyhow;
-use camfort_project::workspace::Driver;
-use camfort_project::workspace::discovery;
+use camfort_project::workspace::{Driver, discovery};
 use camfort_stencil::StencilOptions;
 use clap::Args;
 

@@ -7,8 +7,7 @@ use std::sync::Arc;
 
 use camfort_project::program::definitions::{Definitions, Place, Relation};
 use camfort_project::workspace::{FileView, Memo, Project, SummaryLookup};
-use camfort_semantics::identity::EntityId;
-use camfort_semantics::identity::UnitPath;
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::ImportOrigin;
 use camfort_source::dependencies::Traced;
 

@@ -10,8 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::edit::{LineChange, LineInsertion, apply_changes, apply_insertions};
 use camfort_semantics::expression::NamePath;
-use camfort_source::c_comments;
-use camfort_source::{LineRole, SourceForm, SourceTexts, line_role};
+use camfort_source::{LineRole, SourceForm, SourceTexts, c_comments, line_role};
 
 use crate::StencilOptions;
 use crate::attach::{CommentLines, comment_sign_offset};

@@ -16,7 +16,7 @@ use camfort_survey::packages::{self, Package};
 use camfort_survey::partial::{Digest, FileCounts, FileName, PartialHeader};
 use camfort_survey::partial_file::{self, PartialFile};
 use camfort_survey::places::FirstOccurrences;
-use camfort_survey::render::SurveyFormat;
+use camfort_survey::render::{Heading, LevelOfDetail, SurveyFormat, render};
 use chrono::Utc;
 
 use super::Exit;
@@ -33,7 +33,6 @@ use camfort_project::workspace::{
     Coverage, Driver, FileFailure, FileView, Files, Fragments, OtherFiles, SourceOptions,
 };
 use camfort_survey::render::rows::CsvRows;
-use camfort_survey::render::{Heading, LevelOfDetail, render};
 use camfort_survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
 
 pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {

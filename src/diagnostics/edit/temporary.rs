@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 use std::fs::{File, Permissions};
-use std::io;
-use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::{io, mem};
 
 /// The temporary files that currently exist. It is global because signals are delivered to the whole process.
 static EXISTING_FILES: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());

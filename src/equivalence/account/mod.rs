@@ -16,8 +16,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Location, paths};
-use camfort_project::workspace::Project;
-use camfort_project::workspace::Side;
+use camfort_project::workspace::{Project, Side};
 use camfort_source::SourceText;
 
 pub use self::record::ChangeRecord;

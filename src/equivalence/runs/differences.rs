@@ -1,11 +1,10 @@
 //! Compares the two runs of one scenario.
 
-use camfort_interpreter::Fault;
 use camfort_interpreter::execution::{Agreement, Call, CallKind, Origin, Output, OutputPair, SideEffects};
 use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::Trace;
 use camfort_interpreter::value::Data;
-use camfort_interpreter::{Execution, Halt, HaltKind};
+use camfort_interpreter::{Execution, Fault, Halt, HaltKind};
 use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashSet;
 

@@ -3,11 +3,10 @@
 use std::cell::LazyCell;
 use std::rc::Rc;
 
-use camfort_interpreter::Label;
 use camfort_interpreter::execution::Hazard;
 use camfort_interpreter::inputs::{Reals, Scenario};
 use camfort_interpreter::program::Site;
-use camfort_interpreter::{Execution, Halt, HaltKind};
+use camfort_interpreter::{Execution, Halt, HaltKind, Label};
 use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashSet;
 

@@ -13,8 +13,7 @@ use camfort_project::workspace::Side::{New, Old};
 use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::{Argument, ArgumentValue, Reference, Section, StatementId, StatementKind};
-use rustc_hash::FxHashMap;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::cause::Cause;
 use crate::changes::files::file_name;

@@ -3,6 +3,7 @@
 //! A variable is one node, whichever statement defines it. That is safe although the order matters: if two steps change
 //! places, one of them counts as edited. The old version shares these nodes, so a deleted step has an influence too.
 
+use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -126,10 +127,11 @@ impl Dependents {
     ) -> InfluencedNodes {
         let mut influenced = InfluencedNodes::default();
         while let Some((node, edit)) = pending.pop_front() {
-            if !influenced.contains_key(&node) {
-                let targets = self.0.get(&node).into_iter().flatten().filter(|target| follows(&node, target));
+            if let Entry::Vacant(entry) = influenced.entry(node) {
+                let node = entry.key();
+                let targets = self.0.get(node).into_iter().flatten().filter(|target| follows(node, target));
                 pending.extend(targets.map(|target| (target.clone(), edit.clone())));
-                influenced.insert(node, edit);
+                entry.insert(edit);
             }
         }
         influenced

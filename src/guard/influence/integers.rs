@@ -16,11 +16,13 @@ use crate::snapshot::affine::{Atom, SymbolicSum};
 use crate::snapshot::designators::{PartName, parts};
 use crate::snapshot::{IntegerDefinition, LoopBounds, Snapshot, Target, UnitSnapshot};
 
+/// Finds the procedure that a unit of one version calls.
+type FindCallee<'q, 's> = dyn Fn(Side, &UnitSnapshot, PartName<&str>) -> Option<&'s UnitSnapshot> + 'q;
+
 /// The definitions of integers in two versions.
 pub(crate) struct RecordedIntegers<'q, 's> {
     pub versions: &'q AlignedVersions<'s>,
-    /// Finds the procedure that a unit of one version calls.
-    pub callee: &'q dyn Fn(Side, &UnitSnapshot, PartName<&str>) -> Option<&'s UnitSnapshot>,
+    pub callee: &'q FindCallee<'q, 's>,
     /// The constants that each new unit names and that have their old values, even if their definitions were edited.
     pub unchanged_constants: FxHashSet<EntityId>,
     /// The names in the bounds of the shifted arrays. A new test of such a size adapts no index.

@@ -9,9 +9,9 @@ use rustc_hash::FxHashSet;
 
 use super::program::{Inliner, NonInlinedCall};
 use super::targets::{CallTarget, SideEffects, is_non_local, reachable_nodes, targets_in};
-use crate::code::VariablePath;
 use crate::code::{
-    CallKind, Callee, CodeNodeId, FileCode, NodeKind, Owner, Positioning, ReadForm, changed_variables, successors,
+    CallKind, Callee, CodeNodeId, FileCode, NodeKind, Owner, Positioning, ReadForm, VariablePath, changed_variables,
+    successors,
 };
 use crate::expression::{DataExpression, DataVariableId};
 

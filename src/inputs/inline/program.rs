@@ -12,11 +12,10 @@ use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::targets::{CallTarget, SideEffects, TargetKey, converted_argument};
-use crate::code::VariablePath;
 use crate::code::{
     ActualArgument, BlockLayout, CallKind, CodeNode, CodeNodeId, CodeVariable, FileCode, Invocation, NodeKind, Owner,
-    ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables, has_same_layout, renamed, renamed_item,
-    topological_order,
+    ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, VariablePath, defined_variables, has_same_layout, renamed,
+    renamed_item, topological_order,
 };
 use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId, base_variable, type_of};
 use crate::plan::PlanSite;

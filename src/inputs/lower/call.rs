@@ -16,8 +16,7 @@ use camfort_syntax::{
 use super::expression::data_type;
 use super::references::ProcedureUse;
 use super::unit::UnitLowerer;
-use crate::code::VariablePath;
-use crate::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence};
+use crate::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence, VariablePath};
 use crate::expression::{DataExpression, DataOperator, DataType, DataVariableId, Value, base_variable};
 
 /// The maximum number of actual arguments that are bound when a call is inlined.

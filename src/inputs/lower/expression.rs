@@ -12,8 +12,7 @@ use camfort_syntax::{
 };
 use rustc_hash::FxHashMap;
 
-use crate::code::{BlockLayout, CodeVariable, MemberLayout, Owner};
-use crate::code::{Selection, VariablePath};
+use crate::code::{BlockLayout, CodeVariable, MemberLayout, Owner, Selection, VariablePath};
 use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted};
 
 /// The maximum number of expression nodes in a value from a declaration. The limit is needed because a chain of named

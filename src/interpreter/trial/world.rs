@@ -8,8 +8,7 @@ use camfort_syntax::{BinaryOperator, Expression, InputOutput, UnitKind};
 
 use super::source::Source;
 use super::{Invention, Machine, Result};
-use crate::execution::Fault;
-use crate::execution::{Halt, Violation};
+use crate::execution::{Fault, Halt, Violation};
 use crate::hash::{hash_text, mix};
 use crate::inputs::{Comparisons, Reals};
 use crate::machine::calls::{Actual, Callee};

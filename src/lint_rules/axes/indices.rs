@@ -14,10 +14,9 @@ use smallvec::{SmallVec, smallvec};
 
 use super::identity::Identities;
 use super::sites::{
-    ArraySite, AxisVariable, BoundTerm, FileSites, IndexOrigin, IndexSite, NO_VARIABLES, RangeSite, TupleRole,
-    TupleSite,
+    ArraySite, AxisVariable, BoundTerm, EntityPart, FileSites, IndexOrigin, IndexSite, NO_VARIABLES, RangeSite,
+    TupleRole, TupleSite, VariableKey,
 };
-use super::sites::{EntityPart, VariableKey};
 
 /// The largest constant offset of an index. A larger offset selects another part of a packed array, as in
 /// `record(9+k)`.

@@ -9,8 +9,7 @@ use rustc_hash::FxHashMap;
 
 use super::evidence::{DimensionEvidence, DimensionUse, DummyEvidence, FileAxes, Tie, TieKind, TieWeights};
 use super::lengths::sources::ProgramLengths;
-use super::sites::AxisVariable;
-use super::sites::VariableKey;
+use super::sites::{AxisVariable, VariableKey};
 
 /// The maximum length of a chain of definitions, such as `n2 = n1 + 1`, that is traced back to its first variable.
 const MAX_COPY_CHAIN: usize = 8;

@@ -12,8 +12,7 @@ use super::evidence::{DimensionEvidence, DummyEvidence, FileAxes, TieKind};
 use super::infer::{AxisPartition, infer_axes};
 use super::lengths::sources::ProgramLengths;
 use super::merge::ProgramEvidence;
-use super::sites::AxisVariable;
-use super::sites::{EntityPart, VariableKey};
+use super::sites::{AxisVariable, EntityPart, VariableKey};
 
 /// The minimum weight of opposing evidence for two axes to count as different.
 const MIN_OPPOSITION: u32 = 3;

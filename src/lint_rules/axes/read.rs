@@ -17,9 +17,8 @@ use smallvec::{SmallVec, smallvec};
 
 use super::indices::{IndexReader, opaque_index};
 use super::lengths::operands::MaskShapes;
-use super::sites::EntityPart;
 use super::sites::{
-    ArgumentSite, AssignmentSite, CallWithAxes, DummySite, FileSites, IndexOrigin, IndexSite, NO_VARIABLES,
+    ArgumentSite, AssignmentSite, CallWithAxes, DummySite, EntityPart, FileSites, IndexOrigin, IndexSite, NO_VARIABLES,
     PassedValue, ProcedureSite, TupleRole,
 };
 use crate::only_item;

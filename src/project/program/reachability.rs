@@ -20,8 +20,7 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
-use super::graph::CallGraph;
-use super::graph::transitive_closure;
+use super::graph::{CallGraph, transitive_closure};
 use super::scan::FileScan;
 use crate::workspace::{FileView, ProgramLayout, Project};
 

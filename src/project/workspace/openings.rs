@@ -1,7 +1,6 @@
 //! A quick scan of line beginnings for statements that may matter to other files.
 
-use camfort_source::c_comments;
-use camfort_source::{contains_word, cuda_conditional_code, indentation, is_name_byte};
+use camfort_source::{c_comments, contains_word, cuda_conditional_code, indentation, is_name_byte};
 use memchr::memmem;
 
 pub(super) const MODULE: &[u8] = b"module";

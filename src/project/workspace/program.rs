@@ -9,11 +9,10 @@ use camfort_source::form::form_of_extension;
 use camfort_source::{SourceForm, SourceText};
 use walkdir::WalkDir;
 
-use super::Driver;
 use super::discovery::{self, Exclusions};
 use super::line_length::Tails;
 use super::revision::{MAX_INCLUDE_BYTES, Revision};
-use super::{FragmentSearch, SourceOptions, files};
+use super::{Driver, FragmentSearch, SourceOptions, files};
 
 /// A file of a program.
 #[derive(Clone, Debug)]

@@ -44,8 +44,7 @@ use super::preprocess::kinds::{is_cuda, is_fypp, is_pfunit};
 use super::preprocess::macros::{Macro, MacroTable};
 use super::preprocess::uses::PendingUse;
 use super::prescan::{PrescanOptions, Prescanner, ScanFrame};
-use super::prescanned::MacroUse;
-use super::prescanned::{SourceForm, SourceNote};
+use super::prescanned::{MacroUse, SourceForm, SourceNote};
 use super::span::Span;
 
 /// The state of the preprocessor.

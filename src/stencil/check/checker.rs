@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::{Finding, Note};
 use camfort_math::Budget;
-use camfort_math::region::RegionLanguage;
-use camfort_math::region::{Interval, UnionNormalForm};
+use camfort_math::region::{Interval, RegionLanguage, UnionNormalForm};
 use camfort_solve::{Answer, Solver};
 
 use super::attributed::{AttributedFinding, CommentEdit, CommentEdits};

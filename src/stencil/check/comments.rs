@@ -14,8 +14,7 @@ use super::gaps::GapSearch;
 use super::input::{CheckInput, CheckRequest};
 use super::verdict::{CommentLines, StaleClaim};
 use crate::attach::{UnusableSpecification, finding, inactive_specifications, span_of, whole_span};
-use crate::infer::Coverage;
-use crate::infer::{CommentStyle, CoveredArrays, without_covered};
+use crate::infer::{CommentStyle, Coverage, CoveredArrays, without_covered};
 use crate::rules;
 use crate::spec::{OldSpelling, Region, SpecificationText, is_declaration, shorter_region};
 

@@ -2,8 +2,7 @@
 
 use camfort_math::Budget;
 use camfort_math::operator::OperatorSum;
-use camfort_math::region::RegionLanguage;
-use camfort_math::region::{Interval, UnionNormalForm};
+use camfort_math::region::{Interval, RegionLanguage, UnionNormalForm};
 use camfort_solve::{Answer, Solver};
 use camfort_source::Span;
 

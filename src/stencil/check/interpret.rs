@@ -14,10 +14,9 @@ use super::conformance::region_violation;
 use super::input::CheckInput;
 use super::locate::{locate_claim, located_claims};
 use crate::attach::AttachedSpecification;
-use crate::computations::first_on_line;
 use crate::computations::{
     ArrayAccess, Computation, ComputationId, Description, DimensionUse, Interpretation, Reason, RelatedConstants,
-    UndescribedArray, parts_of,
+    UndescribedArray, first_on_line, parts_of,
 };
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, MIN_EXPANSION_STEPS};
 

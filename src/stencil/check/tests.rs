@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use camfort_math::region::RegionLanguage;
-use camfort_math::region::{IntegerSet, UnionNormalForm};
+use camfort_math::region::{IntegerSet, RegionLanguage, UnionNormalForm};
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_solve::Answer;
 

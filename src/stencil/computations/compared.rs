@@ -8,7 +8,7 @@ use camfort_source::limits;
 use fixedbitset::FixedBitSet;
 
 use super::contribution::Root;
-use super::describe::{has_offset_in_loop, is_pointwise};
+use super::describe::is_pointwise;
 use super::lower::{SubroutineCall, has_specifiable_operands, lower_operands};
 use super::search::FlowSearch;
 use super::splice::{SplicedAssignment, may_be_spliced, splice};
@@ -34,17 +34,6 @@ fn is_within_limits(root: &Root) -> bool {
 }
 
 impl UnitContext<'_> {
-    /// Returns whether a root is a stencil: it reads a neighbour, or is a boundary rule. Integers such as
-    /// `count(1) = sizes(k+1)`, conditions and arguments count only if an offset varies with a loop.
-    pub fn is_stencil(&self, root: &Root, kind: RootKind) -> bool {
-        let target = self.values.assignment(root.position).filter(|_| kind != RootKind::Operands);
-        let is_quantity = target.is_some_and(|(target, ..)| {
-            let type_ = self.values.expression_context(root.position).declared_type(target);
-            type_.is_none_or(|type_| !type_.is_integer() && !type_.is_character())
-        });
-        !is_pointwise(self, root) && (is_quantity || has_offset_in_loop(self, root))
-    }
-
     /// Visits roots that together contain all assignments and operands of the unit. A root comes with its formula,
     /// unless it is evidently pointwise or the formula is too large. The values must be
     /// [for a comparison](crate::indices::ValueContext::is_comparing).

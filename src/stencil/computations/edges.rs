@@ -9,8 +9,7 @@ use std::rc::Rc;
 
 use camfort_project::program::definitions::shared_variable;
 use camfort_semantics::flow::{DefinitionKind, UnitFlow, canonical_symbol};
-use camfort_semantics::identity::EntityId;
-use camfort_semantics::identity::UnitPath;
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{PartClass, SymbolId};
 use camfort_syntax::StatementId;
 use camfort_syntax::forms::ShiftedExpression;

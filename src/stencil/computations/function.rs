@@ -15,8 +15,7 @@ use std::sync::Arc;
 
 use camfort_math::symbolic::Affine;
 use camfort_project::program::definitions::Relation;
-use camfort_semantics::identity::EntityId;
-use camfort_semantics::identity::UnitPath;
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{BoundProcedure, ImportOrigin, PassedObject, Resolved, ScopeKind, Shape, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation, Summaries};
 use camfort_source::Span;

@@ -2,8 +2,7 @@
 
 use std::fmt;
 
-use camfort_semantics::expression::NamePath;
-use camfort_semantics::expression::{Form, Operator, ResolvedExpression};
+use camfort_semantics::expression::{Form, NamePath, Operator, ResolvedExpression};
 
 /// An unknown value.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

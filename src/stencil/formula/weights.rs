@@ -6,8 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::Budget;
 use camfort_math::operator::{Monomial, NamedFactors, Point, Rational, Variable, WeightGroup, Weights};
-use camfort_semantics::expression::NamePath;
-use camfort_semantics::expression::ResolvedExpression;
+use camfort_semantics::expression::{NamePath, ResolvedExpression};
 use oxc_index::{IndexSlice, IndexVec, index_vec};
 use smallvec::SmallVec;
 

@@ -4,11 +4,10 @@
 //!
 //! They are accepted only in free form, because in fixed form too many names begin with these words.
 
-use super::derived_type;
 use super::lexical::{
     Input, ParseContext, Parsed, comma_list, end_of_statement, identifier, keyword, optional, parenthesised,
 };
-use super::unit;
+use super::{derived_type, unit};
 use crate::ast::declaration::Attribute;
 use crate::ast::names::Name;
 use crate::ast::statement::StatementKind;

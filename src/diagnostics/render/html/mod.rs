@@ -18,9 +18,8 @@ use minijinja::{Environment, Value, context};
 use super::full;
 use super::piece::Piece;
 use super::quotation::printable;
-use crate::Note;
 use crate::picture::Picture;
-use crate::{ComparisonSide, Entry, Finding, Palette, Report, Rule, StatementComparison, paths};
+use crate::{ComparisonSide, Entry, Finding, Note, Palette, Report, Rule, StatementComparison, paths};
 
 /// The text before the first finding.
 pub(super) const HEAD: &str = include_str!("head.html");

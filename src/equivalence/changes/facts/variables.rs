@@ -2,11 +2,9 @@
 
 use camfort_guard::pairing::Lifetime;
 use camfort_interpreter::Holder;
-use camfort_interpreter::program::Entity;
-use camfort_interpreter::program::declared_entities;
+use camfort_interpreter::program::{Entity, declared_entities};
 use camfort_semantics::names::{BaseType, ScopeKind, SymbolKind, SymbolType};
-use camfort_syntax::{Attribute, DimensionSpec};
-use camfort_syntax::{Intent, StatementId};
+use camfort_syntax::{Attribute, DimensionSpec, Intent, StatementId};
 
 use super::collect::Collector;
 use super::{Aspect, Fact, Initial};

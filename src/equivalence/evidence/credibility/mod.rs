@@ -11,13 +11,12 @@ mod states;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use camfort_interpreter::Execution;
-use camfort_interpreter::Label;
 use camfort_interpreter::execution::{Call, CallKind, Input, Origin, SideEffects};
 use camfort_interpreter::inputs::Reals;
 use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::Trace;
 use camfort_interpreter::value::Data;
+use camfort_interpreter::{Execution, Label};
 use camfort_project::program::is_named_like_stop;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::join_with_and;

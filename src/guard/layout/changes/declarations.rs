@@ -14,13 +14,12 @@ use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, U
 use crate::layout::repair::{BoundsOrigin, UseEdit};
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
-use crate::snapshot::IntegerDefinition;
 use crate::snapshot::affine::{
     Atom, SymbolicSubscript, SymbolicSum, is_zero, minus, names_in_list, names_in_sum, replace_references,
 };
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
-use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, UnitSnapshot, subscripts_text};
+use crate::snapshot::{ArrayDeclaration, IntegerDefinition, Provenance, Snapshot, UnitSnapshot, subscripts_text};
 
 /// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
 /// declaration per unit.

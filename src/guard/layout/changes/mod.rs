@@ -36,8 +36,7 @@ use super::array_report::ArrayReport;
 use super::repair::BoundsOrigin;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, MatchedUse, Renamings};
-use crate::snapshot::affine::designators_in_list;
-use crate::snapshot::affine::{Atom, is_zero, names_in_list};
+use crate::snapshot::affine::{Atom, designators_in_list, is_zero, names_in_list};
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
 
 /// The maximum number of times that layouts are passed on through all links and bounds.

@@ -16,8 +16,9 @@ use crate::layout::shapes::agreement::{Agreement, Meeting, Party, Site};
 use crate::layout::shapes::assumed_shapes::{NewExtent, is_indexed_through};
 use crate::layout::subscripts::UseVerdict;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::designators_in_list;
-use crate::snapshot::affine::{Atom, SymbolicSubscript, is_never_negative, is_zero, minus, names_in_sum, plus_scaled};
+use crate::snapshot::affine::{
+    Atom, SymbolicSubscript, designators_in_list, is_never_negative, is_zero, minus, names_in_sum, plus_scaled,
+};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, UseKind, subscripted};
 

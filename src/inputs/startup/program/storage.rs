@@ -3,8 +3,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::linked::{LinkedProgram, ProcedureNumber};
-use crate::code::VariablePath;
-use crate::code::{CodeVariable, Owner};
+use crate::code::{CodeVariable, Owner, VariablePath};
 
 /// The index of a storage slot, which holds one variable or component. For an allocatable array, the next slot holds
 /// the bounds.

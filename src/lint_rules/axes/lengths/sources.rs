@@ -3,8 +3,7 @@
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::axes::sites::AxisVariable;
-use crate::axes::sites::EntityPart;
+use crate::axes::sites::{AxisVariable, EntityPart};
 
 /// The maximum number of variables through which a value is traced back.
 const MAX_ANCESTORS: usize = 128;

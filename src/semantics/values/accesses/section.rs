@@ -66,7 +66,8 @@ impl UnitAccesses {
         !any_variable(term, &mut |variable| !self.is_fixed_in(variable, iteration))
     }
 
-    /// Tests whether a loop has a counter whose bounds are [fixed](Self::is_fixed_term) in an iteration of another loop.
+    /// Tests whether a loop has a counter whose bounds are [fixed](Self::is_fixed_term) in an iteration of another
+    /// loop.
     pub fn has_fixed_bounds(&self, id: AccessLoopId, iteration: Option<AccessLoopId>) -> bool {
         let Some(counter) = &self.loops[id].counter else { return false };
         self.is_fixed_term(&counter.first, iteration) && self.is_fixed_term(&counter.limit, iteration)

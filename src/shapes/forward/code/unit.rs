@@ -4,8 +4,7 @@ use std::cell::OnceCell;
 
 use camfort_project::program::FileVariables;
 use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical_symbol, ends_program, selector_of};
-use camfort_semantics::names::GlobalName;
-use camfort_semantics::names::{BaseType, Resolved, ScopeKind, Storage, SymbolId, SymbolKind};
+use camfort_semantics::names::{BaseType, GlobalName, Resolved, ScopeKind, Storage, SymbolId, SymbolKind};
 use camfort_semantics::procedures::dummy_symbols;
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::{Access, walk_references};

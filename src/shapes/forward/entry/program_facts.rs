@@ -7,8 +7,7 @@
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, maximum, variable_term};
 use camfort_project::program::definitions::{DataClass, DataFact, DataFactKind, SizeOperand, SizeSum, data_class};
 use camfort_semantics::identity::EntityId;
-use camfort_semantics::names::GlobalName;
-use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::names::{GlobalName, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 
 use super::values::EntryValues;

@@ -18,8 +18,7 @@ use proptest::test_runner::TestRunner;
 use crate::computations::search::reaching::collect_unvisited_inputs;
 use crate::computations::search::*;
 use crate::computations::{NoLibrary, Origins, for_each_unit};
-use crate::indices::Distance;
-use crate::indices::add_distances;
+use crate::indices::{Distance, add_distances};
 
 /// The maximum number of statements that the oracle visits for one root.
 const MAX_STEPS: usize = 3_000;

@@ -5,8 +5,7 @@ use std::hash::BuildHasher;
 
 use camfort_project::program::definitions::{Relation, shared_variable};
 use camfort_semantics::flow::FlowPosition;
-use camfort_semantics::identity::EntityId;
-use camfort_semantics::identity::UnitPath;
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{ImportOrigin, Resolved, Symbol, SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_source::{Span, limits};

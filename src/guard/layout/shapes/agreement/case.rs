@@ -9,8 +9,10 @@ use super::{Meeting, ShapeComparer};
 use crate::layout::allocations;
 use crate::layout::shapes::AxisChange;
 use crate::message::{Message, fortran, message, quoted};
-use crate::snapshot::affine::{Atom, designators_in_list, designators_in_sum};
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in_sum, plus_scaled};
+use crate::snapshot::affine::{
+    Atom, SymbolicSubscript, SymbolicSum, designators_in_list, designators_in_sum, is_inquiry, is_zero, minus,
+    names_in_sum, plus_scaled,
+};
 use crate::snapshot::footprints::substituted;
 use crate::snapshot::{ArrayUse, Provenance, Target, subscripts_text};
 
