@@ -127,8 +127,7 @@ impl ProgramComparison {
     }
 }
 
-/// Compares two versions of a program. If several files define the same name, the entities are first given unique names
-/// in both versions.
+/// Compares two versions of a program. Entities that share a name across files first get unique names in both.
 pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot, goal: Goal<'_>) -> ProgramComparison {
     let moved_types = types::unify_types(old, new);
     let correspondence = Correspondence::new([old, new], moved_types);

@@ -72,6 +72,7 @@ impl IndexChanges {
             };
             arrays.entry(&report.array).or_insert(change);
         }
+        // An array that has lost an ALLOCATE statement may now be used with the bounds of another.
         let allocations = allocation_counts(&new_units);
         for (array, count) in allocation_counts(&old_units) {
             if allocations.get(array) < Some(&count) {

@@ -170,6 +170,7 @@ impl Planner<'_> {
             _ => self.comparison_with(&bounds, present),
         };
         present.add_needs_of(&comparison);
+        // The plan needs files that were not recorded. It stays empty until the scope includes `wanted_words`.
         if !recordings.has_users_of(&present.wanted_words) {
             return Some(RepairPlan::default());
         }

@@ -104,6 +104,7 @@ impl OccurrenceFinder<'_, '_> {
         }
     }
 
+    /// Records the names in directives: first the parsed ones such as `a(1:n)` in a clause, and then all other tokens.
     fn read_directives(&mut self) {
         let tree = self.recorder.tree;
         let directives = Directives::parse(tree);
@@ -124,6 +125,7 @@ impl OccurrenceFinder<'_, '_> {
         });
 
         let clauses = directives.all.iter().flat_map(|directive| &directive.clauses);
+        // The keyword in `copy(a)` is not an array named `copy`.
         let keywords = FxHashSet::from_iter(clauses.map(|clause| clause.span.start));
         for line in &tree.source.directives {
             self.id = StatementId::from_raw(line.statements_before);

@@ -12,7 +12,6 @@ use super::*;
 use crate::record::ProgramRecorder;
 use crate::record::affected::Reach;
 
-/// Records all files in a directory.
 fn record(driver: &Driver, directory: &Path) -> (Versions, RecordedVersions) {
     let options = SourceOptions::default();
     let exclusions = Exclusions::new(&[], &Default::default(), None, options.roots.clone()).expect("no globs");

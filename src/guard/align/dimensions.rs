@@ -179,8 +179,7 @@ impl LayoutChange {
         self.bounds.iter().any(BoundsChange::is_resized)
     }
 
-    /// Returns whether an element has another position in the array's storage. Elements that are added at the very end
-    /// move no other.
+    /// Returns whether an element has another position in storage. Elements added at the very end move no other.
     pub(crate) fn moves_storage(&self) -> bool {
         // The last margin is the upper end of the last dimension.
         let mut margins = self.bounds.iter().flat_map(|change| &change.growth);
@@ -212,8 +211,8 @@ impl LayoutChange {
         is_mapped.then(|| self.old_dimensions.iter().zip(&self.bounds).map(subscript).collect())?
     }
 
-    /// Returns the bounds that an array needs for this change, given those that it had. A deferred shape has no bounds,
-    /// so `is_deferred` leaves only the rank to change.
+    /// Returns the bounds that an array needs for this change, given its old ones, or `None` if they cannot be written.
+    /// A deferred shape has no bounds, so `is_deferred` leaves only the rank to change.
     pub(crate) fn moved_bounds(&self, old: &[SymbolicSubscript], is_deferred: bool) -> Option<Vec<SymbolicSubscript>> {
         let has_one_element = |&dimension: &usize| extent(&old[dimension]).is_none_or(|extent| is_zero(&extent));
         if old.len() != self.old_rank || self.rank() == 0 || !self.dropped_dimensions().iter().all(has_one_element) {
@@ -232,6 +231,7 @@ impl LayoutChange {
             }
             bounds.push(match position {
                 Some(position) => change.applied_to(&old[*position]),
+                // A new `:` starts at 1, so it cannot stand for a dimension such as `0:0`.
                 None if is_assumed_shape && change.only_index.is_none_or(|index| index == 1) => {
                     SymbolicSubscript::WHOLE
                 }
@@ -396,8 +396,7 @@ pub(crate) fn candidate_mappings(old: usize, new: usize) -> Vec<Vec<Option<usize
     mappings
 }
 
-/// Maps each new dimension to the first old dimension with the same extent. The remaining dimensions are matched in
-/// order.
+/// Maps each new dimension to the first old one with the same extent, and the remaining dimensions in order.
 fn mapping_by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Option<usize>> {
     let mut left: Vec<usize> = (0..old.len()).collect();
     let mut mapping: Vec<Option<usize>> = new
@@ -412,8 +411,7 @@ fn mapping_by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> V
     mapping
 }
 
-/// Appends to `mappings` every way to complete `mapping`, by placing `left` more old dimensions at positions from
-/// `position` onward.
+/// Appends to `mappings` each way to place `left` more old dimensions in `mapping`, from `position` onward.
 fn complete_mappings(
     mapping: &mut Vec<Option<usize>>,
     position: usize,

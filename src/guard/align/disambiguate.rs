@@ -85,8 +85,7 @@ fn files_by_unit(snapshot: &Snapshot) -> FxHashMap<Owner, BTreeSet<String>> {
     owners
 }
 
-/// A callback that returns the replacement name for an array in a unit of one program version, or `None` to keep the
-/// name.
+/// A callback that returns the new name for an array in a unit of one version, or `None` to keep the name.
 type ArrayRenamer<'n> = &'n dyn Fn(Side, &UnitSnapshot, &EntityId) -> Option<EntityId>;
 
 /// Renames arrays throughout both snapshots. Statement lists that the snapshots share in memory stay shared if the same
@@ -139,7 +138,6 @@ fn array_renamings(unit: &UnitSnapshot, version: Side, new_name: ArrayRenamer<'_
     names
 }
 
-/// Applies the given renamings to the arrays that a unit uses.
 fn rename_uses(unit: &mut UnitSnapshot, names: &ArrayRenamings) {
     // The statements stay shared if none is renamed.
     if names.is_empty() || unit.statements.is_empty() {

@@ -75,8 +75,7 @@ pub(super) fn take_pairs_by_key<T: Copy, K: Ord>(
 struct StatementMatching<'s> {
     old: &'s [StatementSnapshot],
     new: &'s [StatementSnapshot],
-    /// The hashes of the old and new statements. Two hashes are equal if every array use in the statement was updated
-    /// correctly.
+    /// The hashes of the old and new statements. They are equal if every use in the statement was updated correctly.
     tokens: (&'s [u64], &'s [u64]),
     /// The new name of each array that was renamed.
     renamings: &'s NewNames,
@@ -121,8 +120,7 @@ pub(super) fn match_statements(
 }
 
 impl<'s> StatementMatching<'s> {
-    /// Pairs the statements in two unmatched ranges by their keys at `level`, and then pairs the rest at the less
-    /// strict levels.
+    /// Pairs the statements in two unmatched ranges by their keys at `level`, and the rest at the less strict levels.
     fn align(&mut self, level: AlignmentLevel, old_range: Range<usize>, new_range: Range<usize>) {
         let no_names = FxHashMap::default();
         let keys = |statements: &[StatementSnapshot], tokens: &[u64], range: &Range<usize>, names: &FxHashMap<_, _>| {
@@ -250,8 +248,7 @@ fn consumer(array_use: &ArrayUse) -> Option<(UseKind, bool)> {
     Some((role, is_whole))
 }
 
-/// Maps a `UseKind` to a coarser kind, which must be equal for two uses to match. For example, arguments and I/O items
-/// count as reads.
+/// Returns a coarser kind, which must be equal for two uses to match: arguments and I/O items count as reads.
 fn kind_group(role: &UseKind) -> UseKind {
     match role {
         UseKind::Argument(..) | UseKind::InputOutput | UseKind::Namelist | UseKind::Sequence => UseKind::Read,

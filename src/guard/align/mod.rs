@@ -237,8 +237,7 @@ impl<'s> AlignedVersions<'s> {
     }
 }
 
-/// Returns the hashes of the statements of `unit` that use an array and whose text also occurs in `other_unit`, in
-/// order.
+/// Returns the hashes, in order, of the statements of `unit` that use an array and also occur in `other_unit`.
 fn shared_statement_hashes(unit: &UnitSnapshot, other_unit: &UnitSnapshot) -> Vec<u64> {
     let texts: FxHashSet<u64> = other_unit.statements.iter().map(|statement| statement.hash).collect();
     let with_arrays = unit.statements.iter().filter(|statement| !statement.uses.is_empty());

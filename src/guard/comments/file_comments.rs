@@ -73,8 +73,7 @@ pub(crate) struct CommentLocation {
     pub is_editable: bool,
 }
 
-/// The identity of a region variable: its declaring unit, its file unless the unit is a module, and its lower-case
-/// name.
+/// The identity of a region variable: its unit, its file unless the unit is a module, and its lower-case name.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct RegionVariableId {
     /// The program unit that declares the variable.

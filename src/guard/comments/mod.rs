@@ -38,8 +38,7 @@ pub(crate) struct CommentChecker<'c> {
 }
 
 impl CommentChecker<'_> {
-    /// Returns a G007 finding for each specification comment that is out of date although the code below the comment
-    /// was updated.
+    /// Returns a G007 finding for each specification comment that was not updated along with the code below it.
     pub(crate) fn out_of_date_findings(&self, comparison: &ProgramComparison) -> Vec<Finding> {
         if !comparison.has_changed_layout() {
             return Vec::new();
@@ -193,6 +192,7 @@ impl CommentChecker<'_> {
         let paths: Vec<PathBuf> = affected_files.iter().map(|&file| files[file].path.clone()).collect();
         let updated_files: FxHashMap<PathBuf, FileComments> =
             self.collect_comments(&session, &paths, None).into_iter().map(|file| (file.path.clone(), file)).collect();
+        // Comments are identified by their index, which is valid only if their number is unchanged.
         let comment_holds = |(file, comment): &(usize, usize)| {
             let updated_file = updated_files
                 .get(&files[*file].path)

@@ -258,8 +258,7 @@ fn shift_term(term: &mut Term, dimension: usize, direction: Direction, shift: i6
     Some(())
 }
 
-/// Returns the lowest offset that a stencil region allows in one dimension, ignoring the terms that leave the dimension
-/// unconstrained.
+/// Returns the lowest offset that a region allows in a dimension, ignoring the terms that do not constrain it.
 fn lowest_offset(region: &UnionNormalForm<IntegerSet>, dimension: usize) -> Option<i64> {
     let lowest_in_scheme = |scheme: &Scheme<IntegerSet>| match &scheme.components[dimension] {
         Component::Within(set) => set.ranges().first().map(|range| range.0),

@@ -129,8 +129,7 @@ impl<'f> ReferenceGraph<'f> {
         }
     }
 
-    /// Returns the update for a connected group of comments and region variables, or `None` unless all members change
-    /// in the same way.
+    /// Returns the update for a connected group of comments and region variables, if all of them change alike.
     fn region_update(&self, group: &ConnectedGroup<'f>, outcomes: &UseOutcomes<'_>) -> Option<RegionUpdate> {
         let comments: Vec<(usize, usize, &SpecificationComment)> =
             group.comments.iter().map(|&number| self.comments[number]).collect();
@@ -292,8 +291,7 @@ fn has_variable_in_every_term(region: &Region) -> bool {
     }
 }
 
-/// Returns the lowest dimension that a region constrains, as the key for sorting the factors of a product. Region
-/// variables sort first.
+/// Returns the lowest dimension that a region constrains, to sort the factors of a product. Variables sort first.
 fn lowest_dimension(region: &Region) -> usize {
     match region {
         Region::Variable(_) | Region::Operator { .. } => 0,

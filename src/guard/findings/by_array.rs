@@ -85,8 +85,7 @@ impl<'a> ArrayRecord<'a> {
     }
 }
 
-/// The findings about one array: the finding that describes the array's change, followed by the findings about its
-/// uses.
+/// The finding that describes the change of one array, followed by the findings about its uses.
 #[derive(Clone, Debug)]
 pub struct ArrayFindings {
     /// The array in the new version.
@@ -149,7 +148,6 @@ fn point_to_strided_loops<'n>(heading: &mut Finding, nests: impl Iterator<Item =
     }
 }
 
-/// Describes the change of an array.
 fn headline(array: &ArrayReport) -> Message {
     let name = &array.array;
     let shape = |declaration: &ArrayDeclaration| fortran(&subscripts_text(&declaration.bounds));

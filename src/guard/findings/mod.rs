@@ -51,8 +51,7 @@ pub struct GuardOutcome {
     pub unused_suppressions: Vec<Finding>,
 }
 
-/// Compares the old and new versions of a program. The specification comments of the new version are checked with
-/// `options`.
+/// Compares two versions of a program. The specification comments of the new one are checked with `options`.
 pub fn compare_versions(
     driver: &Driver,
     recordings: &mut RecordedVersions,

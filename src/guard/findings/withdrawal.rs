@@ -99,6 +99,7 @@ impl GuardOutcome {
                 FxHashSet::from_iter(array.uses.extract_if(.., is_refuted).map(|report| report.location.location()));
             let is_local = procedures.iter().any(|procedure| procedure.has_local(&array.array));
             let is_settled = array.uses.iter().all(|report| report.class == UseClass::UpToDate);
+            // The heading goes too if no fault is left, and the array is local or was listed only for the refuted uses.
             if is_settled && (is_local || !refuted.is_empty() && !array.is_changed()) {
                 self.groups.retain(|group| group.array != array.array);
                 return false;

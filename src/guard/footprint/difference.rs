@@ -329,8 +329,7 @@ fn has_same_offsets(old: &Footprint, new: &Footprint) -> bool {
         || old.reads.keys().map(|read| read.map(follow_target)).collect::<BTreeSet<_>>().iter().eq(new.reads.keys())
 }
 
-/// Compares the reads of two assignments. An array that was only added, or only removed, is left to the
-/// comparison of their formulas.
+/// Compares the reads of two assignments. An array that was only added or only removed is left to the formulas.
 fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints) -> Option<FootprintChange> {
     let mut lost_reads = unmatched_reads(old, new, &leftovers.new);
     let mut gained = unmatched_reads(new, old, &leftovers.old);

@@ -72,13 +72,15 @@ impl<'v> EditFinder<'v> {
     /// Moves the finding for a change to the edited line, and adds a remark with the old and the new text.
     pub(crate) fn mark_edit(&mut self, change: &FootprintChange, finding: &mut Finding) {
         let Some(statement) = change.statement() else { return };
-        // The comparison's own guess comes first.
+        // The `sources` are the statement, its inputs and its loops. `change.location` is the likeliest edit.
         let old = self.statements(Old, change.sources[Old].iter());
         let new = self.statements(New, [&change.location].into_iter().chain(&change.sources[New]));
+        // A statement counts as edited if the sources in the other version lack its text.
         let mut edited = [without_texts_of(&old, &new), without_texts_of(&new, &old)];
         // If no new statement of the footprint was edited, a definition such as `ip = i + 1` may have been.
         if edited[New].is_empty() {
             let definitions = edited_definitions([&old, &self.statements(New, change.sources[New].iter())]);
+            // A removed statement remains the explanation, unless the new version has an edited definition.
             if edited[Old].is_empty() || !definitions[New].is_empty() {
                 edited = definitions;
             }

@@ -41,7 +41,6 @@ impl Arithmetic {
         }
     }
 
-    /// Returns the nodes that have each label.
     fn nodes_by_label(&self) -> BTreeMap<Code, Vec<NodeId>> {
         let mut nodes: BTreeMap<Code, Vec<NodeId>> = BTreeMap::new();
         for (id, node) in self.formula.used_nodes() {
@@ -50,7 +49,6 @@ impl Arithmetic {
         nodes
     }
 
-    /// Returns the name of the first array in a node.
     fn first_array(&self, id: NodeId) -> Option<&str> {
         let mut pending = vec![id];
         let mut seen = BTreeSet::new();
@@ -70,7 +68,6 @@ impl Arithmetic {
         None
     }
 
-    /// Returns the operator of an array, if it has one.
     fn operator(&self, array: &str) -> Option<OperatorSum> {
         let offset = |index: &SymbolicSubscript| match index {
             SymbolicSubscript::Index(sum) if has_origin(sum) => sum.constant_term(),

@@ -92,6 +92,7 @@ fn compare_unit(
     let mut old = renamed_footprints(old, &names);
     let reconfigured_arrays: FxHashSet<&str> =
         arrays_of(units[New]).filter(|(_, array)| arrays.is_reconfigured(array)).map(|(name, _)| name).collect();
+    // Bounds that differ only because the versions have other preprocessor settings were not edited.
     old.footprints.retain(|footprint| {
         footprint.kind != FootprintKind::Bounds || !reconfigured_arrays.contains(footprint.target.path())
     });

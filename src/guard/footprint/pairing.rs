@@ -65,7 +65,6 @@ impl TargetFootprints {
         configurations.next().is_none_or(|first| configurations.all(|other| other == first))
     }
 
-    /// Returns the identities of the footprints.
     pub(super) fn identities(&self) -> BTreeSet<FootprintIdentity> {
         let versions = Side::enumerate([&self.old, &self.new]);
         versions
@@ -73,7 +72,6 @@ impl TargetFootprints {
             .collect()
     }
 
-    /// Removes the footprints with some identities.
     pub(super) fn remove(&mut self, identities: &BTreeSet<FootprintIdentity>) {
         for (side, footprints) in Side::enumerate([&mut self.old, &mut self.new]) {
             footprints.retain(|footprint| !identities.contains(&identity(side, footprint)));
@@ -170,8 +168,8 @@ pub(super) fn similarity(old: &Footprint, new: &Footprint) -> Option<usize> {
     let arrays = percent_shared(&old.read_arrays(), &new.read_arrays());
     let range = percent_shared(&old.range.iter().enumerate().collect(), &new.range.iter().enumerate().collect());
     let region = if old.region_hash == new.region_hash { 100 } else { 0 };
-    // Statements are related if they share half of their reads or arrays. In one region, less is enough, so that `b(i)
-    // = a(i)` is still paired with `b(i) = c(i)`.
+    // Statements are related if they share half of their reads or arrays. In one region, less is enough, so that
+    // `b(i) = a(i)` is still paired with `b(i) = c(i)`.
     let is_related = match new.kind {
         FootprintKind::Call => reads >= 50 || region > 0 && (reads > 0 || new.reads.len() == 1),
         FootprintKind::OPERANDS => arrays >= 50,

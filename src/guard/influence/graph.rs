@@ -220,6 +220,7 @@ impl DependenceGraph {
         let is_named = |entity: &EntityId| {
             entity.unit().is_none_or(|owner| words.contains(owner.root().name())) && words.contains(entity.name())
         };
+        // A procedure is either defined in those files (an empty name is any procedure), or recorded and called there.
         let is_callee = |name: &str| !self.known_procedures.contains(name) && (name.is_empty() || words.defines(name));
         let is_called = |name: &str| self.known_procedures.contains(name) && words.contains(name);
         match node {

@@ -227,8 +227,7 @@ impl ArrayReport {
         self.uses.iter().filter(|array_use| array_use.class == class).count()
     }
 
-    /// Returns whether the array's declaration changed in a way that needs no further edits, because every use keeps
-    /// its meaning.
+    /// Returns whether the declaration changed in a way that needs no edits, because every use keeps its meaning.
     pub(crate) fn is_harmless(&self) -> bool {
         !self.is_changed() && self.uses.is_empty()
     }

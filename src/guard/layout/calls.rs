@@ -88,8 +88,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             && (position.is_none() || self.callee_of(caller, argument).is_none())
     }
 
-    /// Returns the units that can use the dummy arguments of a procedure, starting with its body. Returns `None` if the
-    /// body is missing.
+    /// Returns the units that can use a procedure's dummy arguments, its body first, or `None` if that is missing.
     pub(super) fn units_of(&self, procedure: &'s UnitSnapshot) -> Option<Vec<&'s UnitSnapshot>> {
         let mut units = vec![procedure];
         // A MODULE PROCEDURE has the dummy arguments of its interface body.
@@ -192,7 +191,6 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         self.dummy(unit, array_use).is_some_and(|(_, dummy)| !dummy.has_deferred_shape())
     }
 
-    /// Returns the layout of the dummy array that a use is passed to.
     pub(crate) fn dummy_layout(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> Option<LayoutChange> {
         Some(self.changes.layout(&self.dummy(unit, array_use)?.1.array, 0))
     }

@@ -32,7 +32,6 @@ use crate::snapshot::{ArrayUse, Provenance, UnitSnapshot, UseKind};
 /// The old and the new bounds of an array.
 pub(super) type BoundsPair<'s> = [&'s [SymbolicSubscript]; 2];
 
-/// Returns each allocation in a unit, with its bounds.
 pub(super) fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&ArrayUse, &[SymbolicSubscript])> {
     unit.uses()
         .filter(|array_use| array_use.role == UseKind::Allocate)

@@ -355,7 +355,6 @@ impl DefinitionRecorder<'_, '_> {
         }
     }
 
-    /// Returns the entities in some designators.
     fn operands<'a>(&self, designators: impl Iterator<Item = &'a Atom>) -> Vec<EntityId> {
         let entity = |part: PartName<&str>| {
             let name = self.file.tree.names.get(part.text())?;

@@ -435,8 +435,7 @@ fn unit_key(unit: &UnitSnapshot) -> UnitKey<'_> {
     (&unit.path, unit.kind, &unit.file)
 }
 
-/// Makes the old version of a unit share the statement list of the new version, if the lists are equal. This saves most
-/// of the memory.
+/// Makes both versions of a unit share one statement list, if their lists are equal. This saves most of the memory.
 fn share_statements(unit: &mut UnitSnapshot, new_units: &FxHashMap<UnitKey<'_>, &UnitSnapshot>) {
     // The arrays of these calls are found by their locations, which a shared list does not have.
     let mut calls = unit.footprints.iter().flat_map(|footprints| &footprints.calls);

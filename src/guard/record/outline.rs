@@ -17,8 +17,7 @@ use super::units::{FileRecorder, dummies};
 use crate::snapshot::Provenance;
 use crate::snapshot::outline::{CommonMember, Designator, Lifetime, StatementOutline, Step, UnitOutline};
 
-/// Returns the outlines of the units in one configuration of a file. `file` is the name by which the comparison knows
-/// it.
+/// Returns the outlines of the units in one configuration of a file, which the comparison knows by the name `file`.
 pub(super) fn record_outlines(tree: &Tree, resolved: &Resolved, file: &str, is_changed: bool) -> Vec<UnitOutline> {
     let recorder = FileRecorder::new(tree, resolved);
     let mut used = FxHashSet::default();

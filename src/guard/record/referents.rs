@@ -33,7 +33,6 @@ impl Referent {
 }
 
 impl FileRecorder<'_> {
-    /// Returns the referent of the part of a reference at a position.
     pub(crate) fn part_referent(&self, id: StatementId, reference: &Reference, position: usize) -> Referent {
         let FileRecorder { tree, resolved, .. } = *self;
         let part = &reference.parts[position];

@@ -43,7 +43,6 @@ pub(super) fn name_spellings(tree: &Tree) -> Vec<NameSpelling> {
 
 struct SpellingCollector<'t> {
     tree: &'t Tree,
-    /// The current statement.
     statement: StatementId,
     /// The path of each source text, keyed by its base offset.
     paths: FxHashMap<u32, Arc<PathBuf>>,

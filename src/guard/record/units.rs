@@ -105,9 +105,7 @@ pub(crate) struct FileRecorder<'t> {
     pub texts: Interner<str>,
     /// The interned subscripts and array bounds.
     pub subscripts: Interner<[SymbolicSubscript]>,
-    /// The interned loop bounds.
     pub bounds: Interner<SymbolicSubscript>,
-    /// The interned element types.
     types: Interner<Code>,
     pub units: IndexVec<UnitId, UnitPath>,
     /// The identities that all uses of a symbol or a component share.
@@ -270,7 +268,6 @@ impl<'t> FileRecorder<'t> {
         Code::verbatim(format!("{base}{kind}"))
     }
 
-    /// Returns the arrays that a statement declares.
     fn declarations(&self, id: StatementId) -> Vec<ArrayDeclaration> {
         let shapes = self.tree.statements[id].kind.shapes();
         shapes.into_iter().filter_map(|(entity, shape)| self.declaration(id, entity, shape)).collect()
@@ -353,6 +350,7 @@ impl<'t> FileRecorder<'t> {
         if matches!(symbol.kind, SymbolKind::Variable) && is_declared && !symbol.is_doubtful {
             unit.variables.insert(variable.to_owned());
         }
+        // Only the values of a constant array are stored, so its indices must start at 1.
         if let Some(elements) = &symbol.elements
             && symbol.shape.as_ref().and_then(|shape| shape.bounds.first()?.lower) == Some(1)
         {
@@ -361,7 +359,6 @@ impl<'t> FileRecorder<'t> {
         unit.constants.extend(self.integer_constant(id, designator.path()));
     }
 
-    /// Adds a statement to its unit.
     fn record_statement(&self, id: StatementId, evaluate: IndexEvaluator<'_>, unit: &mut UnitSnapshot) {
         let statement = &self.tree.statements[id];
         let UseCollector { uses, loops, mentions, masked_spans, .. } = UseCollector::collect(self, id, evaluate);

@@ -101,6 +101,7 @@ impl FileWriter<'_> {
         if is_hidden || changes.any(may_follow) {
             return Some(false);
         }
+        // A callee may change a shared variable. Any other must be local, INTENT(IN) or VALUE.
         Some(match shared_variable(tree, resolved, symbol) {
             Some(shared) => {
                 !self.rewriter.definitions.may_change_during(self.rewriter.project, &shared, &UnitPath::new(tree, unit))

@@ -56,8 +56,7 @@ impl FileWriter<'_> {
         for looped in loops {
             let candidates = [USUAL_NAMES, RARE_NAMES].map(|names| tree.names.get(names.get(looped.old_position)?));
             let [Some(usual), Some(rare)] = candidates else { return Err(NO_COUNTER) };
-            // A spare `i` is reused, or else declared. If a module or a configuration may have one, `i_io` takes its
-            // place.
+            // A spare `i` is reused, or else declared. If a module or a configuration may have one, `i_io` is used.
             let is_declared = |name| !is_disputed && self.is_spare_integer(id, unit, name);
             let is_free =
                 |name| self.is_unused(unit, name) && (name == rare || !is_disputed && self.is_absent(id, unit, name));
@@ -82,6 +81,7 @@ impl FileWriter<'_> {
         };
         let is_needed =
             self.accesses().unit(unit).accesses_in(id..=id).iter().any(|access| access.variable.symbol == symbol);
+        // An `integer(2)` may be too small for the indices, and an enclosing loop still needs its variable.
         variable.is_scalar_variable()
             && variable.type_.is_some_and(|type_| type_.is_integer() && type_.bytes().is_none_or(|bytes| bytes >= 4))
             && !is_needed
@@ -110,6 +110,7 @@ impl FileWriter<'_> {
         let statements = self.accesses().procedures.statements(unit).iter().rev();
         for &candidate in statements.filter(|&&other| other < id && tree.construct_of[other].is_none()) {
             let statement = &tree.statements[candidate];
+            // A declaration cannot come before USE or IMPLICIT, so the search ends there.
             let must_precede = Some(candidate) == tree.units[unit].opening
                 || matches!(statement.kind, StatementKind::Use { .. } | StatementKind::Implicit(_));
             let is_conditional =

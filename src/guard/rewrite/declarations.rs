@@ -16,6 +16,7 @@ impl FileWriter<'_> {
     /// Writes the new bounds of the arrays in a statement. If `real, dimension(n,m) :: a, b` cannot be split, an array
     /// gets bounds of its own, as in `:: a(m,n), b`.
     pub(super) fn write_declarations(&self, id: StatementId, draft: &mut Draft<'_>) {
+        // `sharing` lists the arrays that take their bounds from the DIMENSION attribute, each with its new bounds.
         let (mut sharing, mut attribute) = (Vec::new(), None);
         for (entity, shape) in self.recorder.tree.statements[id].kind.shapes() {
             let bounds =

@@ -64,6 +64,7 @@ impl<'w> FileWriter<'w> {
         let parent = |inner: &&'w Construct| {
             let outer = &tree.constructs[inner.parent?];
             let is_perfect = outer.headers[0] + 1 == inner.headers[0] && outer.last <= inner.last + 1;
+            // The loops share their last statement, as two `do 10` may, or the outer one ends in END DO or CONTINUE.
             let has_plain_end = outer.last == inner.last
                 || matches!(tree.statements[outer.last].kind, StatementKind::End { .. } | StatementKind::Continue);
             (is_perfect && has_plain_end && self.control_span(outer.headers[0]).is_some()).then_some(outer)
@@ -136,7 +137,7 @@ impl<'w> FileWriter<'w> {
         let unit = self.accesses().unit(loops[0].construct.unit);
         let outer_reads = unit.accesses_in(loops[0].header()..=loops[0].header());
         // In `do j = 1, m; do i = 1, counts(k)`, `counts(k)` need not exist if `m` is 0. Nor need an optional,
-        // allocatable or pointer variable, unless the outermost range reads it too.
+        // allocatable or pointer variable. Any read of the same variable in the outermost range excuses it.
         let is_safe = |read: &DataAccess| {
             let symbol = resolved.symbol(read.variable.symbol);
             let may_be_missing = read.kind != AccessKind::Inquire
@@ -144,6 +145,7 @@ impl<'w> FileWriter<'w> {
             !symbol.is_optional && !may_be_missing
                 || outer_reads.iter().any(|outer| outer.variable.symbol == read.variable.symbol)
         };
+        // In `do j = 1, m; do i = 1, n/m`, the division is safe only inside the outer loop. So is `mod(n,m)`.
         loops[1..].iter().all(|around| {
             let (id, mut may_divide) = (around.header(), false);
             let context = self.recorder.context(id);

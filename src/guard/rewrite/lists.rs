@@ -100,6 +100,7 @@ impl List<'_, '_> {
         }
     }
 
+    /// Returns the text of a subscript or a bound with `additions` at its two ends: `1:n` may become `0:n-1`.
     fn moved_item(
         &self,
         item: &Item<'_>,

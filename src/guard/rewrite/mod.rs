@@ -291,7 +291,6 @@ impl<'w> FileWriter<'w> {
         draft
     }
 
-    /// Returns the edit of the use or the declaration in a span.
     fn edit_at(&self, span: Span, text: &EditedText<'_>) -> Option<&'w UseEdit> {
         if text.contains(span) { self.edits.get(&text.location(span)).copied() } else { None }
     }

@@ -31,7 +31,7 @@ impl Term {
     }
 }
 
-/// Returns the text of an expression plus an amount. `print` gives the text of a sum.
+/// Returns the text of an expression plus an amount, simplified: `i+h-1` plus `2-h` is `i+1`. `print` writes a sum.
 pub(super) fn with_addition(
     text: &EditedText<'_>,
     expression: &Expression,

@@ -32,7 +32,6 @@ impl<'t> EditedText<'t> {
         self.text.span().encloses(Span::new(span.start, span.start))
     }
 
-    /// Returns the location of a span of this text.
     pub(super) fn location(&self, span: Span) -> Location {
         let (_, start, end) = self.source.texts.locate(span);
         Location { path: self.path.to_path_buf(), start, end }

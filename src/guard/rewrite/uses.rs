@@ -310,6 +310,7 @@ impl<'w> FileWriter<'w> {
         match context.tree.statements[id].kind.executed_statement() {
             _ if self.references(id).iter().any(is_passed) => true,
             StatementKind::Assignment { target, value } => {
+                // The attributes of a component are not looked up, so `grid%a = b` may allocate too.
                 let may_be_allocated = target.parts.len() > 1
                     || self.recorder.symbol(id, target.parts[0].name.name).is_none_or(|array| array.is_allocatable);
                 value.span == span && may_be_allocated && target.arguments().next().is_none()

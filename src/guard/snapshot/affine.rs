@@ -68,7 +68,6 @@ pub(crate) fn last_index(first: &SymbolicSum, count: &SymbolicSum) -> SymbolicSu
     plus_scaled(&shifted(first, -1), 1, count)
 }
 
-/// Returns a sum with each atom replaced by its value.
 pub(crate) fn map_atoms<A>(sum: &Affine<A>, value: impl Fn(&A) -> SymbolicSum) -> SymbolicSum {
     let constant = SymbolicSum::constant(sum.constant_term());
     sum.terms().fold(constant, |result, (atom, coefficient)| plus_scaled(&result, coefficient, &value(atom)))
@@ -111,7 +110,6 @@ pub(crate) fn renamed_sum(sum: &SymbolicSum, names: &NewNames) -> SymbolicSum {
     replace_atoms(sum, &|atom| new_name(atom, names))
 }
 
-/// Returns the new name of an atom, if it is a variable that has one.
 pub(crate) fn new_name(atom: &Atom, names: &NewNames) -> Option<Atom> {
     names.get(atom.as_variable()?).cloned()
 }
@@ -174,8 +172,7 @@ pub(crate) fn is_inquiry(name: &str) -> bool {
     matches!(name, "size" | "lbound" | "ubound")
 }
 
-/// Writes a sum as one expression, with the constant last unless only that avoids a leading minus: `2*i+n-1`, but
-/// `1-h`.
+/// Writes a sum with its constant last, unless only a leading constant avoids a leading minus: `2*i+n-1`, but `1-h`.
 pub(crate) fn written(sum: &SymbolicSum) -> Atom {
     let mut terms = Vec::new();
     for (atom, coefficient) in sum.terms() {

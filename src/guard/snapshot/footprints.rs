@@ -184,7 +184,6 @@ impl Arithmetic {
         self.fingerprints().last().copied().unwrap_or(0)
     }
 
-    /// Returns the fingerprint of each node.
     pub(crate) fn fingerprints(&self) -> IndexVec<NodeId, u64> {
         let hashes = self.element_hashes();
         self.formula.fingerprints(&|element| hashes[element])
@@ -328,7 +327,6 @@ impl Footprint {
         self.region_hash == other.region_hash && self.range == other.range
     }
 
-    /// Returns the names of the arrays that are read.
     pub(crate) fn read_arrays(&self) -> FxHashSet<&str> {
         self.reads.keys().map(|read| read.name.path()).collect()
     }

@@ -102,7 +102,6 @@ impl UnitSnapshot {
         self.statements.iter().flat_map(|statement| &statement.uses)
     }
 
-    /// Returns the name of the dummy argument at a position.
     pub(crate) fn dummy_at(&self, position: &ArgumentPosition) -> Option<&String> {
         match position {
             ArgumentPosition::Index(index) => self.dummies.get(*index),
@@ -110,7 +109,6 @@ impl UnitSnapshot {
         }
     }
 
-    /// Returns whether a name is that of a dummy argument.
     pub(crate) fn has_dummy(&self, name: &str) -> bool {
         self.dummies.iter().any(|dummy| dummy == name)
     }
@@ -120,7 +118,6 @@ impl UnitSnapshot {
         self.arrays.iter().find(|declaration| declaration.array == *array)
     }
 
-    /// Returns whether the unit declares an array.
     pub(crate) fn declares(&self, array: &EntityId) -> bool {
         self.declaration(array).is_some()
     }
@@ -454,8 +451,7 @@ impl ArrayUse {
         self.operands.number == other.operands.number && other.spanned_dimensions != 0 && !std::ptr::eq(self, other)
     }
 
-    /// Returns whether an assigned array is also an operand among the `uses` of its statement. `a = a + b` keeps the
-    /// bounds of `a`.
+    /// Returns whether an assigned array is also an operand among the `uses`: `a = a + b` keeps the bounds of `a`.
     pub(crate) fn is_own_operand(&self, uses: &[ArrayUse]) -> bool {
         // The name of `level(k)%a` does not show which array is meant.
         if uses.iter().any(|parent| parent.provenance.start == self.provenance.start && parent.array != self.array) {

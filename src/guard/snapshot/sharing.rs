@@ -30,8 +30,7 @@ impl<T: ?Sized + Hash + Eq> Interner<T> {
     }
 }
 
-/// Collects items into a vector without spare capacity. This saves memory, because a snapshot has many lists and none
-/// of them grows.
+/// Collects items without spare capacity. This saves memory, because a snapshot has many lists that never grow.
 pub(crate) fn collect_exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinVec<T> {
     let mut vector = ThinVec::with_capacity(items.len());
     vector.extend(items);

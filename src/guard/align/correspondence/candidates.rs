@@ -167,6 +167,7 @@ impl<'d, 's> Candidates<'d, 's> {
             }
         }
 
+        // Statements at equal positions vote for their operands. Subscripts and edited statements give weak votes.
         for run in runs.iter().filter(|run| run.old_range().len() == run.new_range().len()) {
             for (old, new) in run.old_range().zip(run.new_range()) {
                 let (old, new) = (&versions.units[Old].statements[old], &versions.units[New].statements[new]);

@@ -304,8 +304,7 @@ impl Correspondence {
         unit.mentions.iter().chain(&unit.variables).filter_map(rename).collect()
     }
 
-    /// Returns the pair of a unit in a file of one version. A namesake in another file, such as a copy of its module,
-    /// is another unit.
+    /// Returns the pair of a unit in a file of one version. A namesake in another file is a different unit.
     pub fn unit(&self, side: Side, path: &UnitPath, file: &str) -> Option<&UnitPair> {
         self.units.iter().find(|pair| pair.paths[side] == *path && pair.files[side] == file)
     }

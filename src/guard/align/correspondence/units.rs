@@ -91,6 +91,7 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Pairs<'s>
         })
     };
 
+    // The keys get weaker: a unit has stayed, or moved to another file, or to another module. The rest may be renamed.
     let mut left = part(false);
     let mut pairs = take_pairs_by_key(&mut left, 1, |_, unit| (&unit.path, &unit.file, unit.kind));
     pairs.extend(take_pairs_by_key(&mut left, 1, |_, unit| (&unit.path, unit.kind)));
@@ -120,8 +121,7 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Pairs<'s>
     (pairs, unpaired)
 }
 
-/// Removes and pairs the units that resemble each other more than any other. Also returns the pairs that are equally
-/// likely.
+/// Removes and pairs the units that resemble each other more than any other. Also returns the ties.
 fn take_similar_pairs<'s>(units: &mut [Vec<&'s UnitOutline>; 2]) -> (Pairs<'s>, Pairs<'s>) {
     let features = units.each_ref().map(|units| Vec::from_iter(units.iter().map(|unit| features(unit))));
     let mut scores = BTreeMap::new();

@@ -13,22 +13,27 @@ use super::{Correspondence, Place, VariablePair, take_best_pairs};
 use crate::snapshot::outline::{Lifetime, UnitOutline, text_of};
 
 impl Correspondence {
+    /// Pairs old and new variables. A *contest* is a set of candidate pairs in which each variable gets one partner.
+    /// Evidence is *weak* if it comes only from subscripts and edited statements, and *strong* otherwise.
     pub(super) fn pair_variables(&mut self, units: &[[&UnitOutline; 2]], declarations: &Declarations<'_>) {
         let blocks = &declarations.blocks;
         let Candidates { contests, half_moved, sizes, redefined, .. } = Candidates::new(units, declarations);
         self.sizes = sizes.into_iter().collect();
-        // The contest for the whole program comes first, and so gives its names to the others.
+        // The contest for the whole program (`None`) comes first, and so gives its names to those of single procedures.
         for (contest, mut scores) in contests {
             // A dummy argument that was only renamed cannot also have replaced another variable.
             let is_taken = |(side, place): (Side, &Place)| {
                 place.lifetime == Some(Lifetime::Dummy) && self.global_pair(side, &place.path()).is_some()
             };
-            // A variable that gets other values, such as a reciprocal, may still stand at the same places.
+            // `rdx = 1/dx` may stand where `dx` stood, but a run must not start both with the same value.
+            // A local variable has no value on entry, so pairing it does no such harm.
             let has_other_values = |(side, place): (Side, &Place)| {
                 place.lifetime != Some(Lifetime::Local) && redefined[side].contains(&place.last().id)
             };
             scores.retain(|places, evidence| match contest {
+                // One name is gone and the other is new, which suggests a rename even if the evidence is weak.
                 None => evidence.is_strong() || !Side::enumerate(places).any(has_other_values),
+                // `f(dx, g)` has become `f(g)`. `g%dx` may exist in both versions, so more evidence is needed.
                 Some(_) => evidence.is_strong() && !Side::enumerate(places).any(is_taken),
             });
             self.want_blocks(scores.keys());

@@ -23,12 +23,14 @@ impl StepRecorder<'_, '_> {
         let context = self.file.context(id);
         let specifier = |keyword| transfer.specifier(&context.tree.names, keyword);
         let unit = specifier("unit").filter(|unit| !matches!(unit.kind, ExpressionKind::Star));
+        // `write(text, *) n` uses an internal file, which is an ordinary variable.
         if unit.and_then(|unit| context.type_of(unit)).is_some_and(|type_| type_.category == TypeCategory::Character) {
             return;
         }
 
         let number = unit.and_then(|unit| sum_of(unit, context).as_constant());
         let is_sequential = specifier("rec").is_none() && specifier("pos").is_none();
+        // Output to the terminal is never read back. Appended records are read only after, for example, a REWIND.
         let (sources, mut targets) = match (transfer.operation, number) {
             (Print | Write, _) if unit.is_none() => return,
             (Write, Some(number)) if TERMINAL_UNITS.contains(&number) => return,
@@ -40,6 +42,7 @@ impl StepRecorder<'_, '_> {
             (Inquire, _) | (_, None) => (vec![Node::Files, Node::AnyAppended], vec![Node::Files]),
             _ => (vec![Node::Files, Node::Appended(number), Node::Appended(None)], vec![Node::Files]),
         };
+        // `read(u, *)` with an unknown `u` may consume standard input.
         if number.map_or(transfer.operation == Read, |number| number == STANDARD_INPUT) {
             targets.push(Node::StandardInput);
         }

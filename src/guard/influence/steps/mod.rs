@@ -1,7 +1,6 @@
 //! Divides the statements of a file into steps, and adds their dependences to the graph.
 //!
-//! By default a step depends on each name in it and on the headers around it, and defines each name that it is not
-//! known to leave alone.
+//! By default a step depends on its names and the headers around it, and defines each name that it may change.
 
 mod calls;
 mod files;
@@ -224,6 +223,7 @@ impl<'t> StepRecorder<'_, 't> {
         let step = self.add_step(self.text_hash(parts, spans, &occurrences), spans[spans.len() - 1], control);
         let value = || Node::Value(step.id);
 
+        // `transfer(object, bytes)` reads all components without naming them.
         let has_transfer = occurrences.iter().any(|occurrence| file.text(occurrence.name.name) == "transfer");
         for occurrence in occurrences {
             // Elsewhere a structure is passed on as a whole, and its components keep their nodes.
@@ -289,7 +289,7 @@ impl<'t> StepRecorder<'_, 't> {
         digest(&(Vec::from_iter(spans.iter().map(text)), origins))
     }
 
-    /// Returns the nodes on which a list of subscripts in a step depends.
+    /// Returns the nodes on which a list of subscripts depends. `control` is the step of the header around it.
     fn subscript_sources(
         &self,
         parts: &StatementParts<'t>,
@@ -320,13 +320,15 @@ impl<'t> StepRecorder<'_, 't> {
             }
             if !occurrence.is_constant() {
                 varies = true;
-                // The step may have moved past a definition.
+                // `a(k)` gets another `k` if its statement has moved past `k = k + 1`.
                 sources.push(Node::Text(step.id));
             }
+            // The result of `f` in `a(f(i))` is connected to the value of the whole step.
             if occurrence.call.is_some() {
                 sources.push(Node::Value(step.id));
             }
         }
+        // An edited loop or jump may change the values of `i` in `a(i)`, but cannot affect `a(1)`.
         if varies {
             sources.extend(control.map(|control| Node::Value(control.id)));
             sources.push(Node::Paths(self.path.clone()));

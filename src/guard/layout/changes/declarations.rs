@@ -84,8 +84,7 @@ impl<'s> DeclarationPair<'s> {
         [&self.old.units, &self.new.units]
     }
 
-    /// Returns a current declaration whose bounds do not occur in the old version, or else the first current
-    /// declaration.
+    /// Returns a current declaration whose bounds do not occur in the old version, or else the first one.
     pub(super) fn changed_declaration(&self) -> Option<&'s ArrayDeclaration> {
         let is_new = |declaration: &&&'s ArrayDeclaration| {
             self.old.declarations.iter().all(|old_declaration| old_declaration.bounds != declaration.bounds)
@@ -243,8 +242,7 @@ impl<'s> DeclarationPair<'s> {
         self.new.declarations.iter().copied().filter(move |declaration| Some(&declaration.bounds) == old_bounds)
     }
 
-    /// Reports a declaration that has kept its rank, although the array is now allocated with another. A callee may do
-    /// that.
+    /// Reports a declaration that has kept its rank, although the array now gets another, perhaps in a callee.
     pub(super) fn stale_rank_report(&self) -> Option<ComparedUse> {
         let [declaration] = self.new.declarations[..] else { return None };
         let rank = declaration.bounds.len();
@@ -274,7 +272,6 @@ impl<'s> DeclarationPair<'s> {
         })
     }
 
-    /// Reports the stale declarations of a changed array.
     pub(super) fn declaration_reports(&self, array: &ArrayReport) -> Vec<ComparedUse> {
         if !array.is_changed() {
             return Vec::new();
@@ -293,8 +290,7 @@ impl<'s> DeclarationPair<'s> {
                 quoted(&elsewhere),
                 " elsewhere"
             );
-            // Another preprocessor branch may be meant to keep the old layout, but another unit with a COMMON block is
-            // not.
+            // Another preprocessor branch may be meant to keep the old layout, but another unit's COMMON is not.
             let must_follow = declaration.written_bounds.branch == changed.written_bounds.branch;
             let lists = [&*declaration.bounds, &changed.bounds];
             ComparedUse {

@@ -264,8 +264,7 @@ impl ElementMaps {
         self.moved.iter().filter(|name| !self.arrays[New].contains_key(&name.with_file(None)))
     }
 
-    /// Returns the identity and the mapping of each array or component that has this lower-case name, and is not
-    /// matched completely.
+    /// Returns the identity and mapping of each partly matched array or component that has this lower-case name.
     pub fn incomplete_mappings(&self, name: &str) -> &[(EntityId, Mapping)] {
         self.incomplete.get(name).map_or(&[], Vec::as_slice)
     }

@@ -137,18 +137,20 @@ fn layout_of_uses(changes: &ChangedArrays<'_>, array: &EntityId, witnesses: &[Wi
     }
 
     let swaps = candidate_mappings(bounds.len(), bounds.len()).into_iter().map(LayoutChange::permutation);
+    // Two uses propose a shift, so that a slip in one of them does not hide the shift of the majority.
     let candidates = [first.shift(), last.shift()].into_iter().chain(swaps);
     let followers =
         |layout: &LayoutChange| Vec::from_iter(moved_uses.iter().copied().filter(|witness| witness.follows(layout)));
     // An assumed shape looks the same after a swap, but the bounds of its actual arguments do not.
     let is_assumed_shape = changes.declaration(array)?.kind == DeclarationKind::AssumedShape;
+    // `false`: the shape is not deferred. `None`: the bounds cannot move, as `a(n,*)` cannot become `a(*,n)`.
     let needs_new_bounds = |layout: &LayoutChange| layout.moved_bounds(bounds, false).is_none_or(|new| new != bounds);
     let layout = candidates
         .filter(|layout| needs_new_bounds(layout) || is_assumed_shape && layout.is_permuted())
         .max_by_key(|layout| followers(layout).len())?;
     let followers = followers(&layout);
 
-    // A few further edits may have been forgotten too. But one use that moves is more likely the slip itself.
+    // Only unmoved uses support the old bounds. A few may be forgotten too, but a single moved use is likely the slip.
     let contrary_count = other_uses.iter().filter(|witness| !witness.follows(&layout)).count();
     let is_majority = followers.len() > contrary_count.max(1);
     // If all uses are permuted, one is enough. But from `a(1,2)` to `a(2,1)`, it may just read another element.

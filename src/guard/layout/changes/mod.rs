@@ -169,7 +169,6 @@ impl<'s> ChangedArrays<'s> {
             .is_some_and(|pair| !pair.old.allocations.is_empty() || !pair.new.allocations.is_empty())
     }
 
-    /// Returns the arrays that changed.
     pub(crate) fn changed_arrays(&self) -> impl Iterator<Item = (&EntityId, &LayoutChange)> {
         self.layouts.iter().filter(|(_, layout)| !layout.is_identity())
     }
@@ -226,7 +225,6 @@ impl<'s> ChangedArrays<'s> {
         self.declarations.get(array)?.changed_declaration()
     }
 
-    /// Returns the layout of the array in a use.
     pub(crate) fn layout_of_use(&self, array_use: &ArrayUse) -> LayoutChange {
         let declared_rank = || self.bounds(&array_use.array).map(|[_, bounds]| bounds.len());
         let rank = array_use.subscripts.as_ref().map(|subscripts| subscripts.len()).or_else(declared_rank);
@@ -260,8 +258,7 @@ impl<'s> ChangedArrays<'s> {
         self.layouts.get(array).is_some_and(|layout| !layout.is_identity())
     }
 
-    /// Returns the mapping from an array's old dimensions to its new dimensions. `rank` is the rank to assume if the
-    /// array did not change.
+    /// Returns the mapping from an array's old dimensions to its new ones. An unchanged array is given the `rank`.
     pub(crate) fn layout(&self, array: &EntityId, rank: usize) -> LayoutChange {
         self.layouts.get(array).cloned().unwrap_or_else(|| LayoutChange::identity(rank))
     }

@@ -35,6 +35,7 @@ pub(crate) fn blame_headers(
     for ((header, variable), LoopSubscripts { bounds, errors }) in subscripts_by_loop(loops, changes) {
         // A single subscript is as likely to be wrong as the header.
         let [(_, error), _, ..] = &errors[..] else { continue };
+        // Another range corrects the subscripts only if all are off by the same amount.
         if is_zero(error) || errors.iter().any(|(_, other)| other != error) {
             continue;
         }

@@ -44,7 +44,7 @@ struct References<'s> {
     has_edited_use: bool,
 }
 
-/// Returns the strided nests of a unit.
+/// Returns the nests in which a swap has made most references strided, as `a(j,i)` is in an inner loop over `i`.
 pub(crate) fn strided_nests(loops: &UnitLoops<'_, '_>, changes: &ChangedArrays<'_>) -> Vec<StridedNest> {
     let statements = &loops.unit().statements;
     let is_swapped = |array: &EntityId| changes.moves_indices(array) && !changes.layout(array, 0).keeps_order();
@@ -78,6 +78,7 @@ pub(crate) fn strided_nests(loops: &UnitLoops<'_, '_>, changes: &ChangedArrays<'
             references.has_edited_use |= is_swapped(&new.array) && old.subscripts != new.subscripts;
             let subscripts = &repaired_subscripts([old, new], changes);
             let Some(dimension) = indexed_dimension(subscripts, inner) else { continue };
+            // `x(i)` has no other dimension to run along, so it does not count.
             if subscripts.len() == 1 {
                 continue;
             }
@@ -98,6 +99,7 @@ pub(crate) fn strided_nests(loops: &UnitLoops<'_, '_>, changes: &ChangedArrays<'
         if outer_loops.contains(&header) || !is_made_strided {
             return None;
         }
+        // The references may disagree on the dimension of each loop. The most frequent pattern decides.
         let frequency =
             |dimensions: &&Vec<_>| Reverse(strided.iter().filter(|(_, other)| other == *dimensions).count());
         let dimensions = strided.iter().map(|(_, dimensions)| dimensions).min_by_key(frequency)?;

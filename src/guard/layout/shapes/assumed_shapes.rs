@@ -56,6 +56,7 @@ impl NewExtent<'_, '_> {
         depth: usize,
     ) -> bool {
         let subscript = array_use.subscripts.as_deref().and_then(|subscripts| subscripts.get(self.dimension));
+        // `x(i)` and `x(:n)` select the same elements if the array only grows.
         if let Some(SymbolicSubscript::Index(_) | SymbolicSubscript::Section(_, Some(_), _)) = subscript {
             return self.only_grows;
         }
@@ -73,6 +74,7 @@ impl NewExtent<'_, '_> {
                 };
                 !array_use.operands.has_unknown_shape && operands.all(is_same)
             }
+            // `lbound(x)` does not depend on the extents, and `size(x,2)` does not depend on the first.
             UseKind::Inquiry(name, number) => {
                 let is_constant = *number != 0;
                 name.text() == "lbound" || array_use.is_inquiry() && is_constant && *number as usize != dimension + 1

@@ -89,7 +89,6 @@ impl ShapeChange {
         Some(ShapeChange::new(pair))
     }
 
-    /// Returns the change of a whole array with some layout.
     pub(super) fn of_array(layout: &LayoutChange) -> Self {
         let axes = layout.old_dimensions.iter().zip(&layout.bounds).map(|(&old_position, change)| AxisChange {
             old_position,
@@ -100,9 +99,10 @@ impl ShapeChange {
         ShapeChange { axes: axes.collect(), old_rank: layout.old_rank, loses_slices: layout.loses_slices }
     }
 
-    /// Returns the layout of an array that takes the shape of this value, and gives each element its old indices.
+    /// Returns the layout of `b` in `b = value`, or `None` if the growth of a dimension is unknown.
     pub(super) fn layout(&self) -> Option<LayoutChange> {
         let bounds = self.axes.iter().map(|axis| {
+            // `b` starts at 1. So it has no shift, and a new dimension `0:0` becomes `1:1`.
             let only_index = axis.bounds.only_index.map(|_| 1);
             Some(BoundsChange { growth: axis.growth.clone()?, only_index, ..BoundsChange::default() })
         });
@@ -124,7 +124,6 @@ impl ShapeChange {
         Some(layout)
     }
 
-    /// Returns the old position of each dimension.
     pub(super) fn old_positions(&self) -> impl Iterator<Item = Option<usize>> {
         self.axes.iter().map(|axis| axis.old_position)
     }

@@ -25,6 +25,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let (shapes, values): (Vec<_>, Vec<_>) =
             (0..uses.len()).filter(is_in_set).partition(|&position| uses[position].role == UseKind::Reshape);
 
+        // First try sections with the old elements, such as `a(1:n)`. Then add a reordering, such as `transpose(a)`.
         let mut replacements = moves.to_vec();
         for &position in &values {
             replacements[position] = self.old_section(&uses[position], &moves[position], context).ok_or(None)?;
@@ -142,6 +143,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 let Some((_, dummy)) = self.calls.dummy(self.unit, array_use) else {
                     return Err("the dummy array is unknown, and so is the layout that it expects");
                 };
+                // Even with INTENT(IN), a TARGET or VOLATILE dummy array can tell a copy from the original.
                 let keeps_address = dummy.is_target || dummy.is_volatile || self.needs_whole_array(array_use, dummy);
                 if !is_value && (!dummy.is_intent_in || keeps_address) {
                     return Err(

@@ -331,8 +331,7 @@ impl<'s> ComparedStatement<'_, 's> {
         Meeting { sites, parties, loop_change: &context.loop_change, has_changed_layout }
     }
 
-    /// Compares the extents of two arrays. Forgotten bounds are reported once, and not wherever their array meets
-    /// another.
+    /// Compares the extents of two arrays. Forgotten bounds are reported once, and not at each meeting.
     fn agreement(&self, meeting: &Meeting<'_, 's>, arrays: [&EntityId; 2]) -> Agreement {
         if arrays.iter().any(|array| self.changes.has_forgotten_bounds(array)) {
             return Agreement::Kept;

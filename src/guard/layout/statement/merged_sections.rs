@@ -36,8 +36,7 @@ impl ComparedStatement<'_, '_> {
     }
 }
 
-/// Splits a new section along a dimension in which its old version had one index, if that gives from 2 to `max_count`
-/// slices.
+/// Splits a new section into 2 to `max_count` slices, along a dimension in which its old version had one index.
 fn slices(UsePair { old, new, layout, bounds, .. }: UsePair<'_>, max_count: usize) -> Option<Vec<ArrayUse>> {
     let subscripts = new.subscripts.as_deref()?;
     let (_, dimension) =

@@ -326,6 +326,7 @@ impl<'s> ComparedStatement<'_, 's> {
             Some(verdict) => verdict,
             None => self.argument_verdict([old, new], &shape, context),
         };
+        // The classes are ordered with the most suspicious first, so the worse verdict wins.
         let doubt = self.range_verdict(new, layout).or_else(|| resized_loop_verdict(pair));
         (doubt.filter(|doubt| doubt.class <= verdict.class).unwrap_or(verdict), shape)
     }

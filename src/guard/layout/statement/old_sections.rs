@@ -29,6 +29,7 @@ impl ComparedStatement<'_, '_> {
         let present = replacement.new_list(array_use.subscripts.as_deref().unwrap_or_default())?;
         for (dimension, (subscript, change)) in present.iter().zip(&layout.bounds).enumerate() {
             let SymbolicSubscript::Section(..) = subscript else { continue };
+            // An open end would include the new elements: after `a(n)` has become `a(0:n)`, `a(:)` needs a `1:`.
             for end in (0..2).filter(|&end| subscript.ends()[end].is_none() && !is_zero(&change.growth[end])) {
                 let gain = &change.growth[end];
                 let is_known = names_in_sum(gain).all(|name| self.keeps_value_of_bound(&array_use.array, name));
@@ -47,6 +48,7 @@ impl ComparedStatement<'_, '_> {
         }
 
         let new = replacement.new_list(array_use.subscripts.as_deref().unwrap_or_default())?;
+        // The author may have meant an edited use as it is, and a function result `f(x)` cannot take subscripts.
         let is_valid =
             context.has_unedited(array_use) && !array_use.is_result && self.accepts_section(array_use, &new, context);
         is_valid.then_some(replacement)

@@ -23,8 +23,7 @@ enum Overrun {
 }
 
 impl ComparedStatement<'_, '_> {
-    /// Reports a use that is not known to avoid the elements that its array may have lost, or that lies outside a new
-    /// dimension.
+    /// Reports a use that may reach the elements that its array has lost, or that lies outside a new dimension.
     pub(super) fn range_verdict(&self, array_use: &ArrayUse, layout: &LayoutChange) -> Option<UseVerdict> {
         if array_use.has_bounds() || !layout.is_resized() && layout.added_dimensions().is_empty() {
             return None;

@@ -209,8 +209,10 @@ impl<'s> ComparedStatement<'_, 's> {
         } else if layout.moves_storage() && is_by_storage {
             Some("the use may depend on the order of the elements in memory")
         } else if array_use.role == UseKind::Allocate && array_use.written_bounds.is_none() {
+            // `call c_f_pointer(address, a, [n,m])` is recorded as an allocation.
             Some("the bounds are arguments of a call")
         } else if layout.shifts_indices() && !new_loops.is_empty() && self.loops.has_edited_terms() {
+            // `x = i*dx` has become `x = (i+1)*dx`. Such an edit can make up for a shift, but not for a swap.
             Some("another use of a loop variable was edited, so the loop may be meant to shift")
         } else if new_subscripts.is_some_and(|new| self.must_stay_contiguous(array_use, &new)) {
             Some("the section would no longer be contiguous, and a callee or a pointer may rely on its address")
@@ -223,6 +225,7 @@ impl<'s> ComparedStatement<'_, 's> {
         } else if (layout.shifts_indices() || !layout.keeps_order())
             && subscripts.iter().any(|index| self.edited_value(index, &layout, context).is_some())
         {
+            // A new `ip = i` may already shift or swap `a(ip,j)`. It cannot add the `1` of `a(1,ip,j)`.
             Some("a variable in the subscripts was edited too")
         } else {
             None

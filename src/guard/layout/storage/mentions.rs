@@ -141,6 +141,7 @@ impl ChangedArray<'_> {
 
         Some(match &mention.kind {
             MentionKind::Directive(..) if changes_directives(self.layout) => directive_doubt(self.array),
+            // A unit that has changed a member of the block itself is compared through that member.
             MentionKind::CommonBlock
                 if is_owner && has_other_elements && self.array.is_in_common() && !has_changed_member() =>
             {

@@ -133,7 +133,6 @@ impl<'a, 's> UnitLoops<'a, 's> {
         self.new.enclosing_loops(index)
     }
 
-    /// Returns the loops around the old version of a statement.
     pub(crate) fn around_old(&self, index: usize) -> Option<Vec<&'s LoopBounds>> {
         let (old, pairs) = self.old.as_ref()?;
         Some(old.enclosing_loops(pairs.old_index(index)?))

@@ -213,8 +213,7 @@ pub(crate) struct UsePair<'s> {
     pub bounds: Option<BoundsPair<'s>>,
     /// How the loops around the use changed.
     pub loop_change: &'s LoopChange,
-    /// Whether a section may have other bounds, because it is combined with an array that was resized. Conformity then
-    /// decides.
+    /// Whether a section may have other bounds, because it is combined with a resized array. Conformity then decides.
     pub may_resize: bool,
 }
 
@@ -286,8 +285,7 @@ impl<'s> UsePair<'s> {
         })
     }
 
-    /// Returns the number of elements that the section in a current dimension gained at each end, or `None` if that is
-    /// unknown.
+    /// Returns the number of elements that the section in a new dimension gained at each end, if that is known.
     pub(super) fn growth(self, dimension: usize) -> Option<Growth> {
         use SymbolicSubscript::Section;
         let change = self.layout.bounds.get(dimension)?;

@@ -162,7 +162,6 @@ impl<'a> StatementOffsets<'a> {
         StatementOffsets { all, ..offsets }
     }
 
-    /// Returns the offset in each dimension of a use.
     fn offsets(&self, array_use: &ArrayUse) -> Vec<Option<Offset<'a>>> {
         let offset = |subscript: &SymbolicSubscript| {
             let SymbolicSubscript::Index(index) = subscript else { return None };

@@ -94,6 +94,7 @@ fn overwritten_reads<'s>(uses: &[SliceUse<'s>], loops: &UnitLoops<'_, 's>) -> Ve
 
     let mut reads = Vec::new();
     for read in uses.iter().filter(|read| read.array_use.role == UseKind::Read && read.slice.is_some()) {
+        // A read without a loop that selects its slice may have been moved into the loop that writes.
         let fused_loop = || overwriting_loops.iter().copied().find(|&header| loops.is_in_loop(read.statement, header));
         let is_defined = read.selecting_loop(loops).or_else(fused_loop).is_some_and(|header| {
             uses.iter().any(|other| other.may_define(read) && loops.is_in_loop(other.statement, header))

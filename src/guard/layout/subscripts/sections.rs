@@ -75,6 +75,7 @@ fn section_axes(pair: UsePair<'_>) -> Option<Vec<SectionAxis>> {
     spanned_dimensions.map(|dimension| section_axis(pair, dimension)).collect()
 }
 
+/// Returns the range of an old section in one dimension, or `None` for a vector subscript or a removed dimension.
 fn section_axis(pair: UsePair<'_>, old_dimension: usize) -> Option<SectionAxis> {
     let subscript =
         pair.old.values.as_deref().map_or(Some(&SymbolicSubscript::WHOLE), |values| values.get(old_dimension));
@@ -84,8 +85,10 @@ fn section_axis(pair: UsePair<'_>, old_dimension: usize) -> Option<SectionAxis> 
     // An omitted end is the declared bound. If there is none, `a(:)` counts as `a(1:size(a,1))`.
     let bounds = pair.bounds.and_then(|[bounds, _]| bounds.get(old_dimension));
     let lower = bounds.map_or(SymbolicSum::constant(1), SymbolicSubscript::lower);
+    // The length is compared with a new loop such as `do i = 1, size(a,2)`, so it has the new name and dimension.
     let size = SymbolicSum::atom(inquiry_atom("size", &pair.new.name, new_dimension));
     let upper = bounds.and_then(SymbolicSubscript::upper).cloned();
+    // Explicit bounds such as `a(n)` fix the start. Without an upper bound, `a(:)` may be a pointer with any start.
     let has_known_start = first.is_some() || upper.is_some();
     let last = last.clone().or(upper).unwrap_or_else(|| last_index(&lower, &size));
     let first = first.clone().unwrap_or(lower);
@@ -144,8 +147,7 @@ fn keeps_order_of_transfer(pair: UsePair<'_>, axes: &[SectionAxis], loops: &[Loo
     depths.is_sorted() && added_implied_loops(pair).all(is_used) && inner_loops.all(|around| around.has_one_item)
 }
 
-/// Rewrites the sections of an old use as the indices that the guide's new loops give them. For example, `a(1:n)`
-/// becomes `a(i)`.
+/// Rewrites the sections of an old use as indices of the guide's new loops: `a(1:n)` becomes `a(i)`.
 fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse> {
     let loops = &added_loops(pair);
     let axes = section_axes(pair)?;

@@ -57,6 +57,7 @@ impl<'t> UseCollector<'_, 't> {
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, index, names));
             let is_scalar = dummy.is_some_and(|dummy| dummy.shape.is_none());
             let position = argument_position(recorder, index, argument);
+            // An array inside the argument for a scalar dummy is not associated with that dummy.
             let kind = if is_scalar {
                 UseKind::Sequence
             } else {
@@ -212,6 +213,7 @@ impl<'t> UseCollector<'_, 't> {
         let compared = if let UseKind::Inquiry(..) = kind { number.and(dimension) } else { None };
         self.masked_spans.extend(compared.map(|dimension| dimension.span));
 
+        // `sum(a)` and `lbound(a,1)` are scalars, but `sum(a,1)` and `lbound(a)` may be arrays.
         let is_scalar = match function.shape {
             ResultShape::Reduction => dimension.is_none(),
             ResultShape::Bounds => dimension.is_some(),

@@ -52,7 +52,7 @@ impl<'t> UseCollector<'_, 't> {
         }
         let overloads = assignment_overloads(context, target, value);
         if overloads.is_empty() {
-            // The procedure is missing if the other side has an intrinsic type.
+            // No overload is known. But `object = 1.0` and `x = object` need one, unlike `object = other`.
             return if assigns_object { context.type_of(value).is_some() } else { target_type.is_some() };
         }
         !overloads.iter().all(is_elementwise)

@@ -120,9 +120,11 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
         self.consume(kind.clone(), |collector| collector.collect_reference(reference, kind, access));
     }
 
+    /// Visits an expression. Its arrays get the role `Sequence` where the number and order of their elements matter.
     fn expression(&mut self, expression: &'t Expression, access: Access) {
         let outer_consumer = self.consumer.clone();
         let walk = |collector: &mut Self| walk_expression(collector, expression, access);
+        // In `call f(a + 1)`, the callee gets a value, and not the storage of `a`.
         self.consumer.is_operand |=
             !matches!(expression.kind, ExpressionKind::Reference(_) | ExpressionKind::ImpliedDo(_));
         if let ExpressionKind::ImpliedDo(implied_do) = &expression.kind {
@@ -133,7 +135,7 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
         }
         match (&expression.kind, access) {
             (ExpressionKind::Reference(_), _) => walk(self),
-            // The procedure of a defined operator gets its operands as arguments.
+            // The procedure of a defined operator gets its operands as arguments, and may depend on their shapes.
             (kind, _) if let Some(overloads) = self.defined_operations(kind) => {
                 self.mention_results(
                     overloads.iter().flat_map(|overload| &overload.procedures).flatten(),
@@ -149,6 +151,7 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
                 self.operands().has_unknown_shape = true;
                 values.iter().for_each(|value| self.consume_value(UseKind::Sequence, value));
             }
+            // `consume` resets `is_operand`. `print *, a + 1` has an operand, but `(a(i), i=1,n)` lists variables.
             (kind, Access::Output) => self.consume(UseKind::InputOutput, |collector| {
                 collector.consumer.is_operand = !matches!(kind, ExpressionKind::ImpliedDo(_));
                 walk(collector);
@@ -156,12 +159,12 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
             (_, Access::Selector) => self.consume(UseKind::Sequence, walk),
             _ => walk(self),
         }
+        // In `print *, (a(i), i=1,n), b(k)`, the flags and the loop of the first item must not apply to `b(k)`.
         self.consumer = outer_consumer;
     }
 }
 
 impl<'r, 't> UseCollector<'r, 't> {
-    /// Collects the uses of a statement.
     pub(crate) fn collect(recorder: &'r FileRecorder<'t>, id: StatementId, evaluate: IndexEvaluator<'r>) -> Self {
         let (uses, loops, mentions, masked_spans, layout_spans) = Default::default();
         let consumer = Consumer {

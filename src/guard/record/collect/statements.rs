@@ -84,6 +84,7 @@ impl<'t> UseCollector<'_, 't> {
         self.operands().shares_bounds = self.is_allocatable(target) && is_whole_variable(value);
         self.reference(target, Access::Assigned);
         let context = self.recorder.context(self.id);
+        // `a = reshape(v, [n,m])` repeats the shape of `a`, unless the call only reorders dimensions.
         if let Some(shape) = reshape_shape(value, target, context)
             && as_reference(value).and_then(|call| self.reordering(call)).is_none()
         {
@@ -218,8 +219,7 @@ fn is_whole_variable(value: &Expression) -> bool {
     matches!(&value.kind, ExpressionKind::Reference(reference) if last_list(reference).is_none())
 }
 
-/// Returns the shape in `target = reshape(source, [shape])`, if the shape is an array constructor and the target is a
-/// whole array.
+/// Returns the shape in `target = reshape(source, [shape])`, if it is a constructor and the target is a whole array.
 fn reshape_shape(
     value: &Expression,
     target: &Reference,

@@ -104,7 +104,7 @@ impl TermFinder<'_, '_> {
         });
     }
 
-    /// Adds a term for each callee that can read a loop variable without getting it as an argument.
+    /// Adds a term for each callee that can read a loop variable directly: `call step()` sees a shift of `do k = 1, n`.
     fn add_shared_counter(&mut self, counter: Name) {
         let values = self.values;
         let file = self.values.file;
@@ -117,6 +117,7 @@ impl TermFinder<'_, '_> {
             let Some(callee) = symbol(reference.parts[0].name.name) else { return };
             let is_call = callee_name(file, values.flow.statements[position], reference, access).is_some()
                 || access == Access::Called;
+            // A procedure with an interface in the scope of the variable may be one after its CONTAINS.
             let is_contained =
                 callee.scope == variable.scope && callee.kind.interface().is_some() && !callee.use_associated;
             if is_call && (is_global || is_contained) {

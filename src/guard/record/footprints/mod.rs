@@ -177,6 +177,7 @@ impl UnitRecorder<'_, '_> {
         });
     }
 
+    /// Records a call, the value of a named constant, or the declared and allocated bounds of an array.
     fn record_reference(&mut self, position: FlowPosition, reference: &Reference, access: Access) {
         let values = self.values;
         let file = self.values.file;

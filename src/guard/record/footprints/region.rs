@@ -26,6 +26,7 @@ pub(super) struct GuardedRegion {
 }
 
 impl GuardedRegion {
+    /// Collects the conditions around a statement. `if (k > 1)` in `do k = 1, n` narrows the range to `2:n`.
     pub(super) fn new(values: &UnitValues<'_>, position: FlowPosition) -> Self {
         let tree = values.file.tree;
         let id = values.flow.statements[position];

@@ -51,6 +51,7 @@ impl<'s> ChangedArrays<'s> {
         }
     }
 
+    /// Returns the arrays whose bounds inquire about a swapped array, as `w(size(q,1),size(q,2))` does.
     fn sized_arrays(&self, versions: &AlignedVersions<'s>) -> BTreeMap<&'s EntityId, Inquiries<'s>> {
         let mut sized_arrays = BTreeMap::new();
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {

@@ -235,7 +235,6 @@ impl<'s> Links<'s> {
         self.dummy_uses.get(dummy).into_iter().flatten().map(|&(_, array_use)| array_use)
     }
 
-    /// Returns whether a procedure allocates its dummy array.
     pub(crate) fn is_allocated(&self, dummy: &ArrayDeclaration) -> bool {
         self.uses_of(&dummy.array).any(|array_use| array_use.role == UseKind::Allocate)
     }

@@ -333,8 +333,7 @@ impl<'s> ChangedArrays<'s> {
         })
     }
 
-    /// Decides whether a dummy array belongs to a general helper, given that its actual arguments differ in their
-    /// change.
+    /// Returns the kind of helper that a dummy array belongs to, given that its actual arguments changed differently.
     fn helper_kind(&self, links: &Links<'s>, dummy: &ArrayDeclaration) -> Option<Helper> {
         if let Some(helper) = self.helper(&dummy.array) {
             return Some(helper);
@@ -349,6 +348,7 @@ impl<'s> ChangedArrays<'s> {
                     && !array_use.operands.has_unknown_shape
                     && array_use.axis_order.is_empty()
             };
+            // `x = y` would tie `x` to the layout of `y`.
             let meets_only_arguments = links.of(&dummy.array).count() == links.calls(&dummy.array).count();
             if uses.iter().all(is_elementwise) && meets_only_arguments {
                 return Some(Helper::Indifferent);

@@ -35,6 +35,7 @@ impl PairedDimensions {
         }
         let mut dimensions = Vec::from_iter(layout.old_dimensions.iter().flatten().copied());
         dimensions.retain(|old| self.paired.contains(old) || self.surplus.contains(old));
+        // The dimensions without a partner must still come last, in their old order.
         let paired = dimensions.strip_suffix(&self.surplus[..])?;
         paired.iter().map(|old| self.paired.iter().position(|dimension| dimension == old)).collect()
     }

@@ -43,8 +43,8 @@ impl<'s> Case<'_, 's> {
         axes.map(|(dimension, axes)| self.outcome_in(dimension, axes.into())).max().unwrap_or(Outcome::Kept)
     }
 
-    /// Compares the extents and the first elements in one dimension. After `a(n)` has become `a(0:n+1)`, the call `f(a,
-    /// n)` is broken for `x(n)`, and kept for `x(0:n+1)`.
+    /// Compares the extents and the first elements in one dimension. After `a(n)` has become `a(0:n+1)`, passing `a`
+    /// is broken for the dummy array `x(n)`, and kept for `x(0:n+1)`.
     fn outcome_in(&self, dimension: usize, axes: [&AxisChange; 2]) -> Outcome {
         let old_dimension = axes[0].old_position;
         let dummy_bounds = self.meeting.parties[1].dummy.and_then(|(_, dummy)| dummy.bounds.get(dimension));
@@ -212,20 +212,22 @@ impl<'s> Case<'_, 's> {
         })
     }
 
-    /// Returns whether a name in the bounds of an array may have had another value there than it has in the statement.
+    /// Returns whether a `difference` of two extents may be false, because a name in it or in the bounds has changed
+    /// its value: `allocate(a(n)); n = n + 1; allocate(b(n-1))` gives equal extents.
     fn has_unreliable_name(&self, difference: &SymbolicSum) -> bool {
         let unit = self.meeting.sites[New].unit;
-        // A halo that only one of the arrays has is a difference, whichever value its width had.
+        // `a(1-h:n+h)` and `b(n)` differ by `2*h`. That halo is a difference, whichever value `h` had.
         let width =
             difference.single_term().filter(|&(atom, factor)| factor.abs() == 2 && self.context(New).is_width(atom));
         let is_reassigned = |size: &Atom, unit| {
             width.is_none_or(|(width, _)| width != size) && self.comparer.sizes(New).is_reassigned(size, &[unit])
         };
+        // A dummy array gets its bounds at the call, so only the other arrays can have outdated ones.
         let arrays = self.meeting.parties.iter().zip(self.shapes(New)).filter(|(party, _)| party.dummy.is_none());
         for origin in arrays.flat_map(|(_, shape)| &shape.origin) {
             for size in designators_in_list(&origin.bounds) {
                 let name = size.path();
-                // The `n` of `subroutine create(n)` was taken for the `n` here, but the call may now pass `n+1`.
+                // The `n` of `subroutine create(n)` has cancelled the `n` here, but the call may now pass `n+1`.
                 let is_namesake = !std::ptr::eq(origin.unit, unit)
                     && origin.unit.has_dummy(name)
                     && names_in_sum(difference).all(|other| other != name);
@@ -322,8 +324,7 @@ fn pairs_names(difference: &SymbolicSum) -> bool {
     difference.constant_term() == 0 && difference.terms().map(|(_, factor)| i128::from(factor)).sum::<i128>() == 0
 }
 
-/// Returns whether an allocation keeps its bounds, although most of those with the same bounds in its procedure have
-/// changed.
+/// Returns whether an allocation keeps its bounds, although most equal allocations in its procedure have changed.
 fn is_left_behind([old, new]: [&Origin<'_>; 2]) -> bool {
     let count = |unit| allocations(unit).filter(|&(_, bounds)| *bounds == *old.bounds).count();
     old.bounds == new.bounds && 2 * count(new.unit) < count(old.unit)

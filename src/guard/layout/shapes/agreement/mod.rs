@@ -89,8 +89,7 @@ pub(crate) struct Meeting<'m, 's> {
     pub has_changed_layout: bool,
 }
 
-/// Compares shapes in the two versions of a program. Most commits need no comparison, so the tables are built on first
-/// use.
+/// Compares shapes in two versions. Most commits need no comparison, so the tables are built on first use.
 pub(crate) struct ShapeComparer<'a, 's> {
     programs: [&'s Snapshot; 2],
     edits: &'a Influence,

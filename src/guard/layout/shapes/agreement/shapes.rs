@@ -236,6 +236,7 @@ impl<'s> Shapes<'s> {
                 std::ptr::eq(earlier.unit, site.unit) && earlier.array_use.name == site.array_use.name;
             if is_same_variable && earlier.index <= site.index && !statement.blocks.excludes(blocks) {
                 reaching.push(*earlier);
+                // An allocation hides the earlier ones, unless an IF or a preprocessor branch (0 is none) may skip it.
                 let is_always_executed = statement.blocks.encloses(blocks) && [0, *branch].contains(&statement.branch);
                 if is_always_executed {
                     break;
@@ -253,8 +254,7 @@ impl<'s> Shapes<'s> {
         if limits::exceeds!(statements.len(), MAX_ORIGINS) { Vec::new() } else { statements }
     }
 
-    /// Returns whether a statement may give an array bounds that are not known: `a = [a, x]`, `call move_alloc(b, a)`
-    /// or `call grow(a)`.
+    /// Returns whether a statement may set unknown bounds: `a = [a, x]`, `call move_alloc(b, a)` or `call grow(a)`.
     fn may_reallocate(&self, site: Site<'s, '_>) -> bool {
         let uses = &site.statement().uses;
         let is_assignment = uses.iter().any(ArrayUse::may_take_shape);

@@ -162,6 +162,7 @@ impl<'s> Sizes<'s> {
         let Some(Value { sum, is_default }) = self.evaluate(difference, &context.units, 0) else {
             return Relation::Unknown;
         };
+        // A default such as `integer :: nx = 0` may be replaced elsewhere, so it does not prove a difference.
         if let Some(number) = sum.as_constant()
             && (number == 0 || !is_default)
         {

@@ -28,6 +28,7 @@ pub(crate) fn report_former_arrays(
             continue;
         }
         let scalar = shared_identity(&current);
+        // A scalar that the old version had too is a namesake, and not the former array.
         if !new_scalars.contains(&scalar) || old_scalars.contains(&scalar) {
             continue;
         }

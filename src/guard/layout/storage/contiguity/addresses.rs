@@ -82,6 +82,7 @@ impl<'s> AddressSearch<'s> {
         }
     }
 
+    /// Reports a use that relies on the address of its elements, and follows the other names that it gives them.
     fn visit(&mut self, located: LocatedUse<'s>, memory: Memory) {
         let LocatedUse { unit, array_use, .. } = located;
         let name = || quoted(&array_use.name);
@@ -121,6 +122,7 @@ impl<'s> AddressSearch<'s> {
         array_use.spanned_dimensions != 0 && self.index.declarations.get(&array_use.array).is_none_or(is_target)
     }
 
+    /// Checks `p => x`. `p` must not outlive a copy, and `p(1:n,1:m) => x` or a CONTIGUOUS `p` rules out strides.
     fn visit_target(&mut self, target: LocatedUse<'s>, pointer: &'s EntityId, memory: Memory) {
         let declaration = self.index.declarations.get(pointer);
         let subject = message!("the pointer ", quoted(pointer.name()));
@@ -147,6 +149,7 @@ impl<'s> AddressSearch<'s> {
         self.follow(pointer, memory);
     }
 
+    /// Checks an actual argument. A callee that keeps its address, such as MPI_ISEND, must not get a copy.
     fn visit_argument(&mut self, argument: LocatedUse<'s>, procedure: &'s PartName, memory: Memory) {
         let LocatedUse { unit, array_use, .. } = argument;
         let name = quoted(procedure.text());
@@ -157,6 +160,7 @@ impl<'s> AddressSearch<'s> {
         if library.is_none() {
             self.wanted_words.insert(callee_name);
         }
+        // `call f(x(i))` is harmless, unless `f` may take the element for the start of an array.
         if is_element && !self.calls.may_start_sequence(unit, array_use) {
             return;
         }
