@@ -83,3 +83,13 @@ fn a_count_that_is_read_again_may_be_the_same() {
         assert_eq!(output.contains("A020"), may_fail, "{between}: {output}");
     }
 }
+
+#[test]
+fn a_size_is_known_however_many_procedures_call_the_set_up() {
+    let callers = String::from_iter((0..600).map(|index| format!("subroutine c{index}(k)\ncall init(k)\nend\n")));
+    let source = format!(
+        "module m\ninteger :: n\nreal, allocatable :: a(:)\ncontains\nsubroutine init(k)\nn = k\nallocate (a(n))\nend\n\
+         subroutine step\na(n+1) = 0\nend\n{callers}end module\nuse m\nread *, k\ncall c0(k)\ncall step\nend\n"
+    );
+    assert_eq!(Folder::with(&[("a.f90", &source)]).run(&["shapes", "."]).status, 1);
+}

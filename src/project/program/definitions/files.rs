@@ -14,13 +14,13 @@ use crate::workspace::{PerFile, Project};
 
 /// The files of a program.
 #[derive(Clone, Copy)]
-pub(super) enum Files<'f> {
+pub(super) enum SearchedFiles<'f> {
     /// A project, with the records that have been read from it.
     Project(&'f Project, &'f PerFile<FileRecord>),
     Collected(&'f CollectedRecords<'f>),
 }
 
-/// One of some [`Files`].
+/// One of some [`SearchedFiles`].
 #[derive(Clone, Copy)]
 pub(super) enum File<'f> {
     InProject(&'f Project, &'f PerFile<FileRecord>, &'f Path),
@@ -64,17 +64,17 @@ fn add_once<'r>(records: &mut Vec<&'r Arc<FileRecord>>, record: &'r Arc<FileReco
     }
 }
 
-impl<'f> Files<'f> {
+impl<'f> SearchedFiles<'f> {
     pub(super) fn has_main_program(self) -> bool {
         match self {
-            Files::Project(project, _) => project.words().sources("program", Mention::First).next().is_some(),
-            Files::Collected(records) => records.has_main_program,
+            SearchedFiles::Project(project, _) => project.words().sources("program", Mention::First).next().is_some(),
+            SearchedFiles::Collected(records) => records.has_main_program,
         }
     }
 
     /// Returns whether a DATA statement may mention a word.
     pub(super) fn may_have_data(self, word: &str) -> bool {
-        let Files::Project(project, _) = self else { return true };
+        let SearchedFiles::Project(project, _) = self else { return true };
         let has_data = |path: &Path| project.words().texts("data", Mention::First).any(|text| text.path == path);
         project.words().texts(word, Mention::Any).any(|text| has_data(&text.path))
     }
@@ -94,8 +94,8 @@ impl<'f> Files<'f> {
         matters: &dyn Fn(&Path) -> bool,
     ) -> Vec<File<'f>> {
         let (project, records) = match self {
-            Files::Project(project, records) => (project, records),
-            Files::Collected(records) => {
+            SearchedFiles::Project(project, records) => (project, records),
+            SearchedFiles::Collected(records) => {
                 let index = if mention == Mention::Defined { &records.by_procedure } else { &records.by_word };
                 return index.get(name).into_iter().flatten().copied().map(File::Collected).collect();
             }

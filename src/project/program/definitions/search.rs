@@ -6,10 +6,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_semantics::identity::{EntityId, Owner, UnitPath};
+use camfort_source::limits;
 use camfort_syntax::intrinsics::library_procedure;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::files::{File, Files};
+use super::files::{File, SearchedFiles};
 use super::order::{CallOrder, Event, TimedCall};
 use super::position::ControlPosition;
 use super::record::{Change, FileRecord, Procedure, Subject, ValueChange};
@@ -20,7 +21,7 @@ use crate::program::scan::{CalleeForm, CalleeName, PassedArgument, library_may_c
 use crate::workspace::Project;
 use crate::workspace::mentions::Mention;
 
-/// The maximum number of procedures whose order is examined for one variable.
+/// The maximum number of procedures whose order is examined for one variable, if their files must still be parsed.
 const MAX_PROCEDURES: usize = 500;
 
 /// A change, with the record of its file.
@@ -98,7 +99,7 @@ pub(super) fn may_be_in_project(callee: &CalleeName) -> bool {
 #[derive(Clone, Copy)]
 pub(super) struct Search<'s> {
     pub index: &'s Definitions,
-    pub files: Files<'s>,
+    pub files: SearchedFiles<'s>,
     /// The module in which the lookup starts, and the file that tells it from others with the same name.
     pub home: Option<(&'s UnitPath, &'s Path)>,
 }
@@ -108,7 +109,7 @@ pub(super) type VariableKey = (EntityId, Option<PathBuf>);
 
 impl<'s> Search<'s> {
     pub(super) fn new(index: &'s Definitions, project: &'s Project) -> Self {
-        Search { index, files: Files::Project(project, &index.files), home: None }
+        Search { index, files: SearchedFiles::Project(project, &index.files), home: None }
     }
 
     pub(super) fn key(self, variable: &EntityId) -> VariableKey {
@@ -251,7 +252,8 @@ impl<'s> Search<'s> {
         procedures.for_each(|node| _ = callers.add(node));
         let mut next = 0;
         while let Some(callee) = callers.nodes.get(next).cloned() {
-            if callers.nodes.len() > MAX_PROCEDURES {
+            if matches!(self.files, SearchedFiles::Project(..)) && limits::exceeds!(callers.nodes.len(), MAX_PROCEDURES)
+            {
                 return None;
             }
             if !callee.is_main {

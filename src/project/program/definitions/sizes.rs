@@ -12,7 +12,7 @@ use camfort_syntax::{Attribute, StatementId, StatementKind, Tree, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
-use super::files::{CollectedRecords, Files};
+use super::files::{CollectedRecords, SearchedFiles};
 use super::record::{DefiningExpression, FileRecord, Place, ValueChange};
 use super::search::{Found, Search};
 use super::size::SizeSum;
@@ -142,7 +142,7 @@ impl SizeFacts {
     ) -> Self {
         let records = CollectedRecords::new(records);
         let index = Definitions::new(ExpressionClass::Sums);
-        let search = Search { index: &index, files: Files::Collected(&records), home: None };
+        let search = Search { index: &index, files: SearchedFiles::Collected(&records), home: None };
         let mut declared = FxHashMap::<_, &DeclaredData>::default();
         for declaration in declarations {
             // Modules of the same name count as one, so the least protected declaration decides.
