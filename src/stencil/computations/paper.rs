@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use camfort_math::region::{DecodedIndex, Direction};
 use camfort_semantics::expression::NamePath;
-use camfort_semantics::names::{ExpressionContext, Resolved};
+use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::forms::ShiftedExpression;
@@ -76,26 +76,27 @@ pub fn restrict_survey_to_paper(tree: &Tree, computations: &mut Vec<SurveyComput
     }
 }
 
-/// The references of a file as they are written, by the offsets at which they start.
-struct References<'t>(FxHashMap<u32, &'t Reference>);
+/// The references of a file as they are written, by the offsets at which they start. Those from one macro start at
+/// the same offset.
+struct References<'t>(FxHashMap<u32, Vec<&'t Reference>>);
 
 impl<'t> References<'t> {
     fn new(tree: &'t Tree) -> Self {
-        let mut references = FxHashMap::default();
+        let mut references: FxHashMap<_, Vec<_>> = FxHashMap::default();
         for statement in &tree.statements {
             walk_references(&tree.names, &statement.kind, &mut |reference, _| {
-                references.entry(reference.span().start).or_insert(reference);
+                references.entry(reference.span().start).or_default().push(reference);
             });
         }
         References(references)
     }
 
-    fn parts(&self, reference: Span) -> &'t [Part] {
-        self.0.get(&reference.start).map_or(&[], |reference| &reference.parts)
+    fn at(&self, reference: Span) -> impl Iterator<Item = &'t Reference> {
+        self.0.get(&reference.start).into_iter().flatten().copied()
     }
 
-    fn subscripts(&self, reference: Span) -> impl Iterator<Item = &'t Argument> + use<'t> {
-        self.parts(reference).iter().flat_map(subscripts_of)
+    fn subscripts(&self, reference: Span) -> impl Iterator<Item = &'t Argument> {
+        self.at(reference).take(1).flat_map(|reference| &reference.parts).flat_map(subscripts_of)
     }
 
     /// Classifies the subscripts of a computation again, where the paper's rules are different.
@@ -124,22 +125,30 @@ impl<'t> References<'t> {
         for description in std::mem::take(&mut computation.arrays) {
             let (array, _, reads) = parts_of(&description);
             for read in reads {
-                let parts = self.parts(read.span);
-                if read.ordinal > 0 || self.subscripts(read.span).count() != read.coordinates.len() {
+                let context = ExpressionContext { statement: read.statement, ..context };
+                let is_of_array = |reference: &&Reference| context.array_key(reference).as_ref() == Some(array);
+                // A read inside a procedure has the span of the function reference.
+                let is_direct = |reference: &&Reference| read.ordinal == 0 && reference.span() == read.span;
+                let Some(written) = self.at(read.span).find(is_of_array).or_else(|| self.at(read.span).find(is_direct))
+                else {
                     continue;
-                }
+                };
+                let symbol = context.first_symbol(written).unwrap_or(array.symbol);
                 let mut unsplit = read.clone();
-                for (index, part) in parts.iter().enumerate().filter(|(_, part)| !part.lists.is_empty()) {
-                    let key = ArrayKey::new(array.symbol, &parts[..=index]);
-                    let position = arrays.iter().position(|other| *parts_of(other).0 == key).unwrap_or(arrays.len());
-                    if position == arrays.len() {
-                        let name =
-                            spelling(ExpressionContext { statement: read.statement, ..context }, &parts[index..=index]);
-                        arrays.push(Err(UndescribedArray::new(&key, &name, (Reason::AbsoluteOnly, read.span))));
-                    }
-                    let rank = subscripts_of(part).len();
+                for (index, rank) in ranks_of_parts(context, written, symbol).into_iter().enumerate() {
+                    let parts = &written.parts[..=index];
+                    let rank = rank.min(unsplit.coordinates.len());
                     let coordinates = unsplit.coordinates.drain(..rank).collect();
                     let subscripts = unsplit.subscripts.drain(..rank).collect();
+                    if rank == 0 || parts[index].lists.is_empty() {
+                        continue;
+                    }
+                    let key = ArrayKey::new(symbol, parts);
+                    let position = arrays.iter().position(|other| *parts_of(other).0 == key).unwrap_or(arrays.len());
+                    if position == arrays.len() {
+                        let name = spelling(context, &parts[index..]);
+                        arrays.push(Err(UndescribedArray::new(&key, &name, (Reason::AbsoluteOnly, read.span))));
+                    }
                     classified_mut(&mut arrays[position]).push(ClassifiedRead { coordinates, subscripts, ..*read });
                 }
             }
@@ -156,6 +165,20 @@ impl<'t> References<'t> {
         computation.shared_arrays.clear();
         computation.contested_arrays.clear();
     }
+}
+
+/// Returns the rank of each part of a reference: 1 and 0 for `e(i)%name(1:2)`.
+fn ranks_of_parts(context: ExpressionContext<'_>, reference: &Reference, symbol: SymbolId) -> Vec<usize> {
+    let variable = context.resolved.symbol(symbol);
+    let names = reference.parts[1..].iter().map(|part| context.tree.names.text(part.name.name));
+    let components = context.resolved.selected_components(variable.type_, names);
+    let mut shapes = [&variable.shape].into_iter().chain(components.map(|(component, _)| &component.shape));
+    let rank = |part: &Part| match shapes.next() {
+        Some(Some(shape)) if part.lists.is_empty() => shape.rank.into(),
+        Some(None) if subscripts_of(part).iter().all(|subscript| subscript.expression().is_none()) => 0,
+        _ => subscripts_of(part).len(),
+    };
+    reference.parts.iter().map(rank).collect()
 }
 
 fn subscripts_of(part: &Part) -> &[Argument] {
