@@ -137,13 +137,15 @@ impl<'w> FileWriter<'w> {
         let unit = self.accesses().unit(loops[0].construct.unit);
         let outer_reads = unit.accesses_in(loops[0].header()..=loops[0].header());
         // In `do j = 1, m; do i = 1, counts(k)`, `counts(k)` need not exist if `m` is 0. Nor need an optional,
-        // allocatable or pointer variable. Any read of the same variable in the outermost range excuses it.
+        // allocatable or pointer variable. The same read in the outermost range excuses it.
         let is_safe = |read: &DataAccess| {
             let symbol = resolved.symbol(read.variable.symbol);
             let may_be_missing = read.kind != AccessKind::Inquire
                 && (symbol.is_pointer || symbol.is_allocatable || !read.subscripts.is_empty());
-            !symbol.is_optional && !may_be_missing
-                || outer_reads.iter().any(|outer| outer.variable.symbol == read.variable.symbol)
+            let is_same = |outer: &DataAccess| {
+                (&outer.variable, outer.kind, &outer.subscripts) == (&read.variable, read.kind, &read.subscripts)
+            };
+            !symbol.is_optional && !may_be_missing || outer_reads.iter().any(is_same)
         };
         // In `do j = 1, m; do i = 1, n/m`, the division is safe only inside the outer loop. So is `mod(n,m)`.
         loops[1..].iter().all(|around| {
