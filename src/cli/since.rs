@@ -5,6 +5,7 @@
 //! case, comments and continuation lines do not count. A file of the revision is only analysed if it may have one of
 //! the current findings.
 
+use std::collections::BTreeSet;
 use std::collections::HashMap;
 use std::hash::Hash;
 use std::path::{Path, PathBuf};
@@ -58,14 +59,14 @@ impl<'b, A: Analysis> BaseSession<'b, A> {
         if !new.is_empty() && self.revision.contains(view.path()) {
             let mut old = old_findings(view.path());
             pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.item, finding.message.clone()));
-            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.item, finding.subject()));
+            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.item, finding.subjects.clone()));
             // A message may quote another part of the statement if the suspect text now continues on another line.
             let is_rewrapped = |old: &VersionedFinding, new: &VersionedFinding| old.suspect_lines != new.suspect_lines;
             pair_findings_if(&mut old, &mut new, |finding| (finding.key(), finding.item), is_rewrapped);
             // A finding whose statement is still in place was repaired, and is not the one in an equal statement.
             old.retain(|finding| !finding.is_in_place);
             pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.message.clone()));
-            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.subject()));
+            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.subjects.clone()));
             // Another line of a continued statement may have been edited.
             pair_findings(&mut old, &mut new, |finding| {
                 (finding.line_identity, finding.unit.clone(), finding.message.clone())
@@ -137,6 +138,8 @@ struct VersionedFinding {
     item: Option<usize>,
     /// The message without blanks and in lower case, because it may quote the source.
     message: Vec<u8>,
+    /// The variables concerned, which distinguish the findings on one line.
+    subjects: BTreeSet<String>,
     /// The number of line ends in the suspect text.
     suspect_lines: u32,
     severity: Severity,
@@ -156,6 +159,7 @@ impl VersionedFinding {
             unit: enclosing_unit(finding, texts),
             item,
             message: without_layout(finding.message.as_bytes()),
+            subjects: finding.subjects.clone(),
             suspect_lines: finding.suspect_location().end.line.saturating_sub(finding.suspect_location().start.line),
             severity: finding.severity,
             is_included: finding.location.path != texts.root().path,
@@ -179,11 +183,6 @@ impl VersionedFinding {
 
     fn key(&self) -> (u128, Option<String>) {
         (self.identity, self.unit.clone())
-    }
-
-    /// Returns the first quoted text of the message, which distinguishes the findings on one line.
-    fn subject(&self) -> Option<Vec<u8>> {
-        self.message.split(|&byte| byte == b'\'').nth(1).map(<[u8]>::to_vec)
     }
 }
 
