@@ -28,7 +28,7 @@ impl UnitLowerer<'_> {
         else {
             return self.forget_changed(id, None, next);
         };
-        let is_scalar = self.resolved().rank(self.tree(), id, value) == Some(0);
+        let is_scalar = self.context(id).is_scalar(value);
         let next = if is_scalar { next } else { self.forget_bounds(id, target, next) };
         let value = self.expressions.expression(id, value);
         let assignment = self.add_node(self.site(id), NodeKind::Assign(designator, value, next));

@@ -73,7 +73,7 @@ impl<'t> UnitLowerer<'t> {
             | ReadForm::VariableFormat(_)
             | ReadForm::Unmodelled(_) => return None,
         };
-        let is_scalar = |expression: &Syntax| self.resolved().rank(self.tree(), id, expression) == Some(0);
+        let is_scalar = |expression: &Syntax| self.context(id).is_scalar(expression);
         if !is_scalar(unit) || !transfer.items.iter().all(is_scalar) {
             return None;
         }

@@ -10,6 +10,7 @@ use camfort_project::program::calls::{FileCalls, ProgramCalls};
 use camfort_project::program::{FailureOptions, InitialValues};
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::Effects;
+use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::names::{Resolved, ScopeId, SymbolId, module_identifier};
 use camfort_semantics::procedures::{FileProcedures, KnownProcedures, ProcedureHeading, dummy_symbols};
 use camfort_syntax::{Intent, Name, Statement, StatementId, StatementKind, Tree, UnitId, UnitKind, declarative};
@@ -154,6 +155,10 @@ impl<'t> UnitLowerer<'t> {
 
     pub(super) fn tree(&self) -> &'t Tree {
         self.expressions.tree
+    }
+
+    pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
+        ExpressionContext { tree: self.tree(), resolved: self.resolved(), statement }
     }
 
     pub(super) fn resolved(&self) -> &'t Resolved {

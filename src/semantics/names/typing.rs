@@ -322,8 +322,7 @@ impl ExpressionContext<'_> {
                     ResultShape::Elemental => {
                         arguments.items.iter().filter_map(Argument::expression).all(|argument| self.is_scalar(argument))
                     }
-                    ResultShape::Reduction => function.argument("dim", arguments, &self.tree.names).is_none(),
-                    shape => matches!(shape, ResultShape::Scalar | ResultShape::VectorProduct),
+                    shape => shape.is_scalar(function.argument("dim", arguments, &self.tree.names).is_some()),
                 }
             }
             ExpressionKind::Reference(call) if self.classify(call)[..] == [PartClass::StatementFunction] => true,

@@ -121,6 +121,14 @@ pub enum ResultShape {
     Unknown,
 }
 
+impl ResultShape {
+    /// Returns whether the result is a scalar for any arguments, given whether these include DIM.
+    pub fn is_scalar(self, has_dimension: bool) -> bool {
+        self == if has_dimension { ResultShape::Bounds } else { ResultShape::Reduction }
+            || matches!(self, ResultShape::Scalar | ResultShape::VectorProduct)
+    }
+}
+
 impl Intrinsic {
     /// Returns whether the function inspects its first argument without reading its value.
     pub fn is_inquiry(&self) -> bool {

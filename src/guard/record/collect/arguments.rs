@@ -213,12 +213,7 @@ impl<'t> UseCollector<'_, 't> {
         let compared = if let UseKind::Inquiry(..) = kind { number.and(dimension) } else { None };
         self.masked_spans.extend(compared.map(|dimension| dimension.span));
 
-        // `sum(a)` and `lbound(a,1)` are scalars, but `sum(a,1)` and `lbound(a)` may be arrays.
-        let is_scalar = match function.shape {
-            ResultShape::Reduction => dimension.is_none(),
-            ResultShape::Bounds => dimension.is_some(),
-            shape => matches!(shape, ResultShape::Scalar | ResultShape::VectorProduct),
-        };
+        let is_scalar = function.shape.is_scalar(dimension.is_some());
         self.operands().has_unknown_shape |= !is_scalar && !is_operand && function.shape != ResultShape::Disassociated;
 
         let first_use = self.uses.len();
