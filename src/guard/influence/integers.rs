@@ -54,11 +54,8 @@ impl IntegerFacts {
 
 impl<'s> RecordedIntegers<'_, 's> {
     pub(super) fn graph(mut self, layouts: &Layouts<'_>) -> (DependenceGraph, IntegerFacts) {
-        let moved_arrays = layouts.by_array.iter().filter(|(_, layout)| layout.shifts_indices() || layout.is_resized());
-        let facts = IntegerFacts {
-            unchanged_constants: std::mem::take(&mut self.unchanged_constants),
-            moved_arrays: moved_arrays.map(|(array, layout)| (array.name().to_owned(), layout.is_resized())).collect(),
-        };
+        let unchanged_constants = std::mem::take(&mut self.unchanged_constants);
+        let facts = IntegerFacts { unchanged_constants, moved_arrays: layouts.moved_arrays.clone() };
 
         let AlignedVersions { old, new, statements, .. } = self.versions;
         let kept_in_modules = &module_definitions(old) & &module_definitions(new);

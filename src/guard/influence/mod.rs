@@ -134,6 +134,8 @@ fn graph_of_files(sources: Sources<'_>, subject: Subject, layouts: &Layouts<'_>)
 #[derive(Default)]
 pub(crate) struct Layouts<'c> {
     by_array: FxHashMap<EntityId, &'c LayoutChange>,
+    /// The names of the arrays that were shifted or resized, each with whether it was resized.
+    moved_arrays: FxHashMap<String, bool>,
     /// The uses in the new version that count as edits.
     pub edited_uses: FxHashSet<Location>,
 }
@@ -141,6 +143,9 @@ pub(crate) struct Layouts<'c> {
 impl<'c> Layouts<'c> {
     pub(crate) fn add(&mut self, array: &EntityId, layout: &'c LayoutChange) {
         self.by_array.insert(array_key(array), layout);
+        if layout.shifts_indices() || layout.is_resized() {
+            *self.moved_arrays.entry(array.name().to_owned()).or_default() |= layout.is_resized();
+        }
     }
 
     fn get(&self, array: &EntityId) -> Option<&'c LayoutChange> {
