@@ -107,10 +107,7 @@ pub(crate) fn named_components<'m>(
     reference: &Reference,
 ) -> impl Iterator<Item = Option<(&'m TypedEntity, &'m DerivedTypeTable)>> {
     let file = variable.file;
-    let mut type_ = variable.symbol().type_;
-    reference.parts[1..].iter().map(move |part| {
-        let found = file.names.component_with_owner(type_?.derived()?, file.text(part.name.name));
-        type_ = found.and_then(|(component, _)| component.type_);
-        found
-    })
+    let names = reference.parts[1..].iter().map(|part| file.text(part.name.name));
+    let found = file.names.selected_components(variable.symbol().type_, names).map(Some);
+    found.chain(std::iter::repeat(None)).take(reference.parts.len() - 1)
 }

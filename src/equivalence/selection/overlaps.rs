@@ -10,10 +10,9 @@ use camfort_diagnostics::Location;
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
 use camfort_project::program::calls::call_site;
 use camfort_project::workspace::Side::{New, Old};
-use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::{Argument, ArgumentValue, Reference, Section, StatementId, StatementKind};
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
 use crate::cause::Cause;
 use crate::changes::files::file_name;
@@ -36,8 +35,8 @@ struct Callee<'p> {
     program: &'p Program<'p>,
     unit: ProgramUnit<'p>,
     words: FxHashSet<String>,
-    /// The module and COMMON variables that it mentions, by their [storage].
-    globals: FxHashMap<EntityId, Entity<'p>>,
+    /// The module and COMMON variables that it mentions.
+    globals: Vec<Entity<'p>>,
 }
 
 /// Returns the obstacle for a call of a changed procedure that passes overlapping variables, if the change may affect
@@ -96,23 +95,20 @@ fn obstacle(call: &Location, [first, second]: [&str; 2]) -> Obstacle {
     Obstacle::new(Cause::Hazard, reason).with_help(help)
 }
 
-/// Returns the identity of a variable's storage. Each unit may have another name for a member of a COMMON block, so its
-/// position serves as the name.
-fn storage(variable: Entity<'_>) -> EntityId {
-    match variable.file.names.common_block(variable.id) {
-        Some((block, position)) => EntityId::in_common(block.text(&variable.file.tree.names), &position.to_string()),
-        None => variable.identity(),
-    }
+/// Returns whether two variables are the same storage. Each unit may have another name for a member of a COMMON block.
+fn is_same_storage<'p>(first: Entity<'p>, second: Entity<'p>) -> bool {
+    let member = |Entity { file, id, .. }: Entity<'p>| {
+        file.names.common_block(id).map(|(block, position)| (block.text(&file.tree.names), position))
+    };
+    member(first) == member(second) && (member(first).is_some() || first.identity() == second.identity())
 }
 
 impl<'p> Callee<'p> {
     fn new(program: &'p Program<'p>, unit: ProgramUnit<'p>) -> Self {
         let statements = Vec::from_iter(running_units(unit).into_iter().flat_map(control_statements));
-        let mut globals = FxHashMap::default();
+        let mut globals = Vec::new();
         for &id in &statements {
-            unit.file.walk_entities(id, |entity, _, _| {
-                globals.extend(entity.is_global().then(|| (storage(entity), entity)))
-            });
+            unit.file.walk_entities(id, |entity, _, _| globals.extend(entity.is_global().then_some(entity)));
         }
         Callee { program, unit, words: statement_words(unit.file, statements), globals }
     }
@@ -167,7 +163,7 @@ impl<'p> Callee<'p> {
         for (index, first) in
             arguments.iter().enumerate().filter(|(_, passed)| self.words.contains(passed.dummy.name()))
         {
-            if let Some(&global) = self.globals.get(&storage(first.variable))
+            if let Some(&global) = self.globals.iter().find(|&&global| is_same_storage(global, first.variable))
                 && names_rest(first.actual, 1)
                 && (is_changed(first.dummy) || is_changed(global))
             {

@@ -81,7 +81,7 @@ impl Arithmetic {
             });
             let next = fields.len();
             Sample {
-                array: Some(element.name.path().into()),
+                array: Some(element.name.part_names().into_iter().collect()),
                 field: *fields.entry(field).or_insert(next),
                 offsets: element.indices.iter().map(offset).collect(),
                 ..Sample::default()

@@ -14,4 +14,4 @@ pub(super) use graph::{
     transitive_closure,
 };
 pub(super) use renaming::{has_same_layout, renamed, renamed_by, renamed_item};
-pub(super) use variable_path::{Selection, VariablePath};
+pub(super) use variable_path::{ComponentStep, VariablePath};

@@ -4,13 +4,13 @@ use std::fmt::{Display, Formatter, Result};
 
 /// One step from a structure to a component. It is printed as `%x`, or as `()%x` after an array.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Selection {
+pub struct ComponentStep {
     /// Whether the structure is an array, so that the component of each element is meant.
     pub is_from_array: bool,
     pub component: String,
 }
 
-impl Display for Selection {
+impl Display for ComponentStep {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(f, "{}%{}", if self.is_from_array { "()" } else { "" }, self.component)
     }
@@ -21,7 +21,7 @@ impl Display for Selection {
 pub struct VariablePath {
     /// The name of the variable. In a program-wide key, a prefix identifies its owner.
     pub name: String,
-    pub selections: Vec<Selection>,
+    pub selections: Vec<ComponentStep>,
 }
 
 impl VariablePath {

@@ -12,7 +12,7 @@ use camfort_syntax::{
 };
 use rustc_hash::FxHashMap;
 
-use crate::code::{BlockLayout, CodeVariable, MemberLayout, Owner, Selection, VariablePath};
+use crate::code::{BlockLayout, CodeVariable, ComponentStep, MemberLayout, Owner, VariablePath};
 use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted};
 
 /// The maximum number of expression nodes in a value from a declaration. The limit is needed because a chain of named
@@ -30,7 +30,7 @@ pub(super) struct ExpressionLowerer<'t> {
     /// The initial values of variables and the values of named constants of this file.
     pub initial_values: &'t InitialValues<'t>,
     pub variables: Vec<CodeVariable>,
-    by_name: FxHashMap<(SymbolId, Vec<Selection>), DataVariableId>,
+    by_name: FxHashMap<(SymbolId, Vec<ComponentStep>), DataVariableId>,
     /// The symbol to which each variable belongs, such as `grid` for `grid%nx`.
     pub root_symbols: Vec<SymbolId>,
     /// The variables that hold the results of tested functions, by the address of the function reference. Two
@@ -154,7 +154,7 @@ impl<'t> ExpressionLowerer<'t> {
     pub(super) fn variable(
         &mut self,
         symbol: SymbolId,
-        path: &[Selection],
+        path: &[ComponentStep],
         type_: Option<SymbolType>,
         bounds: &[Bounds],
     ) -> DataVariableId {
@@ -376,7 +376,7 @@ impl<'t> ExpressionLowerer<'t> {
         for (index, part) in reference.parts.iter().enumerate() {
             if index > 0 {
                 let is_from_array = matches!(shapes.get(index - 1), Some(Some(_)));
-                path.push(Selection { is_from_array, component: self.text(part.name.name).to_owned() });
+                path.push(ComponentStep { is_from_array, component: self.text(part.name.name).to_owned() });
             }
             let mut lists = part.lists.iter();
             match classes.get(index) {

@@ -5,7 +5,7 @@ use camfort_source::limits;
 use camfort_syntax::{Reference, StatementId};
 
 use super::expression::{ExpressionLowerer, data_type, shape_bounds};
-use crate::code::Selection;
+use crate::code::ComponentStep;
 use crate::expression::DataExpression;
 
 /// The maximum depth to which structures are split into components.
@@ -19,7 +19,7 @@ const MAX_COPIED: usize = 500;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Leaf {
     /// The components that follow the variable's name.
-    pub path: Vec<Selection>,
+    pub path: Vec<ComponentStep>,
     pub type_: Option<SymbolType>,
     /// The bounds of all dimensions, including those of the enclosing arrays of structures.
     pub bounds: Vec<Bounds>,
@@ -67,9 +67,9 @@ impl ExpressionLowerer<'_> {
     }
 
     /// Returns the steps `%grid` and `%nx` for `model%grid%nx`, or `None` if the reference has subscripts.
-    pub(super) fn component_path(&self, reference: &Reference) -> Option<Vec<Selection>> {
+    pub(super) fn component_path(&self, reference: &Reference) -> Option<Vec<ComponentStep>> {
         let names = reference.parts[1..].iter().map(|part| self.tree.names.text(part.name.name).to_owned());
-        let path = names.map(|component| Selection { is_from_array: false, component });
+        let path = names.map(|component| ComponentStep { is_from_array: false, component });
         reference.parts.iter().all(|part| part.lists.is_empty() && part.image.is_none()).then(|| path.collect())
     }
 
@@ -94,7 +94,8 @@ impl ExpressionLowerer<'_> {
                 component.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
             let is_from_array = parent.dimensions.last().is_some_and(|&count| count > 0);
             let leaf = Leaf {
-                path: [&parent.path[..], &[Selection { is_from_array, component: component.name.clone() }]].concat(),
+                path: [&parent.path[..], &[ComponentStep { is_from_array, component: component.name.clone() }]]
+                    .concat(),
                 type_: component.type_,
                 dimensions: [&parent.dimensions[..], &[component_bounds.len()]].concat(),
                 has_bindings: parent.has_bindings || !table.bindings.is_empty(),

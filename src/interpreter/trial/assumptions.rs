@@ -1,5 +1,7 @@
 //! Applies and checks the relations between inputs that the user has stated.
 
+use std::cell::LazyCell;
+
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::*;
@@ -16,8 +18,9 @@ use crate::value::Data;
 impl<'p> Machine<'p> {
     /// Gives a new input the value that an assumption such as `nzm == nz - 1` states for it, if there is one.
     pub(super) fn apply_assumed_definition(&mut self, view: &View, source: &Source) -> Result<()> {
+        let name = LazyCell::new(|| source.name.to_string());
         for assumption in self.world.assumptions {
-            let Some((statement, value)) = assumption.definition(&source.name.to_string()) else { continue };
+            let Some((statement, value)) = assumption.definition(&name) else { continue };
             let evaluate = |machine: &mut Self| {
                 machine.in_assumption(assumption, statement, value, |machine| machine.evaluate(value))
             };

@@ -7,7 +7,7 @@ use camfort_syntax::{Reference, StatementKind};
 
 use super::call::CallSubstitution;
 use super::state::{Dimensions, explicit_dimension};
-use super::step::Step;
+use super::step::Transition;
 use super::store::EntryVariable;
 use super::summary::CalleeAllocation;
 use super::unit::SymbolicUnit;
@@ -49,7 +49,7 @@ impl SymbolicUnit<'_> {
     }
 }
 
-impl Step<'_, '_> {
+impl Transition<'_, '_> {
     /// Records in the caller's state the bounds of the arrays that a called subroutine leaves allocated, or a
     /// function whose result is assigned.
     pub(super) fn apply_callee_allocations(&mut self, kind: &StatementKind) -> Option<()> {

@@ -11,7 +11,7 @@ use super::point::Point;
 use super::state::{
     DimensionBounds, Dimensions, SymbolicState, dimensions_of_extents, explicit_dimension, extents_of, from_extent,
 };
-use super::step::{Execution, Step};
+use super::step::{Execution, Transition};
 use super::store::VariableOrigin;
 use super::unit::SymbolicUnit;
 
@@ -46,7 +46,7 @@ impl SymbolicUnit<'_> {
     }
 }
 
-impl<'t> Step<'_, 't> {
+impl<'t> Transition<'_, 't> {
     /// Returns the dimensions of an allocatable array after an array assignment. If the shape is unchanged, so are the
     /// lower bounds. Otherwise the lower bounds come from the assigned value if it is a whole array, and are 1 if it is
     /// not.

@@ -11,7 +11,7 @@ use super::call::CallSubstitution;
 use super::code::ProcedureCall;
 use super::point::Point;
 use super::state::SymbolicState;
-use super::step::{Execution, Step};
+use super::step::{Execution, Transition};
 use super::store::VariableOrigin;
 use super::summary::ReturnCondition;
 use super::unit::SymbolicUnit;
@@ -19,7 +19,7 @@ use super::unit::SymbolicUnit;
 /// The maximum number of comparisons in a return condition that is exported to callers.
 const MAX_RETURN: usize = 20;
 
-impl Step<'_, '_> {
+impl Transition<'_, '_> {
     /// Returns the path condition after the calls of a statement have returned.
     pub(super) fn condition_after_calls(&mut self) -> Condition {
         let (position, path_condition) = (self.execution.position, self.execution.path_condition.clone());

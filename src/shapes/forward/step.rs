@@ -36,7 +36,7 @@ impl Execution<'_> {
 }
 
 /// One execution of a statement. Its expressions are evaluated in `old_state`, and its effects change `state`.
-pub(super) struct Step<'s, 't> {
+pub(super) struct Transition<'s, 't> {
     pub unit: &'s mut SymbolicUnit<'t>,
     pub code: &'t UnitCode<'t>,
     pub old_state: &'s SymbolicState,
@@ -51,8 +51,8 @@ impl<'t> SymbolicUnit<'t> {
         old_state: &'s SymbolicState,
         state: &'s mut SymbolicState,
         execution: &'s Execution<'s>,
-    ) -> Step<'s, 't> {
-        Step { code: self.code, unit: self, old_state, state, execution }
+    ) -> Transition<'s, 't> {
+        Transition { code: self.code, unit: self, old_state, state, execution }
     }
 
     pub(super) fn point<'p>(&'p mut self, state: &'p SymbolicState, execution: &Execution<'_>) -> Point<'p, 't> {
@@ -99,7 +99,7 @@ impl<'t> SymbolicUnit<'t> {
     }
 }
 
-impl<'t> Step<'_, 't> {
+impl<'t> Transition<'_, 't> {
     /// Returns the point before the statement.
     pub(super) fn point(&mut self) -> Point<'_, 't> {
         self.unit.point(self.old_state, self.execution)

@@ -156,7 +156,7 @@ pub trait Callees {
     /// Returns the side effects of a call that whole-program analysis found.
     fn changes(&self, site: &CallSite<'_>) -> CallChanges<'_>;
 
-    /// Returns whether an implicit call, such as that of a final procedure, may change the variable `module::name`.
+    /// Returns whether an implicit call, such as that of a final procedure, may change a module variable.
     fn may_change_implicitly(&self, variable: &EntityId) -> bool;
 
     /// Records which provisos of the callee hold at a call. A proviso is a condition on the arguments that makes a

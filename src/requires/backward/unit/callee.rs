@@ -18,7 +18,7 @@ pub(crate) trait CalleeLookup {
     /// Returns the defined operations and the defined assignment of a statement.
     fn defined_operations(&self, statement: StatementId) -> Vec<Callee<'_>>;
 
-    /// Returns whether an implicit call, such as that of a final procedure, may change the variable `module::name`.
+    /// Returns whether an implicit call, such as that of a final procedure, may change a module variable.
     fn may_change_implicitly(&self, variable: &EntityId) -> bool;
 
     /// Returns whether the project has several external procedures with this name.

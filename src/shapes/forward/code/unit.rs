@@ -195,8 +195,7 @@ impl<'t> UnitCode<'t> {
         is_single_object.then(|| ArrayKey::canonical(self.resolved, symbol, &reference.parts))
     }
 
-    /// Returns another component of the object that has the component `key`. `name` is a data name such as
-    /// `grid::field%nx`.
+    /// Returns another component of the object that has the component `key`.
     pub fn sibling_component(&self, key: &ArrayKey, name: &str) -> Option<ArrayKey> {
         let mut sibling = key.clone();
         *sibling.components.last_mut()? = self.tree.names.get(name)?;

@@ -79,12 +79,12 @@ impl SizeContext<'_> {
 
 /// A value that cannot be replaced by a sum of others.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-enum Operand {
+enum SizeAtom {
     Variable(EntityId),
     Expression(Atom),
 }
 
-/// The source of an [`Operand`].
+/// The source of an [`SizeAtom`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Source {
     /// The value is read from a file.
@@ -97,7 +97,7 @@ enum Source {
 
 #[derive(Clone, PartialEq)]
 struct Value {
-    sum: Affine<(Source, Operand)>,
+    sum: Affine<(Source, SizeAtom)>,
     /// Whether the sum rests on a default such as `integer :: nx = 0`, which code that was not recorded may replace.
     is_default: bool,
 }
@@ -108,11 +108,11 @@ impl Value {
     }
 
     fn variable(source: Source, variable: EntityId) -> Self {
-        Value { sum: Affine::atom((source, Operand::Variable(variable))), is_default: false }
+        Value { sum: Affine::atom((source, SizeAtom::Variable(variable))), is_default: false }
     }
 
     fn expression(source: Source, expression: &Atom) -> Self {
-        Value { sum: Affine::atom((source, Operand::Expression(expression.clone()))), is_default: false }
+        Value { sum: Affine::atom((source, SizeAtom::Expression(expression.clone()))), is_default: false }
     }
 }
 
