@@ -153,11 +153,6 @@ impl Study {
         self.packages.entry(package.to_owned()).or_default().add(counts);
     }
 
-    /// Adds the counts of another set of packages.
-    pub fn merge(&mut self, other: &Study) {
-        other.packages.iter().for_each(|(package, counts)| self.add(package, counts));
-    }
-
     /// Returns the counts of all packages together.
     pub fn total(&self) -> Counts {
         let mut total = Counts::default();

@@ -100,12 +100,6 @@ fn study(records: &[FileCounts]) -> Study {
     merge.study
 }
 
-fn sum(left: &Study, right: &Study) -> Study {
-    let mut sum = left.clone();
-    sum.merge(right);
-    sum
-}
-
 /// Tests that a package with one computation has the same weight in the mean as a package with many.
 #[test]
 fn the_mean_weighs_packages_alike() {
@@ -136,25 +130,12 @@ fn category_with_left(left: LeftClass) -> Category {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 128, ..ProptestConfig::default() })]
 
-    /// Tests that splitting the records in any way and merging the parts, in any order, gives the same counts as not
-    /// splitting them.
+    /// Tests that the order of the records does not change the counts, and that the total is their sum.
     #[test]
-    fn any_partition_gives_the_whole(
-        records in records(), parts in prop::collection::vec(0..3_usize, 8), swap in any::<bool>(),
-    ) {
-        let part = |part_number: usize| -> Study {
-            let members = records.iter().zip(&parts).filter(|&(_, &assigned_part)| assigned_part == part_number);
-            study(&members.map(|(record, _)| record.clone()).collect::<Vec<_>>())
-        };
-        let (first, second, third) = (part(0), part(1), part(2));
+    fn any_order_gives_the_same_counts(mut records in records()) {
         let whole_study = study(&records);
-        prop_assert_eq!(&sum(&sum(&first, &second), &third), &whole_study);
-        prop_assert_eq!(&sum(&first, &sum(&second, &third)), &whole_study);
-        prop_assert_eq!(&sum(&first, &second), &sum(&second, &first));
-        prop_assert_eq!(&sum(&first, &Study::default()), &first);
-        let (left, right) = if swap { (&third, &first) } else { (&first, &third) };
-        prop_assert_eq!(&sum(&sum(left, &second), right), &whole_study);
-        // The sum over packages is the same, too.
+        records.reverse();
+        prop_assert_eq!(&study(&records), &whole_study);
         let mut total = Counts::default();
         records.iter().for_each(|record| total.add(&record.counts));
         prop_assert_eq!(whole_study.total(), total);
