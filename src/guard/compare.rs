@@ -51,7 +51,6 @@ pub struct ProgramComparison {
     pub(crate) wanted_words: BTreeSet<String>,
     /// The procedures and variables that were renamed or have moved.
     pub(crate) correspondence: Correspondence,
-    /// The number of unparsed statements in the new program.
     pub(crate) unparsed_statements: usize,
     /// The reads, ranges and formulas that differ, for each changed unit.
     pub(crate) footprints: Vec<UnitDifferences>,
@@ -296,9 +295,8 @@ fn names_needed_by_namesakes(namesakes: &mut NamesakeIndex<'_>, arrays: &[ArrayR
     names
 }
 
-/// Classifies the uses that a changed layout concerns, and reports the stale loop terms.
-/// Returns the new and the edited uses in the other statements, the names that strided sections reach, and the strided
-/// nests.
+/// Classifies the uses that a changed layout concerns, and reports the stale loop terms and broken shapes. Returns the
+/// new and the edited uses in the other statements, the names that strided sections reach, and the strided nests.
 fn report_uses<'s>(
     versions: &AlignedVersions<'s>,
     changes: &ChangedArrays<'s>,
@@ -316,6 +314,7 @@ fn report_uses<'s>(
             changes.is_changed(&array_use.array)
                 || calls.dummy_layout(unit, array_use).is_some_and(|layout| !layout.is_identity())
         };
+        // The two versions of an unedited unit share their list of statements.
         let is_edited = pairs.as_ref().is_some_and(|(old, _)| !Arc::ptr_eq(&old.statements, &unit.statements));
         if !is_edited && !unit.uses().any(|array_use| is_concerned(array_use) || scalars.contains(array_use)) {
             continue;
@@ -384,7 +383,7 @@ fn has_lost_global_bounds(old: &Snapshot, new: &Snapshot) -> bool {
 }
 
 /// Reports the lower bounds that have the same text as before, but depend on a variable or a constant that was edited.
-/// Each such name is reported once.
+/// Each such name is reported once, for an array that has bounds in both versions.
 fn report_redefined_bounds(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
@@ -423,7 +422,7 @@ pub(crate) fn merge_meanings(array: &mut ArrayReport) {
     array.uses.sort_by_cached_key(|array_use| (array_use.location.location(), array_use.class));
     array.uses.dedup_by(|other, worst| {
         let is_same_use = other.location.location() == worst.location.location();
-        // The mask of a WHERE construct is a use in each of its statements.
+        // Two repairs of one text conflict, except in a WHERE mask, which is a use in each statement of its construct.
         let is_same_statement = other.statement_location.location() == worst.statement_location.location();
         if is_same_use
             && is_same_statement

@@ -49,7 +49,7 @@ pub struct IndexChanges {
 }
 
 impl IndexChanges {
-    /// Collects the changes in the named files, with their effects on the whole project.
+    /// Collects the changes in the named files, with their effects on the project. Only changed files have footprints.
     pub fn new(recordings: &RecordedVersions, comparison: &ProgramComparison, scope: &Scope) -> Self {
         let [old, new] = [&recordings.old.snapshot, &recordings.new.snapshot];
         let named_files = scope.named.old.files.iter().chain(&scope.named.new.files);
@@ -113,8 +113,8 @@ impl IndexChanges {
         program.files.iter().zip(is_affected).filter_map(|(file, is_affected)| is_affected.then_some(file)).collect()
     }
 
-    /// Returns the change that may explain a fault in a unit of a file. `subjects` are the faulty variables or
-    /// procedures, and `statement` is the lower-case text of their statement. A fault in an included file has no unit.
+    /// Returns the change that reaches the faulty `subjects`, a name in their lower-case `statement`, or else their
+    /// unit. A fault in an included file has no unit, so any changed unit of `file` may explain it.
     pub fn cause<'t>(
         &self,
         file: &str,
@@ -250,7 +250,6 @@ fn redefined_globals<'s>(old: &[&'s UnitSnapshot], new: &[&'s UnitSnapshot]) -> 
     new.difference(&old).map(|&(name, _)| name).filter(|name| lost.contains(name)).collect()
 }
 
-/// Returns the arrays that a unit declares or allocates, with their bounds.
 fn array_bounds(
     unit: &UnitSnapshot,
 ) -> impl Iterator<Item = (&EntityId, &[SymbolicSubscript], Option<&WrittenBounds>)> {

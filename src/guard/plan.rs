@@ -2,9 +2,9 @@
 //!
 //! Entry point: [`plan_repair`]; result: [`RepairPlan`].
 //!
-//! The arrays of each group first get their layouts. The bounds that these need are changed in a copy of the new
-//! snapshot, and its comparison with the old one gives the edits of all uses. If some bounds cannot be written, their
-//! array stays as it is and the plan is made again.
+//! Arrays that meet form a *group*, in which a *follower* takes the layout of its *leader*. Their new bounds go into a
+//! copy of the new snapshot, whose comparison with the old one gives the edits of all uses. If some bounds cannot be
+//! written, their array stays as it is and the plan is made again.
 //!
 //! A follower may have a use that cannot be repaired, such as an argument of a library. The change then stops before
 //! that array, provided that the conversions at this border finish it. Otherwise the whole group follows, because work
@@ -105,7 +105,7 @@ pub fn plan_repair(
     whole_plan
 }
 
-/// Plans a repair in which all arrays follow, except those that the comparison keeps.
+/// Plans a repair in which all arrays follow, except those that the comparison keeps. Failed attempts freeze more.
 fn plan_within_border(
     sources: Sources<'_>,
     comparison: &mut ProgramComparison,
@@ -194,6 +194,7 @@ impl Planner<'_> {
             Purpose::Border { dummy: Some((dummy, declaration)) } => Some((dummy.clone(), declaration.location())),
             _ => None,
         };
+        // An argument that gets its new subscripts, but does not fit its dummy array then, is left too.
         let mut places_left = &faults - &repaired;
         let edits = repairs.iter().flat_map(ComparedUse::edits);
         places_left.extend(
@@ -276,8 +277,7 @@ impl Planner<'_> {
         (faults, repairs)
     }
 
-    /// Writes some repairs, and removes those that cannot be made. An edit may contain another, so the text is written
-    /// again without these.
+    /// Writes some repairs and removes those that fail. The rest is written again, as an edit may contain a failed one.
     fn write(&self, comparison: &ProgramComparison, repairs: &mut Vec<ComparedUse>) -> Rewriting {
         let reports = || comparison.arrays.iter().flat_map(|array| &array.uses);
         loop {
@@ -302,7 +302,7 @@ impl Planner<'_> {
     }
 }
 
-/// Returns a snapshot in which some declarations and allocations have their new bounds.
+/// Returns a snapshot in which some declarations and allocations have new bounds. Whole arrays get the new rank.
 fn with_new_bounds<'e>(snapshot: &Snapshot, edits: impl Iterator<Item = &'e UseEdit>) -> Snapshot {
     let edits = FxHashMap::from_iter(edits.map(|edit| (edit.location.location(), &edit.replacement)));
     let mut snapshot = snapshot.clone();

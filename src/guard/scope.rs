@@ -120,7 +120,7 @@ impl Scope {
         move |path| paths.as_ref().is_none_or(|paths| paths.contains(path))
     }
 
-    /// Removes the results that do not concern the named files.
+    /// Removes the results outside the named files. The layouts stay if a named or an included file may be their cause.
     pub fn narrow(&self, outcome: &mut GuardOutcome, recordings: &RecordedVersions) {
         let ProjectRest::Known { has_named_cause, .. } = self.rest else { return };
         let is_named = self.is_named(recordings);

@@ -53,7 +53,6 @@ enum Verdict {
     NotCompared(Message),
 }
 
-/// One line of the account.
 struct AccountEntry {
     /// The position of the array in the comparison.
     array: usize,
@@ -81,8 +80,7 @@ pub(crate) fn account_for_names(sources: Sources<'_>, comparison: &mut ProgramCo
                 )
             }
             Verdict::Ambiguous { namesake, is_nearest } => {
-                // An error or a repair must not rest on a guess, so it stays only if some build certainly has this
-                // array.
+                // An error or a repair must not rest on a guess. It stays only if some build certainly has the array.
                 let is_here = |other: &Provenance| other.start == provenance.start && other.path == provenance.path;
                 uses.retain(|report| !is_here(&report.location) || is_nearest && report.class < UseClass::NotCompared);
                 if uses.iter().any(|report| is_here(&report.location)) {
@@ -225,7 +223,6 @@ impl<'s> Evidence<'s> {
     }
 }
 
-/// A changed array.
 struct SoughtArray<'s> {
     /// The position of the array in the comparison.
     position: usize,
@@ -245,7 +242,7 @@ impl SoughtArray<'_> {
             && !self.namesakes.hides(self.array, file)
     }
 
-    /// Returns false if an occurrence certainly does not denote the array.
+    /// Returns false if an occurrence is certainly not the array. An *open* (unresolved) name in its scope may be.
     fn may_be_meant(&self, occurrence: &Occurrence, evidence: &Evidence<'_>) -> bool {
         if occurrence.referent.entity() == Some(&self.shared_identity) {
             return true;
@@ -269,10 +266,12 @@ impl SoughtArray<'_> {
         if !self.may_be_meant(occurrence, evidence) {
             return Verdict::AnotherEntity;
         }
+        // `private(a)` suits any layout, and `copyin(a(1:n))` suits one in which no element has moved.
         if occurrence.text_kind == TextKind::List || occurrence.text_kind == TextKind::Directive && keeps_sections {
             return Verdict::Independent;
         }
 
+        // The file may be built with another unit of the same name. That matters if its array has not changed alike.
         let mut namesakes = self.namesakes.candidates(file).map(|file| self.array.with_file(Some(file)));
         let differs = |namesake: &EntityId| {
             evidence.declarations.contains_key(namesake) && evidence.layouts.get(namesake) != Some(&layout)
@@ -283,8 +282,7 @@ impl SoughtArray<'_> {
 
         let mut recorded = evidence.recorded_arrays(occurrence, file);
         recorded.retain(|other| shared_identity(other) == self.shared_identity);
-        // A COMMON block with other bounds is reported at its declaration, and a directive is compared with each
-        // namesake.
+        // Other bounds in COMMON are reported at the declaration, and a directive is compared with each namesake.
         let covers_all = self.array.is_in_common() || occurrence.text_kind == TextKind::Directive;
         if recorded.iter().any(|other| covers_all || evidence.layouts.get(other) == Some(&layout)) {
             return Verdict::Compared;

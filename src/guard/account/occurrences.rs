@@ -150,6 +150,7 @@ impl<'t> Visitor<'t> for OccurrenceFinder<'_, 't> {
         }
         let is_namelist = matches!(self.recorder.tree.statements[self.id].kind, StatementKind::Namelist(_));
         let referent = match access {
+            // A loop variable or an associate name that is introduced here cannot be the array.
             Access::Index | Access::DoVariable | Access::Bound => Referent::Other,
             _ => self.recorder.referent(self.id, name, false),
         };
@@ -243,7 +244,7 @@ pub(super) fn uncompiled_occurrences(
 /// Returns the wanted tokens in the plain text of a statement, a directive or a preprocessor line.
 fn item_tokens<'n>(text: &[u8], form: SourceForm, names: &FxHashSet<&'n str>) -> Vec<(PartName<&'n str>, NameToken)> {
     if text.starts_with(b"#") {
-        // The name of a macro stands for its body. The other preprocessor lines name no variables.
+        // The name of a macro stands for its body, if it has one. The other preprocessor lines name no variables.
         return match &name_tokens(text)[..] {
             [keyword, name, ..] if keyword.name(text) == "define" && name.range.end < text.len() => {
                 wanted_tokens(&text[..name.range.end], names)
@@ -254,7 +255,7 @@ fn item_tokens<'n>(text: &[u8], form: SourceForm, names: &FxHashSet<&'n str>) ->
 
     let mut tokens = wanted_tokens(text, names);
     if form == SourceForm::Fixed && text.contains(&b' ') {
-        // A blank may be inside a name.
+        // A blank may be inside a name. Only names that span one are added, because the others are already found.
         let (positions, bytes): (Vec<_>, Vec<_>) =
             text.iter().copied().enumerate().filter(|&(_, byte)| byte != b' ').unzip();
         for (name, token) in wanted_tokens(&bytes, names) {

@@ -8,8 +8,7 @@ use camfort_source::limits;
 
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_negative, is_zero, minus, plus_scaled, written};
 
-/// The highest array rank for which every permutation of the dimensions is tried. For higher ranks, only
-/// order-preserving mappings and single swaps are tried.
+/// The highest rank for which every permutation is tried. Above it, a mapping keeps the order or is a single swap.
 const MAX_PERMUTED_RANK: usize = 4;
 
 /// The number of elements that a dimension or a section gained at its lower and at its upper end.
@@ -61,6 +60,7 @@ impl BoundsChange {
         let [below, above] = &self.growth;
         let lower = minus(&plus_scaled(&old.lower(), 1, &self.shift), below);
         let upper = old.upper().map(|upper| plus_scaled(&plus_scaled(upper, 1, &self.shift), 1, above));
+        // While the lower bound stays, so does the form: `n` becomes `n+1`, not `1:n+1`, and `:` or `*` is unchanged.
         match (old, upper) {
             (_, None) if lower == old.lower() => old.clone(),
             (SymbolicSubscript::Index(_), Some(upper)) if lower == old.lower() => SymbolicSubscript::Index(upper),
@@ -112,8 +112,7 @@ pub(crate) struct LayoutChange {
     pub old_rank: usize,
     /// Whether a dimension was removed that may have had several elements.
     pub loses_slices: bool,
-    /// Whether the extents or some use of the array support this mapping. If false, the rank changed and the dimensions
-    /// cannot be matched.
+    /// Whether the extents or some use support this mapping. If not, it is only a guess, as after some changes of rank.
     pub is_known: bool,
 }
 
@@ -214,6 +213,7 @@ impl LayoutChange {
     /// Returns the bounds that an array needs for this change, given its old ones, or `None` if they cannot be written.
     /// A deferred shape has no bounds, so `is_deferred` leaves only the rank to change.
     pub(crate) fn moved_bounds(&self, old: &[SymbolicSubscript], is_deferred: bool) -> Option<Vec<SymbolicSubscript>> {
+        // A removed dimension must have one element or an unknown extent, as in `x(1,n)` or `x(:,:)`.
         let has_one_element = |&dimension: &usize| extent(&old[dimension]).is_none_or(|extent| is_zero(&extent));
         if old.len() != self.old_rank || self.rank() == 0 || !self.dropped_dimensions().iter().all(has_one_element) {
             return None;
@@ -309,8 +309,7 @@ pub(crate) fn single_element_bounds(index: i64) -> SymbolicSubscript {
     }
 }
 
-/// Returns the most likely mapping between the old and new dimensions of an array. `count_votes` counts the uses that
-/// agree with a candidate mapping.
+/// Returns the likeliest mapping from old to new dimensions. `count_votes` counts the uses that agree with a mapping.
 pub(crate) fn deduce_layout(
     old: &[SymbolicSubscript],
     new: &[SymbolicSubscript],
@@ -344,7 +343,7 @@ pub(crate) fn deduce_layout(
     // The mapping by extents is always a candidate.
     let mut best_layout = best_layout.unwrap_or_else(|| LayoutChange::identity(new.len()));
 
-    // Where the bounds are not written, they contradict nothing.
+    // After a change of rank, equal extents or some use must support the mapping. `:` and `*` contradict no extent.
     let is_likely = best_layout.common_dimensions().into_iter().all(|(old_dimension, new_dimension)| {
         old[old_dimension].upper().is_none()
             || new[new_dimension].upper().is_none()
@@ -377,8 +376,7 @@ fn disorder(layout: &LayoutChange) -> (usize, usize, usize) {
     (inversions, distance_from_end, dropped_from_end)
 }
 
-/// Returns the possible mappings between old and new dimensions, given both ranks. Every dimension of the version with
-/// the lower rank has a counterpart in the other version.
+/// Returns the possible mappings between two ranks. Each dimension of the lower rank has a counterpart in the other.
 pub(crate) fn candidate_mappings(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
     let in_any_order = old.max(new) <= MAX_PERMUTED_RANK;
     let mut mappings = Vec::new();
@@ -411,7 +409,7 @@ fn mapping_by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> V
     mapping
 }
 
-/// Appends to `mappings` each way to place `left` more old dimensions in `mapping`, from `position` onward.
+/// Appends to `mappings` each way to place `left` more of the `old` dimensions in `mapping`, from `position` onward.
 fn complete_mappings(
     mapping: &mut Vec<Option<usize>>,
     position: usize,

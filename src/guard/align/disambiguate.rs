@@ -58,6 +58,7 @@ pub(crate) fn disambiguate_units(old: &mut Snapshot, new: &mut Snapshot) {
         }
     }
 
+    // If the outermost host of an owner is ambiguous, a user means the one in its own file, or else the nearest.
     let file_of = |version: Side, user: &UnitSnapshot, owner: &Owner| {
         let outermost = if let Owner::Unit(unit) = owner { &Owner::Unit(unit.root().clone()) } else { owner };
         let files = owners[version].get(in_several.get(outermost)?)?;
@@ -122,7 +123,6 @@ pub(super) fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: Ar
     }
 }
 
-/// A map from array names to their replacements.
 type ArrayRenamings = FxHashMap<EntityId, EntityId>;
 
 /// Returns the replacement names of the arrays that a unit uses.
@@ -150,12 +150,11 @@ fn rename_uses(unit: &mut UnitSnapshot, names: &ArrayRenamings) {
     }
 }
 
-/// Gives distinct names to COMMON blocks that share a name but were declared differently in the old version. `pairs`
-/// lists the matched units.
+/// Gives distinct names to COMMON blocks that had one name but different old bounds. `pairs` are the matched units.
 pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
     let old_of: FxHashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
     let bounds = |unit: &UnitSnapshot, array: &EntityId| unit.declaration(array).map(written_bounds);
-    // Find the old declaration of each array, by its new declaration and for each unit.
+    // A *group* is a set of declarations of one array that had the same old bounds. These bounds are its name.
     let mut groups: FxHashMap<EntityId, FxHashSet<Arc<Code>>> = FxHashMap::default();
     let mut group_by_new_bounds: FxHashMap<(EntityId, Arc<Code>), Arc<Code>> = FxHashMap::default();
     let mut new_group_by_member: FxHashMap<(UnitPath, EntityId), Arc<Code>> = FxHashMap::default();
@@ -211,7 +210,7 @@ fn written_bounds(declaration: &ArrayDeclaration) -> Arc<Code> {
         return Arc::new(expanded);
     }
 
-    // Source text with macros has no tree.
+    // Source text with macros has no tree, so its tokens show which parts are names. The rest is copied verbatim.
     let mut code = Code::default();
     for token in name_tokens(source.as_bytes()) {
         let gap = &source[code.as_str().len()..token.range.start];

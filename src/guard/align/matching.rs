@@ -71,7 +71,6 @@ pub(super) fn take_pairs_by_key<T: Copy, K: Ord>(
     groups.into_values().flat_map(|[old, new]| old.into_iter().zip(new).map(<[T; 2]>::from)).collect()
 }
 
-/// The state of matching the statements of two units.
 struct StatementMatching<'s> {
     old: &'s [StatementSnapshot],
     new: &'s [StatementSnapshot],
@@ -84,9 +83,8 @@ struct StatementMatching<'s> {
     new_unmatched: Vec<usize>,
 }
 
-/// The key by which statements are aligned. Each level matches statements that the previous level left unmatched. The
-/// first level compares hashes that include the subscripts, the second compares the text without subscripts, and the
-/// third compares a short description such as `call step`.
+/// The key by which statements are aligned: a hash with the subscripts, the text without them, or a short description
+/// such as `call step`. Each level matches statements that the previous level left unmatched.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum AlignmentLevel {
     Token,
@@ -94,9 +92,8 @@ enum AlignmentLevel {
     Head,
 }
 
-/// Returns the indices of the matching statements of two units as (old, new), in the order of the new statements. The
-/// tokens are statement hashes, which are equal if every array use was updated correctly. `renamings` maps old
-/// array names to new ones.
+/// Returns the indices of the matching statements of two units as (old, new), in the order of the new statements.
+/// The tokens are hashes that are equal if every array use was updated correctly. `renamings` has the new names.
 pub(super) fn match_statements(
     (old, old_tokens): (&[StatementSnapshot], &[u64]),
     (new, new_tokens): (&[StatementSnapshot], &[u64]),
@@ -108,6 +105,7 @@ pub(super) fn match_statements(
     let new_unmatched = Vec::new();
     let mut matching = StatementMatching { old, new, tokens, renamings, pairs, old_unmatched, new_unmatched };
     matching.align(AlignmentLevel::Token, 0..old.len(), 0..new.len());
+    // A moved statement is found by its text or, if it was edited too, by its description, arrays and loop variables.
     matching.pair_unmatched(|statement, _| statement.hash);
     matching.pair_unmatched(|statement, names| {
         let arrays: Vec<&str> = statement.uses.iter().map(|array_use| array_use.array.name()).collect();
@@ -140,7 +138,7 @@ impl<'s> StatementMatching<'s> {
             match (operation, level) {
                 (DiffOp::Equal { .. }, _) => {
                     for (old, new) in in_olds.zip(in_news) {
-                        // A loop is identified by its variable, that is by its text.
+                        // Loops all have descriptions such as `do`. Only the text, with its variable, identifies one.
                         let is_loop = self.old[old].is_loop_header() || self.new[new].is_loop_header();
                         if level == AlignmentLevel::Head && is_loop {
                             self.old_unmatched.push(old);
@@ -199,8 +197,8 @@ pub(crate) fn take_equal_pairs<T, K: Hash + Eq>(
     pairs
 }
 
-/// Pairs the array uses of two matched statements. The uses of each array are paired in source order, but those that
-/// have kept their consumer go first: from `call s(12, a)` to `call s(count(a > 0), a)`, the first `a` is the new one.
+/// Pairs the uses of each array in two matched statements, in source order. Those with the same *consumer*, a callee
+/// for example, go first: from `call s(12, a)` to `call s(count(a > 0), a)`, the first `a` is the new one.
 pub(crate) fn match_uses(
     old: &StatementSnapshot,
     new: &StatementSnapshot,
@@ -234,7 +232,7 @@ fn aligned_indices<K: Hash + Ord>(counts: [usize; 2], key: impl Fn(Side, usize) 
     positions.map(|(old, new)| (old_indices[old], new_indices[new])).collect()
 }
 
-/// Returns the consumer of a use and whether it gets the whole array, unless the use is an operand with subscripts.
+/// Returns the consumer of a use and whether it gets the whole array. `size(a)` and the operand `a(i)` have none.
 fn consumer(array_use: &ArrayUse) -> Option<(UseKind, bool)> {
     let is_whole = array_use.subscripts.is_none();
     let role = match &array_use.role {

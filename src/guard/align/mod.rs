@@ -62,12 +62,10 @@ pub(super) struct AlignedVersions<'s> {
     pub renamings: Renamings,
 }
 
-/// The units and arrays that were renamed.
+/// The new name of each unit and array that was renamed, by its old name.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Renamings {
-    /// A map from old unit names to new unit names.
     units: FxHashMap<UnitPath, UnitPath>,
-    /// A map from old array names to new array names.
     arrays: FxHashMap<EntityId, EntityId>,
 }
 
@@ -114,6 +112,7 @@ impl<'s> AlignedVersions<'s> {
                 versions.renamings.units.insert(old_unit.path.clone(), new_unit.path.clone());
             }
         }
+        // An array needs no entry if only its unit was renamed, because `current_name` follows that already.
         let arrays = correspondence.renamed_arrays().filter(|(old, new)| versions.renamings.current_name(old) != *new);
         let arrays = Vec::from_iter(arrays);
         versions.renamings.arrays.extend(arrays);
@@ -121,10 +120,8 @@ impl<'s> AlignedVersions<'s> {
         versions
     }
 
-    /// Matches the old statements to the new statements. If the layout changes are known, statements whose array uses
-    /// were all updated correctly are matched first. This distinguishes statements that differ only in their
-    /// subscripts. Without layouts, subscripts would mislead, because after a swap `a(1,j)` corresponds to the old
-    /// `a(j,1)`.
+    /// Pairs the old and new statements. With `layouts`, those whose uses were all updated correctly go first, which
+    /// separates statements that differ only in subscripts. Without, subscripts mislead: `a(1,j)` may be `a(j,1)` now.
     pub(super) fn align(&mut self, layouts: Option<&FxHashMap<EntityId, LayoutChange>>) {
         for &(old_index, new_index) in &self.units {
             let (old_unit, new_unit) = (&self.old.units[old_index], &self.new.units[new_index]);
@@ -135,6 +132,7 @@ impl<'s> AlignedVersions<'s> {
                 continue;
             }
 
+            // The new names let the description of a statement, such as `a=` or `call step`, match after a renaming.
             let names = old_unit.uses().filter_map(|array_use| {
                 let new_name = self.renamings.arrays.get(&array_use.array).filter(|array| !array.is_component())?;
                 Some((array_use.name.to_string(), Atom::variable(new_name.name())))
@@ -143,7 +141,7 @@ impl<'s> AlignedVersions<'s> {
                 self.renamings.units.iter().map(|(old, new)| (old.name().to_owned(), Atom::variable(new.name())));
             let names: NewNames = procedures.chain(names).collect();
 
-            // If only unlike statements came or went, the order still determines the pairs of the others.
+            // If the statements that both versions have are in the same order, no subscripts are needed to pair them.
             let is_in_order =
                 shared_statement_hashes(old_unit, new_unit) == shared_statement_hashes(new_unit, old_unit);
             // A statement without uses, such as `do i = 1, n`, can be told from its like only by its bounds.
@@ -167,7 +165,7 @@ impl<'s> AlignedVersions<'s> {
     }
 
     /// Returns the current name of a use's array, and its subscripts in the new layout without the new dimensions.
-    /// After a swap, the old `a(i,j)` and the new `a(j,i)` have the same key.
+    /// After a swap, the old `a(i,j)` and the new `a(j,i)` have the same key. A use of the wrong rank stays as written.
     fn use_key(
         &self,
         side: Side,
@@ -206,8 +204,7 @@ impl<'s> AlignedVersions<'s> {
         moved_arrays
     }
 
-    /// Returns the matched uses, grouped by array. Only the arrays that `is_wanted` accepts are included,
-    /// because the uses of all arrays would need too much memory.
+    /// Returns the matched uses of each array that `is_wanted` accepts. Those of all arrays would need too much memory.
     pub(super) fn matched_uses(
         &self,
         is_wanted: &dyn Fn(&EntityId) -> bool,
@@ -244,8 +241,7 @@ fn shared_statement_hashes(unit: &UnitSnapshot, other_unit: &UnitSnapshot) -> Ve
     with_arrays.map(|statement| statement.hash).filter(|hash| texts.contains(hash)).collect()
 }
 
-/// Hashes a statement with its loop bounds and array uses, for matching. `use_key` returns the array and the subscripts
-/// to hash for a use.
+/// Hashes a statement with its loop bounds, and with the array and subscripts that `use_key` returns for each use.
 fn statement_token(statement: &StatementSnapshot, use_key: &dyn Fn(&ArrayUse) -> (EntityId, Option<String>)) -> u64 {
     let mut hasher = DefaultHasher::new();
     (statement.hash, &statement.head).hash(&mut hasher);

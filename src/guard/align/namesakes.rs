@@ -3,8 +3,7 @@
 //! Name resolution takes the nearest namesake, which is a guess. Here a namesake is ruled out only if the file has one
 //! of its own, and the program of the other namesake does not need the file.
 //!
-//! - *directory* of a namesake: the largest directory that contains one namesake and no other, or else the namesake's
-//!   file.
+//! - *directory* of a namesake: the largest directory that contains it and no other, or else its own file.
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -36,7 +35,7 @@ struct Needs<'s> {
     missing_names: FxHashSet<&'s str>,
 }
 
-/// A cache of the namesakes in a program.
+/// A cache of the namesakes in a program. A *user* is a file that refers to one of them.
 pub(crate) struct NamesakeIndex<'s> {
     program: &'s Snapshot,
     units: OnceCell<FxHashMap<&'s UnitPath, &'s UnitSnapshot>>,
@@ -55,7 +54,7 @@ impl<'s> NamesakeIndex<'s> {
         Arc::clone(entry.or_insert_with_key(|root| Arc::new(Namesakes::new(self.program, root))))
     }
 
-    /// Returns the other namesakes of a procedure that a file may be built with.
+    /// Returns the other namesakes that a file may be built with: none if the procedure is unique or is in that file.
     pub(crate) fn alternatives(&mut self, procedure: &UnitSnapshot, user: &str) -> Vec<&'s UnitSnapshot> {
         if procedure.path.file().is_none_or(|file| file == user) {
             return Vec::new();
@@ -111,7 +110,8 @@ impl<'s> Namesakes<'s> {
         self.0.iter().find(|namesake| is_below(user, namesake.directory)).map(|namesake| namesake.file)
     }
 
-    /// Returns the files of the namesakes that a file may be built with.
+    /// Returns the files of the namesakes that a file may be built with: all, if it is in no namesake's directory.
+    /// Otherwise these are the nearest one and, unless the file defines that itself, those whose programs need it.
     pub(crate) fn candidates(&self, user: &str) -> impl Iterator<Item = &'s str> {
         let nearest = self.nearest(user);
         let is_candidate = move |namesake: &&Namesake<'_>| {
@@ -154,6 +154,7 @@ fn needs<'s>(units: &'s [UnitOutline], directory: &Path) -> Needs<'s> {
         missing_names.extend(names);
     }
 
+    // An unrecorded procedure may call further files. That matters only if some of the `others` are not yet needed.
     let recorded = FxHashSet::from_iter(units.iter().map(|unit| unit.path.name()));
     missing_names.retain(|name| !others.is_empty() && !recorded.contains(name));
     Needs { files, missing_names }

@@ -25,6 +25,7 @@ struct Definition {
 pub(crate) struct MovedTypes(FxHashMap<DerivedTypeId, DerivedTypeId>);
 
 impl MovedTypes {
+    /// Pairs each type that is gone with the likeliest type of the same name in the new version.
     fn new([old, new]: &[Definitions; 2]) -> Self {
         let mut moves = FxHashMap::default();
         for (name, old_types) in old {
@@ -54,7 +55,7 @@ impl MovedTypes {
     }
 }
 
-/// Gives the components of each type one identity in both versions.
+/// Gives the components of each type one identity in both versions: the new one, in the uses and in the outlines.
 pub(crate) fn unify_types(old: &mut Snapshot, new: &mut Snapshot) -> MovedTypes {
     let definitions = [&*old, &*new].map(definitions);
     let moves = MovedTypes::new(&definitions);

@@ -16,7 +16,7 @@ use crate::influence::Subject;
 use crate::other_edits::influence_on;
 
 impl CommentChecker<'_> {
-    /// Marks the claims that only a new layout can have broken, unless they are known to be out of date.
+    /// Marks each *claim* (a specification for one array) that only a new layout can have broken, if not yet outdated.
     pub(super) fn mark_broken_claims(
         &self,
         files: &mut [FileComments],

@@ -106,7 +106,7 @@ pub(crate) struct ArrayReads {
     pub root_location: Location,
     /// For each read, the locations of its statement and of the reference.
     pub reads: Vec<(Location, Location)>,
-    /// The same for each array element that is computed from the assigned scalar, and may give the scalar its frame.
+    /// The same for each array element computed from the assigned scalar, which may take its loop variables from it.
     pub consumers: Vec<(Location, Location)>,
     /// The offsets of each read, ignoring their directions.
     pub offsets: Vec<Offsets>,
@@ -213,7 +213,7 @@ fn comment_claims(
     comment_claims
 }
 
-/// Returns the reads that a claim concerns, in the description that `choose` derives from that of the claim.
+/// Returns the reads of a claim's array. `choose` selects their offsets: those of the claim, or those `infer` uses.
 fn claimed_reads(
     input: CheckInput<'_>,
     claim: &check::CheckedClaim<'_>,
@@ -225,7 +225,7 @@ fn claimed_reads(
             let read = array_reads(input, computation, &access.spelling, reads);
             Some(ArrayReads { read_once: access.read_once, followed_dimensions: followed_dimensions(access), ..read })
         }
-        // There are no offsets to specify.
+        // All subscripts are fixed, as in `a(1,n)`, so the reads are recorded without offsets.
         Err(omission) if omission.reason == Reason::AbsoluteOnly => {
             let reads = omission.classified.iter();
             let reads = reads.map(|read| (read.statement, read.span, vec![None; read.coordinates.len()]));
@@ -304,8 +304,7 @@ fn followed_dimension(access: &ArrayAccess, dimension: usize) -> Option<Directio
     Some(common_dimension.unwrap_or(Direction::Usual))
 }
 
-/// Resolves the region variables in a region expression. `unit` contains the expression, and `order` is the number of
-/// specification comments before the expression.
+/// Resolves the region variables in an expression of `unit`. `order` counts the specification comments before it.
 fn mentioned_variables(
     scopes: &RegionScopes<'_>,
     region: &Region,

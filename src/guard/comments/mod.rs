@@ -49,6 +49,7 @@ impl CommentChecker<'_> {
         let outcomes = UseOutcomes::new(comparison);
         let mut files = self.collect_comments(&session, &paths, Some(&outcomes));
         self.mark_broken_claims(&mut files, comparison, &outcomes);
+        // The files that are added next matter only for their region variables, so they get no replacement findings.
         let recorded_count = files.len();
         self.add_files_sharing_regions(&mut files, &outcomes);
 
@@ -66,7 +67,7 @@ impl CommentChecker<'_> {
         let numbered_files: Vec<(usize, &FileComments)> = files[..recorded_count].iter().enumerate().collect();
         findings.extend(self.sources.driver.map(&numbered_files, file_findings).into_iter().flatten());
 
-        // Report a comment once even if several files include it.
+        // Report a comment once even if several files include it, and prefer the finding that has a fix.
         findings
             .sort_by(|left, right| (identity(left), left.fix.is_none()).cmp(&(identity(right), right.fix.is_none())));
         findings.dedup_by(|left, right| identity(left) == identity(right));
@@ -108,8 +109,7 @@ impl CommentChecker<'_> {
         self.sources.driver.map(paths, file_comments).into_iter().flatten().collect()
     }
 
-    /// Adds to `files` the other files that use an exported region variable, if the variable's declaration may have to
-    /// change.
+    /// Adds all files that share a region variable of a module (`file` is `None`), if its declaration may be outdated.
     fn add_files_sharing_regions(&self, files: &mut Vec<FileComments>, outcomes: &UseOutcomes<'_>) {
         let is_old = |file: &FileComments| {
             file.comments.iter().any(|comment| {
@@ -156,7 +156,7 @@ impl CommentChecker<'_> {
         }
     }
 
-    /// Returns the proposed updates of region variables after which all affected specifications hold.
+    /// Returns the updates after which all specifications hold. None may empty a variable or edit a shared line.
     fn verified_updates<'u>(&self, files: &[FileComments], updates: &'u [RegionUpdate]) -> Vec<&'u RegionUpdate> {
         let is_applicable = |update: &&RegionUpdate| {
             update.vanishing_variables.is_empty()
@@ -212,8 +212,7 @@ fn has_keyword(text: &[u8]) -> bool {
 const NOT_EDITABLE: &str =
     "No automatic fix: the comment is above a macro or an include line, or has a region variable in an included file";
 
-/// Returns the findings for the comments that must be updated together with a region variable. If any of these comments
-/// cannot be edited, no finding gets a fix.
+/// Returns a finding for each comment of an update. If one of these comments cannot be edited, no finding gets a fix.
 fn update_findings(update: &RegionUpdate) -> Vec<Finding> {
     let is_editable = |text: &CommentUpdate| text.location.is_editable;
     let is_edited = update.comment_updates.iter().all(is_editable);
@@ -264,6 +263,7 @@ fn replacement_findings(
     outcomes: &UseOutcomes<'_>,
     is_updated: &dyn Fn(usize) -> bool,
 ) -> Vec<Finding> {
+    // `check` repairs only these claims, each a statement and an array. It gets the operators moved to the new layout.
     let mut old: FxHashMap<(&Path, LineColumn, &str), Vec<String>> = FxHashMap::default();
     for (number, comment) in file.comments.iter().enumerate() {
         for claim in comment.claims.iter().filter(|claim| outcomes.is_out_of_date(comment, claim)) {

@@ -18,10 +18,9 @@ use crate::compare::ProgramComparison;
 use crate::layout::array_report::UseClass;
 use camfort_stencil::infer::{Approximation, subscript_scheme};
 
-/// The maximum number of computation steps for comparing two stencil regions.
+/// The maximum number of steps for comparing two stencil regions. If they run out, the regions are taken to match.
 const MAX_STEPS: u64 = 1 << 20;
 
-/// A file path with a line and column.
 type SourcePosition = (PathBuf, LineColumn);
 
 fn position(location: &Location) -> SourcePosition {
@@ -57,7 +56,7 @@ pub(crate) struct ReadChange {
 }
 
 impl<'c> UseOutcomes<'c> {
-    /// Indexes the array uses of a comparison by their source positions.
+    /// Indexes the array uses by their positions, except those of arrays that were only resized and keep their offsets.
     pub(crate) fn new(comparison: &'c ProgramComparison) -> Self {
         let other_edits = comparison.other_edits.iter().map(|edit| position(&edit.location())).collect();
         let (statements, references, finished_arrays) = Default::default();
@@ -97,7 +96,8 @@ impl<'c> UseOutcomes<'c> {
         let statements = read.reads.iter().map(|(statement, _)| statement).chain([&read.root_location]);
         let outcome: Vec<StatementOutcome> =
             statements.filter_map(|statement| self.statements.get(&position(statement)).copied()).collect();
-        // A frame has no constants, so a shift of a consumer does not change the offsets.
+        // A scalar takes its *frame*, its loop variables, from a *consumer* such as `v(i,j) = force`. A swap of `v`
+        // changes the frame. A shift does not, because a frame has no constants.
         let has_new_frame = read.consumers.iter().any(|(_, target)| self.references.contains_key(&position(target)));
         if outcome.is_empty() && !has_new_frame || !self.are_up_to_date(read) {
             return None;
@@ -170,7 +170,8 @@ impl<'c> UseOutcomes<'c> {
                 shift_term(term, index + 1, direction(index)?, shift)?;
             }
         }
-        // Some operator must name each dimension that does not follow its namesake on the left side.
+        // In `b(i,j) = a(j,i)`, some operator must name each dimension of `a`, so an identity is added for that.
+        // A plain identity beside another operator says nothing, and is dropped.
         for index in 0..layout.rank() {
             let identity = Operator::new(0, index + 1, Rational::ZERO);
             let is_named =
@@ -203,7 +204,7 @@ fn matched_before_change(comment: &SpecificationComment, read: &ArrayReads, chan
     }
 
     let Some(region) = comment.region.as_ref().map(UnionNormalForm::<Interval>::to_index) else { return false };
-    // A region that constrains a dimension beyond the old rank was already wrong.
+    // A region that constrains a dimension beyond the old rank was already wrong. A bare `pointed` suits any rank.
     let is_beyond = |scheme: &Scheme<IntegerSet>| {
         scheme.components.iter().skip(layout.old_rank).any(|component| !component.is_unconstrained())
     };
@@ -219,7 +220,7 @@ fn matched_before_change(comment: &SpecificationComment, read: &ArrayReads, chan
         return false;
     };
     if has_shift {
-        // A bound cannot be shifted, because it depends on the origin.
+        // The offsets of an `atLeast` or `atMost` claim do not show the shift, so the claim is taken to have held.
         if specification.approximation != Approximation::Exact {
             return true;
         }
@@ -267,8 +268,7 @@ fn lowest_offset(region: &UnionNormalForm<IntegerSet>, dimension: usize) -> Opti
     region.schemes().iter().filter_map(lowest_in_scheme).min()
 }
 
-/// Projects a stencil region onto the dimensions in `shifts`. Each entry of `shifts` is a dimension and the shift of
-/// its offsets, in the order of the result. Returns `None` if the projection is impossible.
+/// Keeps the dimensions of a region that `shifts` lists, in that order, each with its shift added to the offsets.
 fn project_region(
     region: &UnionNormalForm<IntegerSet>,
     shifts: &[(usize, i64)],

@@ -55,7 +55,6 @@ pub(crate) fn region_updates(files: &[FileComments], outcomes: &UseOutcomes<'_>)
     updates
 }
 
-/// The graph of references between comments and region variables.
 #[derive(Default)]
 struct ReferenceGraph<'f> {
     /// Each comment, with the index of its file and its index in that file.
@@ -148,6 +147,7 @@ impl<'f> ReferenceGraph<'f> {
             RegionUpdate { comment_updates: Vec::new(), comments: numbers, vanishing_variables: Vec::new() };
 
         for id in &group.regions {
+            // Only a variable with exactly one known declaration is rewritten. Each `#if` branch may have its own.
             let [region] = self.regions.get(id)?.as_slice() else { return None };
             let RegionDeclaration { name, region: old_region } = &region.declaration;
             match renumbering.renumber_region(old_region).ok()? {
@@ -160,6 +160,7 @@ impl<'f> ReferenceGraph<'f> {
                 }),
             }
         }
+        // If no region variable changes, the caller replaces each comment separately.
         if update.comment_updates.is_empty() && update.vanishing_variables.is_empty() {
             return None;
         }
@@ -197,8 +198,7 @@ struct NoSuchDimension;
 
 impl Renumbering {
     /// Derives the renumbering from a change of dimensions and the reads of the array. Returns `None` if no region
-    /// constant describes a new dimension, or if the reads in one dimension follow several dimensions of the
-    /// assignment's left side.
+    /// constant describes a new dimension, or if the reads in one dimension follow several of the left side.
     fn new(layout: &LayoutChange, read: &ArrayReads) -> Option<Self> {
         let followed_dimensions = read.followed_dimensions.as_ref()?;
         let followed_dimension = |new: usize| followed_dimensions.get(new).copied().unwrap_or(Direction::Usual);
@@ -271,8 +271,7 @@ impl Renumbering {
     }
 }
 
-/// Sets the `along` attribute of a region constant to `followed_dimension`, the dimension of the assignment's left side
-/// that the reads use. A `free` constant is unchanged.
+/// Sets `along` to the dimension of the assignment's left side that the reads follow. A `free` constant is unchanged.
 fn with_followed_dimension(constant: RegionConstant, followed_dimension: Direction) -> RegionConstant {
     match constant.interval().direction() {
         Some(Direction::Usual | Direction::Along(_)) => constant.along(followed_dimension).unwrap_or(constant),

@@ -1,7 +1,6 @@
 //! Merges the findings that have one cause.
 //!
-//! This comes last, because `allow` comments, the baseline, fixes and the runs of `--same-results` apply to single
-//! findings.
+//! This comes last, because `allow` comments, the baseline, fixes and `--same-results` apply to single findings.
 
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Location, Suppressions, paths};
@@ -24,7 +23,7 @@ pub(super) const MAX_NAMED_PLACES: usize = 3;
 enum Key {
     /// One reason, for this array.
     Array(Doubt, EntityId),
-    /// One reason, for all arrays whose halo has changed by this width.
+    /// One reason, for all arrays whose indices stay, and whose first resized dimension has changed by this width.
     Width(Doubt, Growth),
     /// The bounds of this array.
     Bounds(EntityId),
@@ -76,7 +75,6 @@ impl Causes {
         causes
     }
 
-    /// Returns the findings about wrong loop headers.
     pub(super) fn headers(&mut self) -> impl Iterator<Item = &mut Finding> {
         self.headers.values_mut()
     }

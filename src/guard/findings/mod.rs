@@ -70,6 +70,7 @@ pub fn compare_versions(
     add_repairs(&Rewriter::new(driver, &recordings.project, speller), &comparison, goal, &mut groups, &mut causes);
 
     let mut syntax_errors = new_syntax_errors(&recordings.old.syntax_errors, &recordings.new.syntax_errors);
+    // A line beyond column 72 is an error only if nothing shows that the old version was compiled with long lines.
     if recordings.old.long_lines.is_empty() && !recordings.new.long_lines.is_empty() && !versions.old.has_long_lines() {
         syntax_errors.append(&mut recordings.new.long_lines);
     }
@@ -79,6 +80,7 @@ pub fn compare_versions(
     let mut footprints = origins.changed_footprints(&comparison, speller, versions);
     footprints.retain(|finding| !suppressions.suppress(finding, None));
 
+    // A rule that needs an option may not have run. A comment on a rule that cannot be allowed is always unused.
     let unused_suppressions = suppressions
         .unused_findings(|rule| rule.is_reported_by(Guard::NAME) && (rule.options.is_empty() || !rule.is_silenceable))
         .collect();
@@ -140,7 +142,7 @@ fn add_repairs(
     }
 }
 
-/// Compares only the layouts of two versions. Returns the findings that no comment suppresses, without any fixes.
+/// Compares only layouts, and repeats that until all users are recorded. Returns unsuppressed findings without fixes.
 pub fn compare_layouts(driver: &Driver, versions: &Versions, rules: Registry) -> Vec<ArrayFindings> {
     let word_cache = &WordCache::default();
     let mut words = BTreeSet::new();

@@ -50,7 +50,7 @@ impl Origins {
             group.sort_by_key(|(_, change, _)| change.rule.code);
             let units = group.iter().map(|(unit, ..)| unit.unit.clone()).collect();
             let (_, first, mut finding) = group.remove(0);
-            // Several configurations may show the same change.
+            // Configurations may show different changes here. The finding gets the hash of each, for the baseline.
             let hashes = BTreeSet::from_iter(
                 group.iter().filter_map(|(.., other)| other.change).filter(|&hash| Some(hash) != finding.change),
             );

@@ -43,6 +43,8 @@ impl EquivalentProcedure<'_> {
         self.path.encloses(owner) && !is_dummy
     }
 
+    /// Returns whether equal results settle a report in a plain statement. Other procedures see the layout of an array
+    /// that is not local, so its stale uses stay, and its other reports go only if their statement was tested.
     fn refutes(&self, array: &EntityId, report: &ComparedUse) -> bool {
         // Another includer of the statement may have other results.
         if !report.unit.as_ref().is_some_and(|unit| self.path.encloses(&unit.with_file(None))) {
@@ -83,7 +85,7 @@ impl GuardOutcome {
         }
     }
 
-    /// Removes the findings that cannot matter, given that some procedures keep their results.
+    /// Removes the findings that cannot matter if some procedures keep their results. A removed specification stays.
     pub fn remove_refuted_findings(&mut self, procedures: &[EquivalentProcedure<'_>]) {
         let is_same = |unit: &ComparedUnit| {
             procedures.iter().any(|procedure| procedure.file == unit.file && procedure.path.encloses(&unit.path))

@@ -11,8 +11,8 @@ use crate::snapshot::footprints::{Arithmetic, ElementRead, Footprint, choices};
 /// The old and the new version of an assignment.
 type FootprintPair = (Footprint, Footprint);
 
-/// Adds a pair for each leftover that is a further copy of an assignment which moved to another region. The original in
-/// each such pair is reduced to the values that it has in the region of the copy.
+/// Adds a pair for each *leftover* (unpaired assignment) that is a further copy of one which moved to another *region*
+/// (IF and CASE branches). The original in each such pair is reduced to its values in the region of the copy.
 pub(super) fn pair_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut TargetFootprints) {
     let swap = |pairs: &mut Vec<FootprintPair>| pairs.iter_mut().for_each(|(old, new)| std::mem::swap(old, new));
     add_copies(pairs, &mut leftovers.new);
@@ -21,7 +21,7 @@ pub(super) fn pair_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut Target
     swap(pairs);
 }
 
-/// Does the work of [`pair_copies`] in one direction. The first footprint of a pair is the original.
+/// Does the work of [`pair_copies`] in one direction. A pair starts with the original. One without copies stays whole.
 fn add_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut Vec<Footprint>) {
     let mut candidates = Vec::new();
     let fingerprint = |footprint: &Footprint| footprint.formula.as_ref().map(Arithmetic::fingerprint);
@@ -72,6 +72,7 @@ fn in_region(original: &Footprint, region: u64, regions: &[u64]) -> Footprint {
     let Some(formula) = &mut footprint.formula else { return footprint };
 
     let previous_elements = used_elements(formula);
+    // After `if (p) then; c = a(i); else; c = b(i)`, `c` is a *choice*. Only the values possible in `region` remain.
     for node in Arc::make_mut(&mut formula.formula).nodes.iter_mut() {
         let values = choices(&node.operation).iter().copied();
         let is_assigned_in_region = |value: &NodeId| formula.regions.get(value) == Some(&region);

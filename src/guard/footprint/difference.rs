@@ -1,4 +1,7 @@
-//! Describes the difference between two footprints as a finding.
+//! Describes the difference between two *footprints*, the elements that a statement writes and reads, as a finding.
+//!
+//! Reads are relative to the *origin*, the written index. *Swept* reads cover all iterations. A *region* is the set of
+//! branches around a statement, and *leftovers* are unpaired footprints. Only a reader of neighbours has a formula.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -174,14 +177,14 @@ fn compare_stencils(old: &Footprint, new: &Footprint, leftovers: &TargetFootprin
     compare_formulas(old, new)
 }
 
-/// Compares two conditions, or the arguments of two calls, if the old one reads a neighbour or the new one does.
+/// Compares two conditions, or the arguments of two calls, unless both lack a formula and so read no neighbour.
 pub(super) fn compare_operands(
     old: &Footprint,
     new: &Footprint,
     leftovers: &TargetFootprints,
 ) -> Option<FootprintChange> {
     let [old_elements, new_elements] = [old, new].map(|footprint| footprint.swept_reads(|_| true));
-    // `if (p .and. q)` may have become two nested conditions, or the reverse.
+    // `if (p .and. q)` may have become two nested conditions, or the reverse. A leftover then has some of the reads.
     let is_split = |whole: &BTreeSet<ElementRead>, rest: &[Footprint]| {
         rest.iter().any(|part| part.swept_reads(|_| true).is_subset(whole))
     };
@@ -235,8 +238,7 @@ fn lost_specification(old: &Footprint, new: &Footprint) -> Option<FootprintChang
     Some(FootprintChange::new(&SPECIFICATION_REMOVED, &new.location, message, remark, vec![names.plain_text()]))
 }
 
-/// Extends the range of `main_footprint` towards that of `counterpart` by the iterations that were peeled off, and also
-/// returns these.
+/// Adds peeled iterations to the range of `main_footprint` where `counterpart` has another, and also returns them.
 fn with_peeled_iterations<'f>(
     main_footprint: &Footprint,
     counterpart: &Footprint,
@@ -261,7 +263,7 @@ fn with_peeled_iterations<'f>(
 
 /// Compares the ranges that two assignments write, or two sets of bounds.
 fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
-    // An assumed shape or size agrees with any upper bound.
+    // The ends show that the index `n` equals the section `n:n`. An assumed shape or size agrees with any upper bound.
     let is_same_range = |old: &SymbolicSubscript, new: &SymbolicSubscript| match old.upper().and(new.upper()) {
         Some(_) => old == new || range_ends(old).is_some_and(|ends| Some(ends) == range_ends(new)),
         None => old.lower() == new.lower(),
@@ -298,8 +300,7 @@ fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     Some(change.with_citations(loops, "the range comes from this loop"))
 }
 
-/// Returns the reads of `footprint` that `counterpart` lacks. A read may have moved to one of the assignments in
-/// `leftovers`, as when a sum is split into two statements.
+/// Returns the reads of `footprint` that `counterpart` lacks, and that the other parts of a split sum lack too.
 fn unmatched_reads(
     footprint: &Footprint,
     counterpart: &Footprint,
@@ -417,14 +418,16 @@ fn read_keys(footprint: &Footprint) -> Vec<(u64, BTreeSet<ElementRead>)> {
     if footprint.kind != FootprintKind::ASSIGNMENT || footprint.range.is_empty() {
         return Vec::new();
     }
-    // An update such as `a = a + b` reads its own target, and so may read the new one.
+    // An update reads its own target, so the second key omits that: `a = a + b` may have become `c = c + b`.
+    // A neighbour is an input and stays: `a(i) = a(i) + a(i-1)` matches `c(i) = c(i) + a(i-1)`.
     let is_update = |read: &ElementRead| read.name == footprint.target && !read.indices.iter().any(is_shifted_origin);
+    // Swept reads depend on the bounds of the target in `a(:) = b(1:n)`. The third key has `b(1:n)` as it is written.
     let sections = footprint.sections.keys().cloned().collect();
     let reads = [footprint.swept_reads(|_| true), footprint.swept_reads(|read| !is_update(read)), sections];
     reads.into_iter().filter(|reads| !reads.is_empty()).map(|reads| (footprint.region_hash, reads)).collect()
 }
 
-/// Compares the arguments of two calls for the dummy arguments that are `bounds` in the callee.
+/// Compares the arguments of two calls for the callee's `bounds`. Each is a read of its dummy, indexed by its value.
 pub(super) fn compare_calls(old: &Footprint, new: &Footprint, bounds: &[String]) -> Option<FootprintChange> {
     let mut provenances = Vec::new();
     let mut clauses = Vec::new();
@@ -454,6 +457,7 @@ pub(super) fn check_temporary(array: &Atom, footprints: &[Footprint]) -> Option<
     let assignments = || footprints.iter().filter(|footprint| footprint.kind == FootprintKind::ASSIGNMENT);
     let writers: Vec<&Footprint> = assignments().filter(|assignment| assignment.target == *array).collect();
     let first = writers.first()?;
+    // Other conditions may limit the range of a read, so only reads in the region of the first writer count.
     for reader in assignments().filter(|assignment| assignment.region_hash == first.region_hash) {
         for (read, provenance) in reader.reads.iter().filter(|(read, _)| read.name == *array && read.region_hash == 0) {
             let read_range = read.map(|index| swept_over_origins(index, &reader.range)).indices;

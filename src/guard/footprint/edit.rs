@@ -1,4 +1,4 @@
-//! Finds the edit that causes a difference between two footprints, and quotes its old and new text.
+//! Finds and quotes the edit that changed a *footprint*: the elements that a statement writes and reads.
 //!
 //! The statement whose footprint differs is often not the one that was edited. After `force = -(far - near)/dx` has
 //! lost its sign, the footprint of `v(i) = v(i) + dt*force` differs.
@@ -19,7 +19,6 @@ use similar::{Algorithm, DiffTag};
 use super::FootprintChange;
 use crate::record::written::Branches;
 
-/// The maximum number of characters in a quotation.
 const MAX_QUOTED: usize = 200;
 
 /// A statement as it is written, with the lines of all preprocessor branches.
@@ -86,7 +85,7 @@ impl<'v> EditFinder<'v> {
             }
         }
 
-        // If a statement now uses another scalar, its definition is new to the footprint, but not edited.
+        // Texts with more copies than in the old file go first. A newly used scalar has an unedited definition.
         if let Some(WrittenStatement { file: old_file, .. }) = old.first() {
             edited[New].sort_by_cached_key(|new| {
                 let copies =

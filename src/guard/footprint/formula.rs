@@ -19,11 +19,10 @@ use crate::snapshot::footprints::{Arithmetic, ElementRead, Footprint, has_origin
 
 /// The maximum number of replacements of one name or number by another that are tried.
 const MAX_REPLACEMENTS: usize = 64;
-/// The maximum number of arrays whose operators a finding shows.
 const MAX_OPERATORS: usize = 2;
 
 impl Arithmetic {
-    /// Returns the text of a number, a scalar, an array or a function.
+    /// Returns the text of a scalar, an array, a function, or a number without its sign. Signs are compared apart.
     fn label(&self, node: &Node) -> Option<Code> {
         match &node.operation {
             Operation::Number => {
@@ -49,6 +48,7 @@ impl Arithmetic {
         nodes
     }
 
+    /// Returns the first array in the term at a node, by which a message can name that term.
     fn first_array(&self, id: NodeId) -> Option<&str> {
         let mut pending = vec![id];
         let mut seen = BTreeSet::new();
@@ -68,6 +68,7 @@ impl Arithmetic {
         None
     }
 
+    /// Returns the difference operator that the formula applies to an array, if it has one and all reads have one rank.
     fn operator(&self, array: &str) -> Option<OperatorSum> {
         let offset = |index: &SymbolicSubscript| match index {
             SymbolicSubscript::Index(sum) if has_origin(sum) => sum.constant_term(),
@@ -128,6 +129,7 @@ pub(super) fn compare_formulas(old: &Footprint, new: &Footprint) -> Option<Footp
     let arrays: BTreeSet<&str> = old_elements.iter().map(|element| element.name.path()).collect();
     change.remarks.extend(arrays.into_iter().filter_map(|array| operator_change(old, new, array)).take(MAX_OPERATORS));
 
+    // The difference may be in an earlier assignment to a scalar, as in `force = -dp/dx`.
     let is_elsewhere = provenance.location().start.line < new.location.location().start.line;
     if is_elsewhere {
         change = change.with_citations([&new.location].into_iter(), "the value is used here");
@@ -172,8 +174,7 @@ fn surplus_labels(nodes: &BTreeMap<Code, Vec<NodeId>>, other: &BTreeMap<Code, Ve
     surplus.map(|(label, _)| label.clone()).collect()
 }
 
-/// Describes the difference between two formulas, by one sign or one replacement if that explains all of it. Also
-/// returns the node of the new formula that differs, if there is one.
+/// Returns the new node that differs, if any, and a description: one sign or one replacement, if that explains it all.
 fn smallest_difference(old: &Arithmetic, new: &Arithmetic) -> (Option<NodeId>, Message) {
     let old_fingerprint = old.fingerprint();
     let hashes = new.element_hashes();

@@ -71,7 +71,7 @@ pub(crate) fn compare(
     pairs.filter_map(|units| compare_unit(units, versions.correspondence, arrays, calls)).collect()
 }
 
-/// Returns `None` if the unit has not changed.
+/// Returns the differences in a unit, or `None` if neither its text nor one of its formulas has changed.
 fn compare_unit(
     units: [&UnitSnapshot; 2],
     correspondence: &Correspondence,
@@ -178,7 +178,7 @@ impl UnitVersions<'_, '_> {
 
         let mut unpaired = TargetFootprints::default();
         for ((kind, target), mut footprints) in targets {
-            // Like is compared with like. Then the rest is compared, as when a statement has moved to another `#if`.
+            // Each configuration is compared alone, and then the rest, as when a statement has moved to another `#if`.
             if !footprints.has_one_meaning() {
                 let mut paired = BTreeSet::new();
                 for in_configuration in footprints.by_configuration() {
@@ -216,6 +216,7 @@ impl UnitVersions<'_, '_> {
             return rest;
         }
         let mut pairs = self.pair_footprints(&mut rest);
+        // Each leftover is tried as a part or copy of each pair, so those beyond a limit are set aside meanwhile.
         let mut excess = rest.take_excess();
         if kind == FootprintKind::ASSIGNMENT {
             copies::pair_copies(&mut pairs, &mut rest);
@@ -237,8 +238,7 @@ impl UnitVersions<'_, '_> {
         rest
     }
 
-    /// Compares the bounds that the calls of a procedure pass, by the new names of its dummy arguments. Only the calls
-    /// without a counterpart remain.
+    /// Compares the bounds that calls pass, by the new names of the dummy arguments. Only unpaired `calls` remain.
     fn changed_arguments(&self, procedure: &str, calls: &mut TargetFootprints) -> Vec<FootprintChange> {
         let Some([old_callee, new_callee]) = self.calls.callees(self.units, procedure) else { return Vec::new() };
         let names = new_names(self.correspondence, old_callee);
@@ -277,7 +277,7 @@ impl UnitVersions<'_, '_> {
         values
     }
 
-    /// Returns the footprints of one version, with values in place of the inquiries and of the constants that changed.
+    /// Returns the footprints without the reshaped arrays, and with values for the inquiries and the changed constants.
     fn comparable_footprints(
         &self,
         version: &UnitFootprints,

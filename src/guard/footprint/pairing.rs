@@ -1,4 +1,5 @@
 //! Pairs the old and new footprints of one target. Text and order are poor guides, because a refactoring changes both.
+//! A *footprint* is the elements that a statement writes and reads. Its *region* is the branches around the statement.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -124,9 +125,8 @@ impl TargetFootprints {
         TargetFootprints { old, new }
     }
 
-    /// Removes the footprints that are equal in both versions. A condition may be rewritten, but a footprint must not
-    /// move between two regions that both versions have. Returns the pairs whose formulas or conditions
-    /// differ.
+    /// Removes the footprints that are equal in both versions, and returns the pairs whose formulas or conditions
+    /// differ. A condition may be rewritten, but a footprint must not move between two regions that both versions have.
     fn take_unchanged(&mut self) -> Vec<(Footprint, Footprint)> {
         // The pairs that agree in everything need no comparison, and are dropped.
         self.take_equal(&Some, Agreement::ReadsAndFormula);
@@ -168,8 +168,8 @@ pub(super) fn similarity(old: &Footprint, new: &Footprint) -> Option<usize> {
     let arrays = percent_shared(&old.read_arrays(), &new.read_arrays());
     let range = percent_shared(&old.range.iter().enumerate().collect(), &new.range.iter().enumerate().collect());
     let region = if old.region_hash == new.region_hash { 100 } else { 0 };
-    // Statements are related if they share half of their reads or arrays. In one region, less is enough, so that
-    // `b(i) = a(i)` is still paired with `b(i) = c(i)`.
+    // Statements are related if they share half of their arrays, and calls if they share half of their arguments (here
+    // reads). In one region less will do: `b(i) = a(i)` pairs with `b(i) = c(i)`, and `call f(n)` with `call f(m)`.
     let is_related = match new.kind {
         FootprintKind::Call => reads >= 50 || region > 0 && (reads > 0 || new.reads.len() == 1),
         FootprintKind::OPERANDS => arrays >= 50,
@@ -195,7 +195,7 @@ fn join_adjacent(footprints: &mut Vec<Footprint>) {
     }
 }
 
-/// Returns the union of two assignments such as `b(1) = a(1)` and `b(2:n) = a(2:n)`, if they compute alike.
+/// Joins `b(1) = a(1)` and `b(2:n) = a(2:n)`. One must write a section, and the reads and any formulas must agree.
 fn joined(first: &Footprint, second: &Footprint) -> Option<Footprint> {
     let (dimension, union) = adjacent_union(first, second)?;
     let is_section = |footprint: &&Footprint| matches!(footprint.range[dimension], SymbolicSubscript::Section(..));
@@ -207,8 +207,7 @@ fn joined(first: &Footprint, second: &Footprint) -> Option<Footprint> {
     (has_same_formula && first.reads_for_comparison(second) == second.reads_for_comparison(first)).then_some(result)
 }
 
-/// Returns the only dimension in which two assignments of one region differ, and the union of their ranges there, if
-/// one range continues the other.
+/// Returns the only dimension in which two assignments of one region differ, and their union there if it has no gap.
 pub(super) fn adjacent_union(first: &Footprint, second: &Footprint) -> Option<(usize, SymbolicSubscript)> {
     let is_comparable = first.kind == FootprintKind::ASSIGNMENT
         && first.region_hash == second.region_hash

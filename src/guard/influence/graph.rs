@@ -32,6 +32,7 @@ pub(super) struct Step {
     pub id: StepId,
     /// A hash of the text of the step and of the headers around it.
     pub fingerprint: u128,
+    /// Whether a move of the step is an edit. The order of declarations does not matter, except that of components.
     pub is_ordered: bool,
     pub location: Provenance,
 }
@@ -176,7 +177,7 @@ impl DependenceGraph {
         self.indirect_call_edges.extend(other.indirect_call_edges);
     }
 
-    /// Returns the edited nodes, each with its location in the new version, and the complete dependences.
+    /// Returns the edits, each with its new location, and the complete dependences. `Bounds` always counts as edited.
     pub(super) fn finish(mut self) -> (VecDeque<(Node, Option<Provenance>)>, Dependents) {
         let mut edits = self.align_steps();
         edits.extend(edits.front().map(|(_, edit)| (Node::AnyText, edit.clone())));
@@ -214,7 +215,7 @@ impl DependenceGraph {
         self.edges.extend(edges);
     }
 
-    /// Returns whether a value may flow between a node and files with some words.
+    /// Returns whether a value may flow between a node and files with some words. They cannot see a recorded local.
     fn is_shared(&self, node: &Node, words: &FileWords, flow: Flow) -> bool {
         let is_read = flow == Flow::ToUnrecorded;
         let is_named = |entity: &EntityId| {
@@ -251,7 +252,7 @@ impl DependenceGraph {
         }
     }
 
-    /// Connects the steps that both versions have, and returns the others. The new ones come first.
+    /// Connects the steps that both versions have, and returns the others. New ones come first, as they have locations.
     fn align_steps(&mut self) -> VecDeque<(Node, Option<Provenance>)> {
         let mut edits = VecDeque::new();
         for [old, new] in self.steps.values_mut() {

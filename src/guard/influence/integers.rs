@@ -19,7 +19,6 @@ use crate::snapshot::{IntegerDefinition, LoopBounds, Snapshot, Target, UnitSnaps
 /// Finds the procedure that a unit of one version calls.
 type FindCallee<'q, 's> = dyn Fn(Side, &UnitSnapshot, PartName<&str>) -> Option<&'s UnitSnapshot> + 'q;
 
-/// The definitions of integers in two versions.
 pub(crate) struct RecordedIntegers<'q, 's> {
     pub versions: &'q AlignedVersions<'s>,
     pub callee: &'q FindCallee<'q, 's>,
@@ -72,8 +71,8 @@ impl<'s> RecordedIntegers<'_, 's> {
         (graph, facts)
     }
 
-    /// Marks the targets of the definitions that only one version of a unit has. A constant that both versions have in
-    /// some module may only have moved.
+    /// Marks the targets of the definitions that only one version of a unit has, and as *replaced* the variables that
+    /// lost one. A constant that both versions have in some module may only have moved.
     fn add_edits(
         &self,
         old_unit: Option<&UnitSnapshot>,
@@ -105,8 +104,9 @@ impl<'s> RecordedIntegers<'_, 's> {
         graph.edited.extend(moved.map(|(name, _)| Node::Passed(new_unit.path.entity(name))));
     }
 
-    /// Returns the node that a definition in one version of a unit defines. It has the names of the new version, so it
-    /// stays the same if a callee is renamed or gains an argument.
+    /// Returns the node that a definition defines, with the names of the new version, so that it stays the same if a
+    /// callee is renamed or gains an argument. Returns `None` for a test of one of the `sizes`, which adapts no index,
+    /// and for an old argument whose callee is not found in the new version.
     fn target(&self, side: Side, [unit, new_unit]: [&UnitSnapshot; 2], definition: &IntegerDefinition) -> Option<Node> {
         let renamings = &self.versions.renamings;
         Some(match &definition.target {
@@ -132,6 +132,7 @@ impl<'s> RecordedIntegers<'_, 's> {
         })
     }
 
+    /// Connects the operands of a definition to its target. A test counts only if its own text was edited.
     fn add_dependences(
         &self,
         unit: &UnitSnapshot,

@@ -152,7 +152,7 @@ impl<'c> Layouts<'c> {
         self.by_array.get(&array_key(array)).copied()
     }
 
-    /// Returns whether a layout accounts for the subscripts and the dimension number of a use.
+    /// Returns whether a layout accounts for the subscripts of a use. If no index moves, only a section may change.
     fn explains(&self, side: Side, array_use: &ArrayUse) -> bool {
         let Some(layout) = self.get(&array_use.array) else { return false };
         let is_edit = side == Side::New && self.edited_uses.contains(&array_use.provenance.location());

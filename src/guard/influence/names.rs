@@ -39,7 +39,7 @@ impl Occurrence<'_> {
         span.encloses(self.name.span)
     }
 
-    /// Returns whether the value is the same at all times.
+    /// Returns whether the value is fixed during a call. An alias or a pointer component may change an INTENT(IN) one.
     pub(super) fn is_constant(&self) -> bool {
         self.symbol.is_some_and(|symbol| {
             matches!(symbol.kind, SymbolKind::Parameter(_) | SymbolKind::Intrinsic)
@@ -47,7 +47,8 @@ impl Occurrence<'_> {
         })
     }
 
-    /// Returns whether a statement may define the variable or give it an alias, other than through a call.
+    /// Returns whether a statement may define the variable or give it an alias, other than through a call. Examples:
+    /// `read(u, nml=group)`, `p => a`, and `write(text, *)` unless `text` is an integer.
     pub(super) fn may_be_defined_by(&self, statement: &StatementKind) -> bool {
         let is_group = self.symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Namelist));
         let is_target = matches!(statement,
@@ -118,7 +119,7 @@ impl<'t> OccurrenceCollector<'_, 't> {
         }
     }
 
-    /// Returns the node that an assignment to a name defines. An associate name stands for its selector.
+    /// Returns the node that an assignment to a name defines. After its header, an associate name means its selector.
     fn target(&self, statement: StatementId, name: Name) -> Option<Node> {
         let FileRecorder { tree, resolved, .. } = *self.file;
         let symbol = canonical_symbol(resolved, resolved.symbol_at(statement, name)?);
@@ -163,7 +164,7 @@ impl<'t> OccurrenceCollector<'_, 't> {
         Occurrence { name, symbol, access, sources, targets, call: None, is_structure, is_local, is_data_array: false }
     }
 
-    /// Returns the name of the procedure that a reference calls, if the reference determines it.
+    /// Returns the name of the called procedure, unless a binding, a pointer, a dummy or a generic name leaves it open.
     fn procedure(&self, reference: &Reference) -> Option<Arc<str>> {
         let file = self.file;
         let [part] = reference.parts.as_slice() else { return None };
@@ -181,7 +182,7 @@ impl<'t> OccurrenceCollector<'_, 't> {
 impl<'t> Visitor<'t> for OccurrenceCollector<'_, 't> {
     fn name(&mut self, name: Identifier, access: Access) {
         let mut occurrence = self.occurrence(name, access);
-        // A READ of a namelist group defines its members.
+        // The group is a source of its NAMELIST statement, so that a READ of the group defines its members.
         if matches!(self.file.tree.statements[self.id].kind, StatementKind::Namelist(_)) {
             occurrence.sources.clone_from(&occurrence.targets);
         }

@@ -21,7 +21,6 @@ pub(crate) enum UseClass {
     Stale,
     /// The use is an argument that no longer matches its dummy argument.
     ArgumentMismatch,
-    /// The use cannot be compared.
     NotCompared,
     /// The use was updated correctly.
     UpToDate,
@@ -188,7 +187,6 @@ impl ComparedUse {
     }
 }
 
-/// An allocation with new bounds.
 #[derive(Clone, Debug)]
 pub(crate) struct ChangedAllocation {
     /// The old bounds: `(m,n)`.
@@ -198,7 +196,6 @@ pub(crate) struct ChangedAllocation {
     pub location: Provenance,
 }
 
-/// The result of the comparison for one array.
 #[derive(Clone, Debug)]
 pub(crate) struct ArrayReport {
     /// The current identity of the array.
@@ -209,14 +206,12 @@ pub(crate) struct ArrayReport {
     pub allocation: Option<ChangedAllocation>,
     /// The old and the new bounds of the declaration or allocation. They are empty if they are not known.
     pub(crate) bounds: [Vec<SymbolicSubscript>; 2],
-    /// The change of the array's dimensions.
     pub layout: LayoutChange,
     /// The array's uses in the new program, sorted by verdict and then by location.
     pub uses: Vec<ComparedUse>,
     /// The number of old uses that have no new version.
     pub removed_uses: usize,
-    /// Whether the new layout says which elements are the old ones. For a dummy array, its callers or its bounds must
-    /// confirm that.
+    /// Whether the new layout says which elements are the old ones. A dummy array's callers or bounds must confirm it.
     pub(crate) is_settled: bool,
     /// Whether a list gives the elements their initial values.
     pub(crate) has_table: bool,
@@ -277,7 +272,7 @@ impl ArrayReport {
         }
     }
 
-    /// Returns whether the array changed or has a faulty use.
+    /// Returns whether the array has a new layout, a declaration with other bounds, kind or type, or a listed use.
     pub(crate) fn is_reported(&self) -> bool {
         let signature = |array: &ArrayDeclaration| (subscripts_text(&array.bounds), array.kind, array.type_.clone());
         self.is_changed()

@@ -21,7 +21,6 @@ pub(super) type Procedures<'s> = FxHashMap<&'s str, Vec<&'s UnitSnapshot>>;
 /// A procedure with the declaration of one of its dummy arrays.
 pub(super) type Dummy<'s> = (&'s UnitSnapshot, &'s ArrayDeclaration);
 
-/// The procedures of the old and new program, by name.
 pub(crate) struct ProceduresByName<'a, 's> {
     changes: &'a ChangedArrays<'s>,
     /// The new program.
@@ -81,7 +80,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         Some(Cause::Callee(original_name.unwrap_or_else(|| procedure.clone())))
     }
 
-    /// Returns whether a use is the argument of LOC or C_LOC, and not of a namesake in the program.
+    /// Returns whether a use is passed to LOC or C_LOC, unless the program has its own. Intrinsics have no `position`.
     pub(super) fn takes_address(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> bool {
         let UseKind::Argument(function, position) = &argument.role else { return false };
         matches!(function.borrowed().plain(), Some("loc" | "c_loc"))
@@ -106,8 +105,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         dummy_declaration(&self.by_name[New], caller, argument)
     }
 
-    /// Returns the old version of a dummy array, if an old use could be passed to it. Several files may define the
-    /// procedure, as alternatives for the linker.
+    /// Returns the old version of a dummy array that an old use could reach. Several files may define the procedure.
     pub(super) fn old_dummy(&self, argument: &ArrayUse, new_dummy: &ArrayDeclaration) -> Option<Dummy<'s>> {
         let UseKind::Argument(procedure, Some(position)) = &argument.role else { return None };
         let name = argument.callee.as_ref().map(|callee| callee.path.name()).or(procedure.borrowed().plain())?;
@@ -122,7 +120,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             && (self.callee_of(unit, array_use).is_none() || self.dummy(unit, array_use).is_some())
     }
 
-    /// Reports the arrays in an interface body that were not updated when the procedure itself changed.
+    /// Reports the arrays of an interface body that no longer match a procedure with which its file may be built.
     pub(crate) fn stale_interfaces(
         &self,
         body: &'s UnitSnapshot,
@@ -165,7 +163,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             return None;
         }
 
-        // The two units may have different names for their bounds, so only the kinds of their changes are compared.
+        // The units may name their bounds differently, so the body is stale only if it lacks the swap, shift or halo.
         let is_stale = layout.moves_dimensions() && layout.old_dimensions != body_layout.old_dimensions
             || layout.shifts_indices() && !body_layout.shifts_indices()
             || layout.moves_storage() && !body_layout.moves_storage();
@@ -205,7 +203,7 @@ pub(super) fn interface_arrays<'s>(
     names.filter_map(|(name, name_in_body)| Some((name.as_str(), body.declaration(&body.path.entity(name_in_body))?)))
 }
 
-/// Returns the units other than interface bodies, by their public paths.
+/// Returns the units other than interface bodies by their public paths, which their interface bodies share.
 pub(super) fn definitions_by_path(program: &Snapshot) -> FxHashMap<&UnitPath, Vec<&UnitSnapshot>> {
     let mut definitions: FxHashMap<_, Vec<_>> = FxHashMap::default();
     for unit in program.units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody) {

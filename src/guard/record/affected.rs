@@ -1,10 +1,8 @@
-//! Finds the files and array uses that a change can affect, so that guard's time and memory grow with the change and
-//! not with the program.
+//! Finds the files and uses that a change can affect, so that time and memory grow with the change, not the program.
 //!
-//! The search compares words, not statements, so it may find more files than necessary. It finds every file that
-//! mentions a name defined in a changed file or an array whose allocation changed, and every file that defines a
-//! procedure or module mentioned in a changed file. It misses names and included files that a macro assembles, and
-//! fixed-form keywords that contain blanks.
+//! The search compares words, so it may find too many files. It finds each file that mentions a reallocated array or a
+//! name defined in a changed file, and each that defines a procedure or module mentioned in a changed file. It misses
+//! names and included files that a macro assembles, and fixed-form keywords that contain blanks.
 
 use std::sync::Arc;
 
@@ -91,9 +89,9 @@ pub(crate) fn relevance_of_files(
     relevances
 }
 
-/// Reduces the units of an unchanged file to the array uses that another file's change can affect, with their enclosing
-/// loops. A use is retained if its array is non-local and is named in a changed file, or if it is an argument of a
-/// procedure that a changed file defines. `changed_words` contains the words of both versions of all changed files.
+/// Reduces the units of an unchanged file to their loops and the statements with a use that a change can affect: an
+/// allocation, an argument of a procedure that a changed file defines, or an array that such a file defines or, if it
+/// is not local, names. `changed_words` contains the words of both versions of all changed files.
 pub(crate) fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &FileWords) {
     let roots = FxHashSet::from_iter(units.iter().map(|unit| unit.path.root().clone()));
     let is_concerned = |array_use: &ArrayUse| match &array_use.role {
@@ -108,7 +106,7 @@ pub(crate) fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &F
     };
 
     for unit in units {
-        // The dummy arrays of such a procedure may have to follow their actual arguments.
+        // A changed file defines this unit or a host too. Its dummy arrays may have to follow their actual arguments.
         if unit.path.names().any(|name| changed_words.defines(name)) {
             continue;
         }

@@ -79,7 +79,7 @@ fn is_earlier_in_file(first: &StatementSnapshot, second: &StatementSnapshot) -> 
     first.provenance.path == second.provenance.path && first.provenance.start < second.provenance.start
 }
 
-/// Returns whether two statements have equal uses that end at the same locations.
+/// Returns whether two statements have equal uses that also end at the same locations, which `==` ignores.
 fn has_same_uses(first: &StatementSnapshot, second: &StatementSnapshot) -> bool {
     first.uses == second.uses
         && first.uses.iter().zip(&second.uses).all(|(left, right)| left.provenance.end == right.provenance.end)

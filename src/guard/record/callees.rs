@@ -26,7 +26,7 @@ impl FileRecorder<'_> {
     }
 
     /// Returns the path of the unit that declares the arrays of a procedure for its callers: the procedure itself, or
-    /// an interface body. Returns `None` for a dummy procedure or a pointer.
+    /// an interface body. Returns `None` for a dummy procedure, a pointer, or an interface body without a symbol here.
     pub(super) fn declaring_path(&self, procedure: SpecificProcedure<'_>) -> Option<UnitPath> {
         match (procedure.name, designate_specific(&self.procedures, procedure)) {
             (_, Designation::Variable(_)) => None,
@@ -42,8 +42,7 @@ impl FileRecorder<'_> {
     }
 }
 
-/// Returns the path that a procedure shares with its interface bodies. A separate module procedure belongs to its
-/// ancestor module.
+/// Returns the path that a procedure shares with its interface bodies. A separate procedure is in its ancestor module.
 pub(super) fn public_path(tree: &Tree, unit: UnitId) -> UnitPath {
     let name = tree.unit_label(unit);
     if tree.is_separate_procedure(unit)

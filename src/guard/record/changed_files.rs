@@ -10,9 +10,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::ProgramRecorder;
 use super::affected::{Relevance, relevance_of_files};
 
-/// Returns the amount of analysis that each unchanged file needs, keyed by its name. Also returns the words of both
-/// versions of the other files, which count as defining the `wanted_words` too, and the words of the files that need
-/// not be recorded.
+/// Returns the amount of analysis for each unchanged file by its name, the words of both versions of the other files,
+/// and the words of the files that need not be recorded. The changed files count as defining the `wanted_words`.
 pub(super) fn file_relevance(
     recorder: &ProgramRecorder<'_>,
     versions: &Versions,
@@ -24,6 +23,7 @@ pub(super) fn file_relevance(
     let scanners = projects.each_ref().map(|project| WordScanner::new(project.options(), cache));
     let includes = versions.old.changed_includes(&versions.new);
     let mut unchanged = Vec::from_iter(unchanged_files(driver, versions, &includes, &projects, &scanners[1]));
+    // A file that may include a wanted file is recorded as if it had changed.
     unchanged.retain(|(_, words)| !wanted_words.iter().any(|name| words.may_include(name)));
     let unchanged_names = FxHashSet::from_iter(unchanged.iter().map(|(name, _)| name));
     let changed_texts = programs.map(|program| {
@@ -58,9 +58,8 @@ pub(super) fn file_relevance(
     (names.into_iter().zip(relevances).collect(), changed_words, unrecorded_words)
 }
 
-/// Returns the name and the words of each file in which at most the comments changed, or parts of its included files
-/// that it does not use. `includes` has a word for each changed included file, `projects` has the old and the new
-/// version, and `scanner` reads the new one.
+/// Returns the name and the words of each file in which only comments or unused parts of included files changed.
+/// `includes` names the changed included files, `projects` has the old and new version, and `scanner` reads the new.
 fn unchanged_files(
     driver: &Driver,
     Versions { old, new }: &Versions,
@@ -97,7 +96,7 @@ fn unchanged_files(
     driver.map(&new.files, scan).into_iter().flatten()
 }
 
-/// Returns the names of the arrays that two versions of the changed files may allocate in different ways. Their users
+/// Returns the names that both a removed and an added ALLOCATE or CALL have, which may get other bounds. Their users
 /// need not mention anything else that these files define.
 fn reallocated_arrays([old_files, new_files]: &[Vec<SourceText>; 2]) -> FxHashSet<&[u8]> {
     let mut arrays = FxHashSet::default();

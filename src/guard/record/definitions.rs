@@ -60,6 +60,7 @@ pub(super) fn integer_definitions(
                 recorder.add(target, &text, recorder.operands(designators_in_sum(&sum_of(selector, file.context(id)))));
             }
         }
+        // `use m, only: n => nx` defines `n` by `nx`.
         StatementKind::Use { items, .. } => {
             for (local, remote) in items.iter().filter_map(UseItem::renaming) {
                 let original = recorder.entity(IntegerOwner::Unknown, remote.name);
@@ -124,7 +125,6 @@ impl DefinitionRecorder<'_, '_> {
         self.definitions.push(IntegerDefinition { target, text, operands, value: None, is_opaque: false });
     }
 
-    /// Records that a variable gets the value of another name.
     fn add_name(&mut self, target: Option<Target>, name: Name) {
         self.add(target, self.file.text(name), vec![self.operand(name)]);
     }
@@ -140,7 +140,7 @@ impl DefinitionRecorder<'_, '_> {
         }
     }
 
-    /// Records that a variable gets a value whose origin is unknown.
+    /// Records an *opaque* definition: a value that may change although no integer in the text does, as in `read *, n`.
     fn add_opaque(&mut self, variable: Option<EntityId>) {
         let text = self.file.texts.intern("");
         self.definitions.extend(variable.map(|variable| IntegerDefinition {
@@ -152,7 +152,7 @@ impl DefinitionRecorder<'_, '_> {
         }));
     }
 
-    /// Records that the components of a structure get values whose origin is unknown.
+    /// Records an opaque definition for each component of a structure, including the nested and inherited ones.
     fn add_opaque_components(&mut self, type_: Option<SymbolType>) {
         let resolved = self.file.resolved;
         let tables =
@@ -162,7 +162,7 @@ impl DefinitionRecorder<'_, '_> {
         }
     }
 
-    /// Returns whether an assignment counts, as `n = n + 1` does, or computes its value from data of another type.
+    /// Returns whether an assignment counts, as `n = n + 1` does, or has a value or scalar of another type: `int(x)`.
     fn is_opaque(&self, target: &Reference, value: &Expression) -> bool {
         let context = self.file.context(self.id);
         let has_other_type =
@@ -177,7 +177,7 @@ impl DefinitionRecorder<'_, '_> {
         is_opaque
     }
 
-    /// Records that the text in a span determines a variable.
+    /// Records that the text in a span, without its subscripts, determines a variable.
     fn define(&mut self, name: Name, span: Span) {
         self.add_span(self.variable(name).map(Target::Variable), span);
     }
@@ -298,7 +298,7 @@ impl DefinitionRecorder<'_, '_> {
         }
     }
 
-    /// Records that each actual argument which may be an integer defines its dummy argument.
+    /// Records that each argument which may be an integer defines its dummy. A variable may also get a value back.
     fn define_dummies(&mut self, procedure: &PartName, call: &Reference) {
         let file = self.file;
         for (index, argument) in call.arguments().enumerate() {
@@ -329,7 +329,7 @@ impl DefinitionRecorder<'_, '_> {
         }
     }
 
-    /// Returns the variable with a name, unless it cannot be an integer.
+    /// Returns the variable with a name, unless it cannot be an integer. In a type definition, it is a component.
     fn variable(&self, name: Name) -> Option<EntityId> {
         if self.file.defined_type(self.id).is_some() {
             return Some(self.entity(IntegerOwner::AnyType, name));
@@ -340,7 +340,7 @@ impl DefinitionRecorder<'_, '_> {
         may_be_integer.then(|| self.operand(name))
     }
 
-    /// Returns the entity that a name denotes. The result of a function stands for that function.
+    /// Returns the entity of a name. Only a unit's own variable has an owner. A result stands for its function.
     fn operand(&self, name: Name) -> EntityId {
         let FileRecorder { tree, resolved, .. } = *self.file;
         let Some(symbol) = self.file.symbol(self.id, name) else { return self.entity(IntegerOwner::Unknown, name) };

@@ -41,7 +41,7 @@ pub(crate) fn visit_clauses(
         return references.into_iter().for_each(|(id, reference)| visit(recorder, id, reference));
     }
 
-    // Some directive has a name that no statement has.
+    // Some directive has a name that no statement has, so the recorder needs the longer table of names.
     let mut tree = tree.clone();
     tree.names.clone_from(&directives.names);
     let recorder = FileRecorder::new(&tree, resolved);

@@ -129,7 +129,6 @@ pub struct RecordedProgram {
     configurations: FxHashMap<String, Vec<Configuration>>,
 }
 
-/// One file's part of a [`RecordedProgram`].
 struct FileContribution {
     recorded_file: RecordedFile,
     outlines: Vec<UnitOutline>,
@@ -269,7 +268,7 @@ impl ProgramRecorder<'_> {
     ) -> (RecordedProgram, Project) {
         let files_from = |least: Relevance| program.files.iter().filter(move |file| relevance(file) >= least);
         let indexed_paths: Vec<PathBuf> = files_from(Relevance::ModulesOnly).map(|file| file.path.clone()).collect();
-        // The old version takes the files that are only mentioned from the recording of the new version.
+        // A file that changed files mention, but no edit does, is recorded once: the old version copies it (`shared`).
         let least_recorded = if new_version.is_some() { Relevance::SharesNames } else { Relevance::Mentioned };
         let compared_files: Vec<SourceFile> = files_from(least_recorded).cloned().collect();
         let side = if new_version.is_some() { Side::Old } else { Side::New };
@@ -350,6 +349,7 @@ impl ProgramRecorder<'_> {
         let old_project = Project::new(&old_program.paths(), Vec::new(), old_program.options.clone());
         let old_view = |file: &SourceFile| {
             let text = old_program.read(old_program.files.iter().find(|old| old.name == file.name)?)?;
+            // Only a file with preprocessor directives can need further configurations.
             text.bytes.contains(&b'#').then(|| old_project.view(&text.path, &text.bytes[..]))
         };
         let (recorded_now, project) = self.record_files(
@@ -357,6 +357,7 @@ impl ProgramRecorder<'_> {
             None,
             &relevance,
             &|file, view| match relevance(file) {
+                // No edit concerns such a file, so its primary configuration is enough.
                 Relevance::Mentioned => view.with_configurations(&[], &|_| true),
                 Relevance::Changed if let Some(old) = old_view(file) => with_old_configurations(view, &old),
                 _ => view.clone(),
@@ -428,7 +429,6 @@ fn first_long_line(view: &FileView<'_>) -> Option<Finding> {
     Some(finding)
 }
 
-/// The key that identifies a unit across versions: its name, kind and file.
 type UnitKey<'u> = (&'u UnitPath, UnitKind, &'u str);
 
 fn unit_key(unit: &UnitSnapshot) -> UnitKey<'_> {

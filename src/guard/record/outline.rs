@@ -38,6 +38,7 @@ pub(super) fn record_outlines(tree: &Tree, resolved: &Resolved, file: &str, is_c
 
     let mut symbols: FxHashMap<_, Vec<SymbolId>> = FxHashMap::default();
     for (index, symbol) in resolved.symbols().enumerate() {
+        // A unit declares its explicit and implicit variables, but not those that it imports.
         if is_changed && (symbol.declaration_span.is_some() || !symbol.use_associated) {
             symbols.entry(resolved.unit_of_scope(symbol.scope)).or_default().push(SymbolId::from_usize(index));
         }
@@ -155,7 +156,6 @@ pub(super) fn is_procedure(kind: &SymbolKind) -> bool {
     matches!(kind, SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure)
 }
 
-/// The calls in one unit.
 #[derive(Default)]
 struct Calls<'t> {
     by_name: BTreeMap<&'t str, BTreeSet<StatementId>>,
@@ -163,7 +163,7 @@ struct Calls<'t> {
 }
 
 impl<'t> Calls<'t> {
-    /// Adds a reference, if it may be a call. `first` is the symbol of its first name.
+    /// Adds a procedure under its name before any renaming, or records an indirect call. `first` is the first symbol.
     fn add(
         &mut self,
         recorder: &FileRecorder<'t>,
@@ -243,7 +243,6 @@ struct OutlineWriter<'r, 't> {
     statement: Cell<StatementId>,
     is_in_subscript: Cell<bool>,
     current: RefCell<StatementOutline>,
-    /// The position of each designator.
     mentions: RefCell<FxHashMap<Designator, usize>>,
 }
 
@@ -280,7 +279,7 @@ impl<'r, 't> OutlineWriter<'r, 't> {
         Designator::new(self.context(), id, self.recorder.identity(id), &reference.parts[1..])
     }
 
-    /// Describes a reference such as `size(a, 2)`, if `a` is a whole dummy array.
+    /// Describes `size(a, 2)` for a whole dummy array `a`. It counts as a variable, so it can match a dummy `ny`.
     fn extent(&self, reference: &Reference) -> Option<Designator> {
         let context = self.context();
         let names = &self.recorder.tree.names;

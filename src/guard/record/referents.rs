@@ -44,7 +44,8 @@ impl FileRecorder<'_> {
         let parent = Reference { parts: reference.parts[..position].into() };
         let Some(type_) = resolved.type_of(tree, id, &parent) else { return Referent::Unknown };
         match type_.derived().and_then(|type_| resolved.component_with_owner(type_, name)) {
-            // The components of a missing type are only inferred from their uses.
+            // A missing type is a placeholder without a unit, and its components are only inferred from their uses.
+            // An incomplete type with a unit lacks only its parent or a statement, so its own components are certain.
             Some((_, owner)) if owner.is_incomplete && owner.identity().unit.is_none() => Referent::Unknown,
             Some((component, owner)) => Referent::new(self.component(owner, name), component.shape.is_some()),
             None => match resolved.classify(tree, id, reference)[position] {
@@ -59,7 +60,7 @@ impl FileRecorder<'_> {
         let FileRecorder { tree, resolved, .. } = *self;
         let symbol_id = resolved.symbol_at(id, name);
 
-        // An imported name has no symbol if only a directive mentions it.
+        // An imported name has no symbol if only a directive mentions it. It still hides a symbol of an outer scope.
         let own_scope = symbol_id.map(|symbol| resolved.symbol(symbol).scope);
         let scopes = std::iter::successors(Some(resolved.scope_of(id)), |&scope| resolved.parent_scope(scope));
         let mut inner_scopes = scopes.take_while(|&scope| Some(scope) != own_scope);
@@ -76,7 +77,7 @@ impl FileRecorder<'_> {
         match symbol.kind {
             _ if symbol.may_be_undeclared() => Referent::Unknown,
             SymbolKind::Intrinsic | SymbolKind::AssociateName { .. } => Referent::Other,
-            // Implicit typing explains only a scalar.
+            // Implicit typing explains only a scalar. An undeclared `u(i)` may be an array or a function.
             SymbolKind::Variable | SymbolKind::Function { interface: None }
                 if !is_declared && (has_list || symbol.type_.is_none()) =>
             {

@@ -1,8 +1,7 @@
 //! Restores the source's letter case of the names in findings.
 //!
-//! Snapshots are in lower case, so the spellings are stored separately and substituted into each message. The finding's
-//! own source lines are not enough: a message may name a module, a dummy argument in another file, or a bound that was
-//! removed.
+//! Snapshots are in lower case, so the spellings are stored separately and put into each message. The finding's own
+//! source lines are not enough: a message may name a module, a dummy argument in another file, or a removed bound.
 
 use std::cmp::Ordering;
 use std::path::PathBuf;
@@ -98,8 +97,7 @@ impl ProgramSpellings {
         ProgramSpellings(spellings)
     }
 
-    /// Returns the last spelling of `name` before the end of `location`. If there is none, returns a later spelling in
-    /// the same file, or else a spelling in another file.
+    /// Returns the file's last spelling of `name` before the end of `location`, or its next one, or another file's.
     fn nearest(&self, name: &str, location: &Location) -> Option<&str> {
         let rest = &self.0[self.0.partition_point(|spelling| caseless_order(&spelling.text, name).is_lt())..];
         let spellings = &rest[..rest.partition_point(|spelling| spelling.text.eq_ignore_ascii_case(name))];

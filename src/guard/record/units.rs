@@ -101,14 +101,11 @@ pub(crate) struct FileRecorder<'t> {
     paths: Vec<Arc<PathBuf>>,
     /// The preprocessor branches of each of these files, which are found on first use.
     pub(super) branches: Vec<OnceCell<Branches>>,
-    /// The interned strings of all array uses in the file.
     pub texts: Interner<str>,
-    /// The interned subscripts and array bounds.
     pub subscripts: Interner<[SymbolicSubscript]>,
     pub bounds: Interner<SymbolicSubscript>,
     types: Interner<Code>,
     pub units: IndexVec<UnitId, UnitPath>,
-    /// The identities that all uses of a symbol or a component share.
     identities: RefCell<FxHashMap<SymbolId, EntityId>>,
     components: Interner<EntityId>,
     /// The designators, by their parents and their last names.
@@ -191,8 +188,7 @@ impl<'t> FileRecorder<'t> {
         EntityId::clone(&self.components.intern(owner.identity().component(name)))
     }
 
-    /// Like [`Resolved::identity`], but a BLOCK owns its variables, and a separate module procedure has the dummy
-    /// arguments of its interface.
+    /// Like [`Resolved::identity`], but a BLOCK owns its variables, and a separate procedure's interface its dummies.
     pub(crate) fn identity(&self, id: SymbolId) -> EntityId {
         self.identities.borrow_mut().entry(id).or_insert_with(|| self.find_identity(id)).clone()
     }
@@ -200,6 +196,7 @@ impl<'t> FileRecorder<'t> {
     fn find_identity(&self, id: SymbolId) -> EntityId {
         let symbol = self.resolved.symbol(id);
         let name = self.text(symbol.name);
+        // An imported name belongs to the module that declares it, and has its original name there.
         if symbol.declaration_span.is_none()
             && symbol.use_associated
             && let Some(origin) = self.resolved.origin(self.tree, id)
@@ -226,8 +223,7 @@ impl<'t> FileRecorder<'t> {
         EntityId::new(Owner::Unknown, name)
     }
 
-    /// Returns the path of the unit that declares a symbol. The declaring unit may differ from `unit`: the dummy
-    /// arguments of a separate module procedure are declared in the module (Fortran standard, 15.6.2.5).
+    /// Returns the unit that declares a symbol. For a dummy of a MODULE PROCEDURE, that is its interface (15.6.2.5).
     fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> UnitPath {
         let path = self.units[unit].clone();
         if self.tree.units[unit].kind == UnitKind::ModuleProcedure
@@ -338,7 +334,7 @@ impl<'t> FileRecorder<'t> {
         Blocks(collect_exact(blocks.into_iter().rev()))
     }
 
-    /// Records whether a name on which a shape may depend is a constant or a variable, if that is known.
+    /// Records whether a name in a shape is a variable or a constant, if that is known, and the value of a constant.
     fn record_size(&self, id: StatementId, designator: &Atom, unit: &mut UnitSnapshot) {
         let Some(variable) = designator.leading_name() else { return };
         if unit.variables.contains(variable) {
@@ -359,6 +355,7 @@ impl<'t> FileRecorder<'t> {
         unit.constants.extend(self.integer_constant(id, designator.path()));
     }
 
+    /// Records the declarations, definitions and mentions of a statement, and itself if it has a use or opens a loop.
     fn record_statement(&self, id: StatementId, evaluate: IndexEvaluator<'_>, unit: &mut UnitSnapshot) {
         let statement = &self.tree.statements[id];
         let UseCollector { uses, loops, mentions, masked_spans, .. } = UseCollector::collect(self, id, evaluate);
@@ -445,6 +442,7 @@ fn constant_section(&Bounds { lower, upper }: &Bounds) -> Option<SymbolicSubscri
     Some(SymbolicSubscript::Section(Some(SymbolicSum::constant(lower?)), Some(SymbolicSum::constant(upper?)), None))
 }
 
+/// Classifies a declaration. `a(*)` is an assumed size for a dummy argument, and an implied shape for a constant.
 fn declaration_kind(symbol: &Symbol, shape: &ArraySpec) -> DeclarationKind {
     if shape.is_assumed_rank {
         return DeclarationKind::AssumedRank;

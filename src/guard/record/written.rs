@@ -84,8 +84,8 @@ fn text_hash(text: &[u8]) -> u64 {
     fnv1a(without_blanks(text).as_bytes()) as u64
 }
 
-/// Returns the macros and the uncompiled lines of a file and of the files that it includes. `views` are its
-/// configurations, the primary one first.
+/// Returns the uncompiled lines and the macros of a file and of its included files. An empty `#define` is omitted.
+/// `views` are its configurations, the primary one first.
 pub(super) fn unexpanded_source(views: &[FileView<'_>]) -> UnexpandedSource {
     let mut source = UnexpandedSource::default();
     let defines = &views[0].project().options().defines;
@@ -97,7 +97,7 @@ pub(super) fn unexpanded_source(views: &[FileView<'_>]) -> UnexpandedSource {
     source
 }
 
-/// Returns the hashes of the lines in a text that may have bounds or subscripts, and that none of the views compiles.
+/// Returns the hashes of the code lines that no view compiles, if they have a `(` and so may have bounds or subscripts.
 pub(super) fn uncompiled_lines(views: &[FileView<'_>], text: &SourceText) -> impl Iterator<Item = u64> {
     let form = views[0].tree().source.form;
     let is_uncompiled = move |&line: &u32| {
@@ -112,6 +112,7 @@ impl FileRecorder<'_> {
     /// Returns the source text of some bounds in a statement. `span` includes their parentheses.
     pub(super) fn written_bounds(&self, id: StatementId, span: Span, bounds: &[SymbolicSubscript]) -> WrittenBounds {
         let texts = &self.tree.source.texts;
+        // If a macro supplies even the parentheses, as in `real a DIMS`, the text is that of the whole statement.
         let text = match texts.bytes(span) {
             _ if !self.tree.is_from_macro(id) => subscripts_text(bounds).to_string(),
             list @ [b'(', .., b')'] => without_blanks(list),

@@ -27,7 +27,7 @@ impl FileWriter<'_> {
             _ => return None,
         };
         let owner = self.owning_procedure(edited);
-        // A shared array may be allocated anywhere. The bounds of a shared declaration are constant.
+        // A shared declaration has constant bounds. A shared ALLOCATE may be anywhere: all its bounds must be known.
         let mut are_names_fixed = owner.is_none();
         if owner.is_none() && origin.is_allocation {
             let array = self.shared_array(edited, &edited.edit.array)?;
@@ -45,12 +45,13 @@ impl FileWriter<'_> {
             let is_fixed = are_names_fixed || is_constant;
             Some(is_visible && (is_fixed || self.is_fixed_after(origin, owner?, symbol?, edited)?))
         };
+        // If the includers or configurations have disagreed on the text, only a bound without names is written.
         let is_disputed = self.disputed.contains(&edited.edit.location.location());
         let is_valid = names_in_sum(&bound).all(|name| !is_disputed && keeps_value(name) == Some(true));
         is_valid.then_some(bound)
     }
 
-    /// Returns the procedure or the main program of which an array is a variable.
+    /// Returns the procedure or main program that owns an array. A component or a module or COMMON array is *shared*.
     fn owning_procedure(&self, edited: EditedUse<'_>) -> Option<UnitId> {
         let (tree, resolved) = (self.recorder.tree, self.recorder.resolved);
         let array = self.recorder.symbol(edited.id, edited.reference.parts[0].name.name)?;
@@ -78,7 +79,7 @@ impl FileWriter<'_> {
         let (tree, resolved, file) = (self.recorder.tree, self.recorder.resolved, self.accesses());
         let (variable, accesses) = (resolved.symbol(symbol), file.unit(unit));
         let array = self.recorder.symbol(edited.id, edited.reference.parts[0].name.name)?;
-        // Such an array may have been allocated in an earlier call.
+        // A saved array may have been allocated in an earlier call, with another value.
         if origin.is_allocation && array.is_saved && tree.units[unit].kind != UnitKind::MainProgram {
             return Some(false);
         }

@@ -70,7 +70,7 @@ impl FileWriter<'_> {
         let old_names = Vec::from_iter(designators_in_list(&bounds).filter_map(Atom::leading_name));
         for name in edit.replacement.names().filter(|name| !old_names.contains(name)) {
             self.check_name(id, name)?;
-            // Some compilers accept that order, and a program may already rely on it.
+            // Some compilers accept a name that is declared later. If an old bound has one, the program relies on that.
             if self.is_declared_later(id, name) && !old_names.iter().any(|name| self.is_declared_later(id, name)) {
                 return Err("the width of the halo is declared after the array");
             }

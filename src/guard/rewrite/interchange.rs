@@ -18,7 +18,6 @@ use super::text::EditedText;
 use super::{Change, Draft, FileWriter};
 use crate::layout::repair::nests::StridedNest;
 
-/// A loop of a nest.
 #[derive(Clone, Copy)]
 struct NestLoop<'t> {
     construct: &'t Construct,
@@ -90,7 +89,7 @@ impl<'w> FileWriter<'w> {
         Span::new(statements[loops[0].header()].span.start, statements[loops[0].construct.last].span.end)
     }
 
-    /// Returns whether a directive precedes some loops, or they have a directive or a preprocessor line inside.
+    /// Returns whether some loops have a directive before or in them, or enclose a part of an `#if` or a missing file.
     fn has_directive(&self, loops: &[NestLoop<'_>]) -> bool {
         let (source, span) = (&self.recorder.tree.source, self.span_of(loops));
         let statements = loops[0].header().raw()..=loops[0].construct.last.raw();
@@ -236,7 +235,7 @@ impl<'w> FileWriter<'w> {
         accesses.iter().any(is_associate_name) || are_several && aliased.iter().any(|access| access.kind.may_change())
     }
 
-    /// Returns the change that sorts some loops by their dimensions, the last one outermost.
+    /// Returns the change that sorts some loops: those that index no dimension outermost, then by falling dimension.
     fn reordered_loops(&self, loops: &[NestLoop<'_>], text: &EditedText<'_>) -> Option<Change> {
         let statements = &self.recorder.tree.statements;
         let mut order = Vec::from_iter(0..loops.len());

@@ -9,7 +9,6 @@ use super::text::EditedText;
 use crate::layout::repair::{NewSubscript, Obstacle};
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
 
-/// A function that returns the text of a sum.
 pub(super) type SumPrinter<'p> = &'p dyn Fn(&SymbolicSum) -> Result<String, Obstacle>;
 
 /// A subscript, or the bounds of one dimension.
@@ -61,15 +60,13 @@ impl ItemText {
     }
 }
 
-/// A list in the source.
 pub(super) struct List<'l, 't> {
     pub text: &'l EditedText<'t>,
     pub items: Vec<Item<'l>>,
 }
 
 impl List<'_, '_> {
-    /// Returns whether the source in a span, which includes the parentheses, shows each item. A macro may then supply
-    /// its operands.
+    /// Returns whether the source in a span with its parentheses shows each item, even if an operand is a macro.
     pub(super) fn shows_items(&self, list: Span) -> bool {
         let spans = self.text.original(list).map(|text| item_spans(text.as_bytes(), list.start));
         spans.is_ok_and(|spans| spans.iter().eq(self.items.iter().map(|item| &item.span)))
@@ -129,7 +126,7 @@ impl List<'_, '_> {
             text.original(Span::new(lower_span.end, span.end))?.find(':').map_or(0, |colon| colon as u32 + 1);
         let upper_span = upper_span.unwrap_or(Span::new(lower_span.end + after_colon, lower_span.end + after_colon));
         let between = text.original(Span::new(lower_span.end, upper_span.start))?;
-        // A macro such as `RANGE` may hide the colon.
+        // A macro such as `RANGE` may hide the colon. A line break has continuation marks, and is kept as it is.
         let is_written = between.trim() == if *is_range { ":" } else { "" } || between.contains('\n');
         if !is_written || lower_span.start != span.start {
             return Err(CONTAINS_MACRO);

@@ -55,7 +55,6 @@ struct EditText {
 /// The text of each edit or its obstacle, by the location of the use, the declaration or the innermost loop.
 type EditTexts = FxHashMap<Location, Result<EditText, Obstacle>>;
 
-/// The texts of some edits.
 pub(crate) struct Rewriting(EditTexts);
 
 impl Rewriting {
@@ -97,7 +96,7 @@ impl Rewriting {
             counters.extend(text.counters);
         }
         suggestions.extend(counters::declarations(counters));
-        // Of two texts for one place, the longer one has been written around the other.
+        // Of two nested texts, the longer one has been written around the other. An insertion at its end stays.
         suggestions.sort_by_cached_key(|Suggestion { location, replacement }| {
             (location.path.clone(), location.start, Reverse((location.end, replacement.len())))
         });
@@ -119,7 +118,6 @@ pub(crate) struct Rewriter<'r> {
     definitions: Definitions,
 }
 
-/// The work in one file.
 #[derive(Default)]
 struct FileEdits<'e> {
     edits: FxHashMap<Location, &'e UseEdit>,
@@ -150,7 +148,8 @@ impl<'r> Rewriter<'r> {
         Rewriting(self.driver.map(&Vec::from_iter(by_file), in_file).into_iter().flatten().flatten().collect())
     }
 
-    /// Where the readings disagree, the edit is written again without the names that the code offers.
+    /// Writes the edits of a file for each *reader*: the file itself or an includer. An edit on which they disagree is
+    /// *disputed*, and is written again without the program's names: with `ubound(a,1)` for `n`, and `i_io` for `i`.
     fn write_file(&self, file: &FileView<'_>, work: &FileEdits<'_>) -> EditTexts {
         let rules = &file.line_rules();
         file.with_readers(|readers| {
@@ -201,7 +200,7 @@ impl<'r> Rewriter<'r> {
     }
 }
 
-/// Combines the results of several readings. An obstacle in any of them prevails.
+/// Combines the results of several readings. An obstacle in any of them prevails. Different texts are an obstacle.
 fn agreed_texts(results: impl IntoIterator<Item = (Location, Result<EditText, Obstacle>)>) -> EditTexts {
     let mut texts = EditTexts::default();
     for (location, text) in results {
@@ -213,7 +212,7 @@ fn agreed_texts(results: impl IntoIterator<Item = (Location, Result<EditText, Ob
     texts
 }
 
-/// Returns a tree that knows all names which the edits may add, so that their meanings can be looked up.
+/// Returns a tree that knows all names which the edits or their conversions may add, so that these can be looked up.
 fn with_needed_names<'t>(tree: &'t Tree, work: &FileEdits<'_>) -> Cow<'t, Tree> {
     let mut names = BTreeSet::new();
     for edit in work.edits.values() {

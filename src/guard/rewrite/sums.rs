@@ -31,7 +31,8 @@ impl Term {
     }
 }
 
-/// Returns the text of an expression plus an amount, simplified: `i+h-1` plus `2-h` is `i+1`. `print` writes a sum.
+/// Returns the text of an expression plus an amount: `i+h-1` plus `2-h` is `i+1`. Opposite terms cancel, the constant
+/// joins the last number, and `print` writes the rest. The signs get blanks if the expression has them.
 pub(super) fn with_addition(
     text: &EditedText<'_>,
     expression: &Expression,
@@ -77,6 +78,7 @@ fn terms(text: &EditedText<'_>, expression: &Expression) -> Result<Vec<Term>, Ob
     let whole = text.current(span)?;
     let mut operands = match &expression.kind {
         ExpressionKind::Binary(chain) if !chain.rest[0].0.is_numeric() => {
+            // Such an operator binds less tightly than the `+` that may follow.
             return Ok(vec![Term { sign: String::new(), text: format!("({whole})") }]);
         }
         ExpressionKind::Binary(chain) if matches!(chain.rest[0].0, BinaryOperator::Add | BinaryOperator::Subtract) => {

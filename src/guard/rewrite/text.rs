@@ -96,7 +96,7 @@ impl<'t> EditedText<'t> {
         Ok(suggestion)
     }
 
-    /// Checks that no macro supplies a part of the text in a span of a statement.
+    /// Checks that no macro supplies a part of a span in a statement: each expanded byte there must be in the source.
     pub(super) fn check_written_out(&self, id: StatementId, span: Span) -> Result<(), Obstacle> {
         let source = self.source;
         let Some(statement) = source.statements.get(id.index()).filter(|statement| statement.from_macro) else {

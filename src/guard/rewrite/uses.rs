@@ -25,7 +25,6 @@ pub(super) const CONVERTING_FUNCTIONS: [&str; 3] = ["transpose", "reshape", "siz
 /// Stands for the array itself in `ubound(@,1)`. Only the source has the subscripts of its parents.
 const THIS_ARRAY: &str = "@";
 
-/// A use that has an edit.
 #[derive(Clone, Copy)]
 pub(super) struct EditedUse<'w> {
     pub id: StatementId,
@@ -58,7 +57,7 @@ impl<'w> FileWriter<'w> {
         references
     }
 
-    /// Writes the edits of the uses in a statement, the inner ones first.
+    /// Writes the edits of the uses in a statement, the inner ones first. One that wraps the right side comes last.
     pub(super) fn write_uses(&self, id: StatementId, draft: &mut Draft<'_>) {
         let mut uses = Vec::new();
         for reference in self.references(id) {
@@ -106,6 +105,7 @@ impl<'w> FileWriter<'w> {
 
         let arguments = edited.part().lists.first();
         let list = &List { text, items: Item::all_of(arguments, text) };
+        // A macro may supply an operand, as in `a(NX,j)`, but not the name or the commas.
         let shows_items = arguments.is_some_and(|arguments| list.shows_items(arguments.span));
         text.check_written_out(id, if shows_items { edited.part().name.span } else { edited.span() })?;
         let print = &|sum: &SymbolicSum| self.sum_in_use(sum, edited, text);
@@ -133,7 +133,6 @@ impl<'w> FileWriter<'w> {
         Ok(change)
     }
 
-    /// Returns the replacement that gives a use a new list.
     fn with_subscripts(
         &self,
         edited: EditedUse<'_>,
@@ -189,7 +188,7 @@ impl<'w> FileWriter<'w> {
         }
     }
 
-    /// Returns the DIM argument of the innermost intrinsic function around a use.
+    /// Returns the DIM argument of the innermost intrinsic around a use that is not elemental: `sum(abs(a), dim=1)`.
     fn dim_argument(&self, id: StatementId, array_use: Span) -> Result<Span, Obstacle> {
         let context = self.recorder.context(id);
         let calls = self.references(id).into_iter().filter_map(|call| context.intrinsic(call));
@@ -213,7 +212,7 @@ impl<'w> FileWriter<'w> {
         Ok(format!("{}({arguments})", self.spelling(function, edited.edit)))
     }
 
-    /// Returns the replacement that gives the right side of an assignment the order of its target.
+    /// Returns the replacement that gives a right side the order of its target. It adds or removes a TRANSPOSE.
     fn reordered_value(
         &self,
         edited: EditedUse<'_>,
@@ -276,12 +275,12 @@ impl<'w> FileWriter<'w> {
         Some((shape.span, format!("{new}, order=[{}]", numbers.join(","))))
     }
 
-    /// Returns the replacement that puts the dimension `order[k]` of a `value` in position `k`. With two dimensions, it
-    /// adds a TRANSPOSE or removes one.
+    /// Returns the replacement that puts dimension `order[k]` of a `value` in position `k`, by TRANSPOSE or RESHAPE.
     fn reordered(&self, edited: EditedUse<'_>, order: &[usize], value: &str) -> Result<(Span, String), Obstacle> {
         let (id, span) = (edited.id, edited.reference.span());
         let references = self.references(id);
         if order.len() == 2 {
+            // `transpose(a)` loses its TRANSPOSE, and any other matrix gains one.
             let Some(call) = references.iter().find(|call| self.transposed_matrix(id, call) == Some(span)) else {
                 return Ok((span, self.call_text(edited, "transpose", value)?));
             };

@@ -124,7 +124,7 @@ pub(crate) fn replace_references(sum: &SymbolicSum, replacements: &[[Atom; 2]]) 
     replace_atoms(sum, &|atom| replacements.iter().rfind(|[old, _]| old == atom).map(|[_, new]| new.clone()))
 }
 
-/// Replaces the atoms of a sum, and their parts, for which there is a `replacement`.
+/// Replaces the atoms of a sum, and their parts, for which there is a `replacement`. On overflow, nothing changes.
 pub(crate) fn replace_atoms(sum: &SymbolicSum, replacement: &dyn Fn(&Atom) -> Option<Atom>) -> SymbolicSum {
     let result = sum.map_atoms(|atom| Ok::<_, Infallible>(atom.replaced(replacement)));
     result.ok().flatten().unwrap_or_else(|| sum.clone())
@@ -172,7 +172,7 @@ pub(crate) fn is_inquiry(name: &str) -> bool {
     matches!(name, "size" | "lbound" | "ubound")
 }
 
-/// Writes a sum with its constant last, unless only a leading constant avoids a leading minus: `2*i+n-1`, but `1-h`.
+/// Writes the positive terms, the negative ones and the constant: `n-h-1`. The constant leads only as in `1-h`.
 pub(crate) fn written(sum: &SymbolicSum) -> Atom {
     let mut terms = Vec::new();
     for (atom, coefficient) in sum.terms() {
@@ -203,7 +203,7 @@ fn multiple(magnitude: u64, factor: Atom) -> Atom {
     Atom::natural(magnitude).followed_by([(Operator::MULTIPLY, factor)])
 }
 
-/// Returns whether an atom can be written after `2*` without parentheses.
+/// Returns whether an atom needs no parentheses after `2*`. `i**2` and the choice `{i|n}` need none, but `n/2` does.
 fn is_factor(atom: &Atom) -> bool {
     if *atom.form() == Form::Choice || atom.form().operators().contains(&Operator::POWER) {
         return atom.parts().iter().all(is_factor);
@@ -226,7 +226,7 @@ impl SymbolicSubscript {
     /// The section `:`.
     pub(crate) const WHOLE: Self = SymbolicSubscript::Section(None, None, None);
 
-    /// Converts a subscript of a reference to its symbolic form.
+    /// Converts a subscript of a reference to its symbolic form. Any other argument, such as `*10`, counts as `:`.
     pub(crate) fn from_argument(argument: &Argument, evaluate: SumEvaluator<'_>) -> Self {
         let bound = |bound: &Option<Box<Expression>>| bound.as_deref().map(evaluate);
         match &argument.value {
@@ -292,7 +292,7 @@ impl SymbolicSubscript {
         self.designators().map(Atom::path)
     }
 
-    /// Returns the counters anywhere in the subscript.
+    /// Returns the numbers of the loop counters anywhere in the subscript.
     pub(crate) fn counters(&self) -> impl Iterator<Item = usize> {
         self.sums().flat_map(SymbolicSum::atoms).flat_map(Atom::counters)
     }

@@ -1,4 +1,5 @@
-//! Footprints as plain data, and the substitution of their indices.
+//! Footprints as plain data, and the substitution of their indices. An *origin* is the index of the written element in
+//! one dimension. A *region* consists of the IF and CASE branches around a statement.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -101,8 +102,7 @@ impl FootprintKind {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Footprint {
     pub kind: FootprintKind,
-    /// The variable or procedure, without subscripts: `grid%t`. For operands, it is a verbatim phrase such as
-    /// `condition`.
+    /// The variable or procedure, without subscripts: `grid%t`. For operands, it is a phrase such as `condition`.
     pub target: Atom,
     /// The procedure, if the operands are those of a CALL.
     pub callee: Option<String>,
@@ -115,7 +115,7 @@ pub(crate) struct Footprint {
     /// The loop of each dimension, if it has one.
     pub loops: Vec<Option<Provenance>>,
     pub reads: BTreeMap<ElementRead, Provenance>,
-    /// The sections that correspond to the left side, with both their ends.
+    /// The sections that correspond to the left side, with the ends that their offsets in `reads` do not show.
     pub sections: BTreeMap<ElementRead, Provenance>,
     /// The number of array references that make the reads.
     pub reference_count: usize,
@@ -344,7 +344,7 @@ fn starts_with_origin(atom: &Atom) -> bool {
     }
 }
 
-/// Returns whether an index is an origin with an offset, or a section around one.
+/// Returns whether an index is an origin with a constant offset (`i+1`), or a section from an origin (`i:i+h`).
 pub(crate) fn is_shifted_origin(index: &SymbolicSubscript) -> bool {
     range_ends(index).is_some_and(|(first, last)| has_origin(first) && (first.constant_term() != 0 || first != last))
 }
@@ -396,7 +396,7 @@ pub(crate) fn substituted(sum: &SymbolicSum, value: &dyn Fn(&Atom) -> Option<Sym
     map_atoms(sum, |atom| value(atom).unwrap_or_else(|| SymbolicSum::atom(substituted_parts(atom, value))))
 }
 
-/// Replaces the names, origins and counters inside an atom.
+/// Replaces the leaves inside an atom: its names, origins and loop counters.
 fn substituted_parts(atom: &Atom, value: &dyn Fn(&Atom) -> Option<SymbolicSum>) -> Atom {
     atom.map_parts(|part| {
         let replacement = if part.parts().is_empty() { value(part) } else { None };
@@ -422,6 +422,7 @@ pub(crate) fn substituted_subscript(
 }
 
 /// Returns the indices that a subscript takes while an atom runs through `values`: `2:n+1` for `i+1` and `1:n`.
+/// A section is widened to its extremes: `0:n+1` for `i-1:i+1`. A single value is simply substituted.
 pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &Atom, values: &SymbolicSubscript) -> SymbolicSubscript {
     let SymbolicSubscript::Section(Some(first), Some(last), step) = values else {
         return substituted_subscript(subscript, &|name| if name == atom { values.upper().cloned() } else { None });

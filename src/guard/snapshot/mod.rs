@@ -92,7 +92,7 @@ pub(crate) struct UnitSnapshot {
     pub not_understood: usize,
     /// The reads and ranges of the statements. They are recorded only if the file differs from its other version.
     pub footprints: Option<Box<UnitFootprints>>,
-    /// The dummy arguments that give the unit its bounds.
+    /// The scalar dummy arguments in the bounds of the unit's arrays, loops and sections.
     pub bound_dummies: Vec<String>,
 }
 
@@ -139,7 +139,7 @@ impl UnitSnapshot {
         if variable.unit().is_some() { variable.with_file(self.path.file()) } else { variable.clone() }
     }
 
-    /// Returns the variables of [definitions](Target) that a name may denote in the unit, innermost first.
+    /// Returns the variables of [definitions](Target) that a name may denote: the unit's, its host's and a global one.
     pub(crate) fn meanings(&self, name: PartName<&str>) -> Vec<EntityId> {
         let scopes = self.path.ancestors().take(if name.is_component() { 0 } else { 2 });
         let global = EntityId::unresolved(name.text(), name.is_component());
@@ -272,8 +272,7 @@ pub(crate) struct ArrayUse {
     pub written_bounds: Option<Box<WrittenBounds>>,
     /// The dimensions that a section or a vector subscript spans, with bit 0 for the first. A whole array spans all.
     pub spanned_dimensions: u16,
-    /// For each dimension of the value, its position among the spanned ones: `[1,0]` in `transpose(a)`. The list is
-    /// empty if the order is that of the array.
+    /// For each dimension of the value, its position among the spanned ones: `[1,0]` in `transpose(a)`, empty in `a`.
     pub axis_order: ThinVec<u8>,
     /// The implied DO loops of an I/O list around the use, outermost first.
     pub implied_loops: ThinVec<ImpliedLoop>,
@@ -335,8 +334,7 @@ pub(crate) struct OperandSet {
     pub shares_bounds: bool,
     /// Whether the operands are a pointer and its target.
     pub is_association: bool,
-    /// Whether the set is an argument of a procedure that may have an explicit interface, and so may get its rank and
-    /// its bounds.
+    /// Whether the set is an argument whose rank and bounds the callee may get through an explicit interface.
     pub may_pass_descriptor: bool,
 }
 
@@ -357,11 +355,9 @@ pub(crate) enum UseKind {
     Write,
     /// The array is allocated. The subscripts of the use are the bounds.
     Allocate,
-    /// The array is an actual argument. The fields are the procedure's name and the argument's position, which is
-    /// `None` for an intrinsic procedure.
+    /// The array is an actual argument of this procedure, at this position. An intrinsic procedure has no position.
     Argument(PartName, Option<ArgumentPosition>),
-    /// An intrinsic function refers to one dimension of the array, counted from 1: `size(a, 2)`, `sum(a, dim=1)`. The
-    /// number is 0 if the dimension is not a constant.
+    /// An intrinsic function names one dimension from 1, as in `size(a, 2)`. The number is 0 if it is not constant.
     Inquiry(PartName, u32),
     /// The array is an item of an I/O statement.
     InputOutput,
@@ -436,7 +432,7 @@ impl ArrayUse {
         matches!(&self.role, UseKind::Inquiry(name, _) | UseKind::Argument(name, None) if is_inquiry(name.text()))
     }
 
-    /// Returns whether the use may give values to elements.
+    /// Returns whether the use may give values to elements. A `Sequence` may, as the selector of an ASSOCIATE.
     pub(crate) fn may_define(&self) -> bool {
         matches!(self.role, UseKind::Write | UseKind::Argument(_, Some(_)) | UseKind::Sequence | UseKind::InputOutput)
     }
@@ -453,7 +449,7 @@ impl ArrayUse {
 
     /// Returns whether an assigned array is also an operand among the `uses`: `a = a + b` keeps the bounds of `a`.
     pub(crate) fn is_own_operand(&self, uses: &[ArrayUse]) -> bool {
-        // The name of `level(k)%a` does not show which array is meant.
+        // Another use that starts here is a parent, as in `level(k)%a`. The name then does not show which array it is.
         if uses.iter().any(|parent| parent.provenance.start == self.provenance.start && parent.array != self.array) {
             return false;
         }

@@ -28,7 +28,7 @@ pub(crate) fn normal_form(sum: &SymbolicSum) -> SymbolicSum {
         let Some((function, arguments)) = intrinsic_call(atom) else { return SymbolicSum::atom(atom.clone()) };
         let arguments = Vec::from_iter(arguments.iter().map(normal_form));
         match (function.trim_end_matches('0'), &arguments[..]) {
-            // The argument that is moved out is chosen by the differences, which no shift changes.
+            // `min(a,b)` becomes `a+min(0,b-a)`. The base `a` is chosen by the differences, which no shift changes.
             (function @ ("min" | "max"), _) => {
                 let differences = |base: &SymbolicSum| {
                     let mut differences = Vec::from_iter(arguments.iter().map(|argument| minus(argument, base)));
@@ -39,6 +39,7 @@ pub(crate) fn normal_form(sum: &SymbolicSum) -> SymbolicSum {
                 plus_scaled(&base, 1, &call(function, differences(&base)))
             }
             ("modulo", [index, period]) => {
+                // Subtract as many periods as the index has, judged by the first term of the period.
                 let periods =
                     period.terms().next().and_then(|(atom, factor)| index.coefficient(atom).checked_div(factor));
                 call(function, [plus_scaled(index, periods.unwrap_or(0).saturating_neg(), period), period.clone()])
@@ -48,7 +49,8 @@ pub(crate) fn normal_form(sum: &SymbolicSum) -> SymbolicSum {
     })
 }
 
-/// Returns whether a difference of normal forms may be 0 although it has terms, as `mod(i+n,n)-mod(i,n)` may.
+/// Returns whether a difference of normal forms may be 0 although it has terms, as `mod(i+n,n)-mod(i,n)` may. Only a
+/// single MIN or MAX of sums is trusted to have one normal form, unlike a product, another function or nested calls.
 pub(crate) fn may_vanish(difference: &SymbolicSum) -> bool {
     let is_periodic = |function: &&str| !function.starts_with("min") && !function.starts_with("max");
     difference.atoms().any(|atom| {
@@ -61,12 +63,11 @@ fn call(function: &str, arguments: impl IntoIterator<Item = SymbolicSum>) -> Sym
     SymbolicSum::atom(Atom::intrinsic_call(function, arguments.into_iter().map(|argument| written(&argument))))
 }
 
-/// Returns the name of the function, if an atom is a reference to one of [`FUNCTIONS`].
 fn intrinsic_name(atom: &Atom) -> Option<&str> {
     atom.as_intrinsic_call().map(|(name, _)| name).filter(|name| FUNCTIONS.contains(name))
 }
 
-/// Splits an atom that is a reference to one of [`FUNCTIONS`] into the name and the arguments.
+/// Splits a reference to one of [`FUNCTIONS`] into the name and the arguments, unless it has too many parentheses.
 fn intrinsic_call(atom: &Atom) -> Option<(&str, Vec<SymbolicSum>)> {
     let function = intrinsic_name(atom)?;
     if limits::exceeds!(atom.descendants().filter(|part| part.form().has_parentheses()).count(), MAX_PARENTHESES) {

@@ -145,7 +145,7 @@ pub struct Designator {
 
 impl Designator {
     /// Describes a declared variable or constant with this `identity`, followed by as many of the `components`
-    /// as are known to be data. Returns `None` for anything else, and for the variables of a construct.
+    /// as are known to be data. Returns `None` for anything else, such as a result or the variable of a construct.
     pub fn new(context: ExpressionContext<'_>, id: SymbolId, identity: EntityId, components: &[Part]) -> Option<Self> {
         let ExpressionContext { tree, resolved, .. } = context;
         let symbol = resolved.symbol(id);

@@ -1,4 +1,4 @@
-//! Collects the evidence that a variable of the new version has replaced one of the old version.
+//! Collects the evidence that a new *place*, a variable or component such as `g%dx`, has replaced an old one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
@@ -37,11 +37,11 @@ impl Evidence {
     }
 }
 
-/// The pairs among which each place can have only one partner: those in the unit pair at this position in which an
-/// argument replaces another variable, or else all others.
+/// A set of pairs in which each place can have only one partner. `None` is that of the whole program. `Some` has the
+/// position of a unit pair, and holds the pairs in which an argument replaces another variable in that unit.
 pub(super) type Contest = Option<usize>;
 
-/// The possible pairs of two versions.
+/// The possible pairs of two versions, with the evidence from each edited unit and from the names of the globals.
 pub(super) struct Candidates<'d, 's> {
     declarations: &'d Declarations<'s>,
     pub(super) contests: BTreeMap<Contest, BTreeMap<[Place; 2], Evidence>>,
@@ -63,7 +63,7 @@ struct UnitVersions<'s> {
 }
 
 impl UnitVersions<'_> {
-    /// Returns whether one version mentions a place of the other, or a part of it.
+    /// Returns whether `side` mentions a place or a part of it. Dummies match by name, as the unit may be renamed.
     fn has_mention(&self, side: Side, place: &Place) -> bool {
         let is_same = |(step, other): (&Step, &Step)| step.name() == other.name();
         self.mentions[side].iter().any(|mention| {
@@ -108,7 +108,7 @@ impl<'d, 's> Candidates<'d, 's> {
         candidates
     }
 
-    /// Adds the dummy arguments that have only been renamed.
+    /// Adds the dummy arguments at equal positions. Equal names count too, because the procedure may be renamed.
     fn add_positions(&mut self, versions: &UnitVersions<'s>) {
         let [old, new] = versions.units.map(|unit| &unit.dummies);
         let runs = differences(Algorithm::Myers, old, new)
@@ -129,6 +129,7 @@ impl<'d, 's> Candidates<'d, 's> {
         }
     }
 
+    /// Adds the designators that end in the same name, as `dx` and `g%dx` do. Unused dummies count, `size(dx)` not.
     fn add_namesakes(&mut self, versions: &UnitVersions<'s>) {
         let mentions = versions.units.map(|unit| {
             let dummies = unit.variables.iter().filter(|variable| variable.lifetime == Lifetime::Dummy);
@@ -158,6 +159,7 @@ impl<'d, 's> Candidates<'d, 's> {
 
         let mut votes: FxHashMap<[usize; 2], [usize; 2]> = FxHashMap::default();
         let runs = differences(Algorithm::Patience, &old, &new);
+        // The target of an edited, new or removed assignment may have another value, so it counts as redefined.
         for run in runs.iter().filter(|run| run.tag() != DiffTag::Equal) {
             for ((unit, range), redefined) in
                 versions.units.into_iter().zip([run.old_range(), run.new_range()]).zip(&mut self.redefined)
@@ -235,6 +237,7 @@ impl<'d, 's> Candidates<'d, 's> {
         record: impl Fn(&mut Evidence),
     ) {
         for mut places in differing_places(designators) {
+            // `common /c/ x` and `common /c/ y` name the same storage, so the evidence of both goes to the first name.
             for place in &mut places {
                 place.steps[0].id = self.declarations.blocks.first_name(&place.steps[0].id).clone();
             }
@@ -284,7 +287,7 @@ impl<'d, 's> Candidates<'d, 's> {
             versions.is_some_and(|versions| !versions.has_mention(side.other(), &places[side]))
                 && (!is_whole_dummy || [is_gone, is_added][side])
         };
-        // A pair with an argument holds only in its procedure.
+        // A pair with an argument holds only in its procedure. An internal one needs none: its callers are compared.
         let scoped = || versions.filter(|versions| !versions.is_internal).map(|versions| Some(versions.position));
 
         match (old.lifetime, new.lifetime) {

@@ -43,6 +43,7 @@ impl<'s> Declarations<'s> {
             return self.blocks.users(side.other(), &place.steps[0].id).is_empty();
         }
         let others = &self.steps[side.other()];
+        // The type of the previous step in the other version, if it differs. The component is then sought in that type.
         let mut other_type: Option<&str> = None;
         for (position, step) in place.steps.iter().enumerate() {
             let definition = other_type.and_then(|name| self.types[side.other()].get(name));

@@ -164,6 +164,7 @@ impl Correspondence {
         correspondence
     }
 
+    /// Records a pair under its own paths, the `further_paths`, and the paths from before a move of its derived type.
     fn add(&mut self, pair: VariablePair, mut further_paths: [Vec<EntityPath>; 2]) {
         let old = &pair.places[Old];
         let old_roots = self.moved_types.old_identities(&old.steps[0].id);
@@ -225,8 +226,7 @@ impl Correspondence {
         Some(size.dummy.name())
     }
 
-    /// Returns the pair of a [variable or component](path_of) in a unit of one version. One that holds only there comes
-    /// first.
+    /// Returns the pair of a [variable or component](path_of) in a unit, preferring one that holds only there.
     pub fn pair(&self, side: Side, unit: &UnitPath, path: &EntityPath) -> Option<&VariablePair> {
         let pairs = self.by_path[side].get(path)?.iter().map(|&position| &self.variables[position]);
         pairs.filter(|pair| pair.holds_in(side, unit)).max_by_key(|pair| pair.scope.is_some())
@@ -309,7 +309,7 @@ impl Correspondence {
         self.units.iter().find(|pair| pair.paths[side] == *path && pair.files[side] == file)
     }
 
-    /// Returns the old and the new identity of each array that has a pair outside the arguments.
+    /// Returns the old and the new identity of each array whose pair holds everywhere, not just in one procedure.
     pub(crate) fn renamed_arrays(&self) -> impl Iterator<Item = (EntityId, EntityId)> {
         let pairs = self.variables.iter().filter(|pair| pair.scope.is_none());
         let arrays =

@@ -10,7 +10,6 @@ use serde::Serialize;
 use super::{Correspondence, Place, VariablePair};
 use crate::snapshot::outline::{Lifetime, text_of};
 
-/// The maximum number of pairs in one line of the summary.
 const MAX_LISTED: usize = 8;
 
 /// The JSON record of two names that are taken to denote the same thing.
@@ -46,6 +45,7 @@ impl Correspondence {
             let has_same_owner =
                 old.root.owner() == new.root.owner() || self.are_paired([old.root.unit(), new.root.unit()]);
             let is_same_name = has_same_owner && old.root.name() == new.root.name() && old.components == new.components;
+            // A new rank of a single step, as from `a(:)` to `a(:,:)`, is a change of layout and not a move.
             pair.is_equivalent && !(is_same_name && (ranks(Old).eq(ranks(New)) || ranks(Old).len() == 1))
         })
     }
@@ -60,7 +60,7 @@ impl Correspondence {
         BTreeSet::from_iter(records).into_iter().collect()
     }
 
-    /// Returns the lines that list these pairs, with one line for each unit, COMMON block or type.
+    /// Lists these pairs, in one line for each unit, COMMON block or type. Variables that only moved are counted.
     pub fn summary(&self) -> Vec<String> {
         let mut groups: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         let mut moves: BTreeMap<[String; 2], Vec<&str>> = BTreeMap::new();

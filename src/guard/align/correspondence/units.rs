@@ -72,7 +72,6 @@ pub struct Unpaired {
     pub candidates: Vec<UnitPath>,
 }
 
-/// The old and the new version of some units.
 type Pairs<'s> = Vec<[&'s UnitOutline; 2]>;
 
 /// Pairs the units of the changed files, and returns the procedures that remain.

@@ -1,4 +1,4 @@
-//! Chooses the pairs of variables among the candidates.
+//! Chooses the pairs of variables among the candidates. A *place* is a variable or a component: `dx` or `g%dx`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -70,21 +70,22 @@ impl Correspondence {
         }
     }
 
-    /// Asks for all files that may declare the COMMON blocks in some pairs, and for the main programs.
+    /// Asks for all files that may declare the pairs' COMMON blocks, and for the main programs, to omit other programs.
     fn want_blocks<'p>(&mut self, pairs: impl Iterator<Item = &'p [Place; 2]>) {
         for block in pairs.flatten().filter_map(Place::common_block) {
             self.wanted_words.extend([block_word(block), "program"].map(str::to_owned));
         }
     }
 
-    /// Returns the pairs that the evidence singles out, and records a doubt for each other place.
+    /// Returns the pairs that the evidence singles out, and records a doubt for each other place with several rivals.
     fn choose(&mut self, scores: BTreeMap<[Place; 2], Evidence>) -> Vec<[Place; 2]> {
         let mut pairs = take_best_pairs(&mut scores.clone());
         let paired = BTreeSet::from_iter(pairs.iter().flat_map(|places| Side::enumerate(places.clone())));
         let is_paired = |side: Side, places: &[Place; 2]| paired.contains(&(side, places[side].clone()));
         let is_local = |place: &Place| matches!(place.lifetime, Some(Lifetime::Local | Lifetime::Constant));
 
-        // A variable that was split, or merged with another, has a rival without a partner.
+        // A candidate stays open if neither place has a partner. If only one has, strong evidence shows a split or a
+        // merge, as of `h` into `dx` and `dy`. That undoes its pair, unless a local, a constant or a dummy takes part.
         let open = scores.iter().filter(|(places, evidence)| match (is_paired(Old, places), is_paired(New, places)) {
             (true, true) => false,
             (false, false) => true,
@@ -112,6 +113,7 @@ impl Correspondence {
         pairs
     }
 
+    /// Records a pair under all COMMON names of its storage, and withdraws it if the units disagree on the block.
     fn add_places(&mut self, places: [Place; 2], scope: Option<[UnitPath; 2]>, blocks: &CommonBlocks<'_>) {
         // An argument takes the name of the variable that it stands for.
         let is_argument = |place: &Place| place.lifetime == Some(Lifetime::Dummy);
@@ -141,8 +143,8 @@ impl Correspondence {
         }
     }
 
-    /// Lists the members that have left or entered a COMMON block. If any has, the others are paired by their names,
-    /// because their places in storage have changed.
+    /// Records the COMMON members that only one version uses. A block is *changed* if a member has a program-wide pair.
+    /// Its storage may then have shifted, so each member that both versions use is paired with itself, by its name.
     fn keep_remaining_members(&mut self, declarations: &Declarations<'_>) {
         let blocks = &declarations.blocks;
         let places = self.variables.iter().filter(|pair| pair.scope.is_none()).flat_map(|pair| &pair.places);
@@ -151,9 +153,8 @@ impl Correspondence {
             |member: &EntityId| member.common_block().is_some_and(|block| changed.contains(block));
         for side in [Old, New] {
             // All files that mention a wanted block are recorded, so a member without users is really unused.
-            let members = blocks.used_members(side).filter(|member| {
-                self.wanted_words.contains(block_word(member.owner_name())) || is_in_changed_block(member)
-            });
+            let members =
+                blocks.used_members(side).filter(|member| self.wanted_words.contains(block_word(member.owner_name())));
             let unshared = members.filter(|member| blocks.users(side.other(), member).is_empty());
             self.unshared_members[side] =
                 unshared.flat_map(|member| blocks.other_names(member).chain([member])).cloned().collect();

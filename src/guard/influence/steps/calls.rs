@@ -13,7 +13,7 @@ use crate::record::collect::argument_position;
 use crate::snapshot::ArgumentPosition;
 
 impl<'t> StepRecorder<'_, 't> {
-    /// Connects the dummy arguments and the result of a procedure or an entry to its calls.
+    /// Connects the dummy arguments and the result of a procedure to its calls. A call of an ENTRY runs its unit too.
     pub(super) fn add_entry(&mut self, id: StatementId, procedure: &Arc<str>, dummies: &[DummyArgument]) {
         let file = self.file;
         let name = || Arc::clone(procedure);
@@ -30,6 +30,7 @@ impl<'t> StepRecorder<'_, 't> {
             let passed = Node::Passed(variable.clone());
             let assigned = Node::Variable(variable);
 
+            // A dummy argument with another name or position is an edit, because it may get another value.
             let step = self.add_step(digest(&(index, &keyword)), dummy.span, None);
             self.connect(Node::Value(step.id), passed.clone());
             for position in [ArgumentPosition::Index(index), ArgumentPosition::Keyword(keyword)] {

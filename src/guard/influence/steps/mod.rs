@@ -53,7 +53,6 @@ pub(super) fn add_steps(
     }
 }
 
-/// A statement with its names and arrays.
 struct StatementParts<'t> {
     id: StatementId,
     /// The occurrences, except for the variables of the enclosing loops, which depend only on their headers.
@@ -68,7 +67,6 @@ struct StatementParts<'t> {
     has_changed_inquiry: bool,
 }
 
-/// Records the steps of one unit.
 struct StepRecorder<'r, 't> {
     file: &'r FileRecorder<'t>,
     side: Side,
@@ -94,7 +92,7 @@ impl<'t> StepRecorder<'_, 't> {
         [Node::Calls(Arc::clone(&self.procedure)), Node::Returns(self.path.clone())]
     }
 
-    /// Connects a value to the variable that it defines.
+    /// Connects a value to the variable that it defines. An earlier RETURN may skip an assignment that outlives a call.
     fn define(&mut self, value: &Node, variable: &Occurrence<'t>) {
         for target in &variable.targets {
             self.connect(value.clone(), target.clone());
@@ -104,7 +102,7 @@ impl<'t> StepRecorder<'_, 't> {
         }
     }
 
-    /// Returns whether the value of an occurrence matters.
+    /// Returns whether the value of an occurrence matters. The claims of specifications hold for any data in a field.
     fn is_source(&self, id: StatementId, occurrence: &Occurrence<'t>) -> bool {
         if self.subject == Subject::Claims && occurrence.is_data_array {
             // A local array may hold weights: `w(1)*f(i) + w(2)*f(i+1)`.
@@ -164,6 +162,7 @@ impl<'t> StepRecorder<'_, 't> {
         }
 
         if self.side == Side::New {
+            // Bounds and whole arrays have no index that an edit could influence, so they count as analysed.
             let unindexed = uses.iter().filter(|array_use| array_use.has_bounds() || array_use.subscripts.is_none());
             self.graph.analysed.extend(unindexed.map(|array_use| Node::Subscripts(array_use.provenance.location())));
         }
@@ -381,6 +380,7 @@ impl<'t> StepRecorder<'_, 't> {
         }
 
         match &action.kind {
+            // These decide which iterations run, as the header of the loop does.
             StatementKind::Exit(None) | StatementKind::Cycle(None) => {
                 let around = tree.constructs_around(parts.id).find(|construct| construct.kind == ConstructKind::Do);
                 let header = around.and_then(|construct| self.headers.get(construct.headers.first()?));
@@ -412,7 +412,7 @@ impl<'t> StepRecorder<'_, 't> {
         }
     }
 
-    /// Lets the earlier blocks of a SELECT construct depend on a header, which may take values from them.
+    /// Lets the earlier SELECT blocks without values, such as CASE DEFAULT, depend on a header that may take theirs.
     fn add_alternative(&mut self, id: StatementId, step: &Step) {
         let tree = self.file.tree;
         let Some(construct) = tree.constructs_around(id).next() else { return };

@@ -33,7 +33,6 @@ pub(crate) struct IndirectAllocation {
     bounds: Option<Vec<SymbolicSubscript>>,
 }
 
-/// The new role and bounds of an actual argument.
 struct ArgumentEdit {
     unit_index: usize,
     location: Provenance,
@@ -70,6 +69,7 @@ fn apply(program: &mut Snapshot, edits: Vec<ArgumentEdit>) {
     }
 }
 
+/// Returns whether a use is the argument at a location. The end decides, because `g(k)%t` and `g(k)` start alike.
 fn is_argument_at(array_use: &ArrayUse, location: &Provenance) -> bool {
     let provenance = &array_use.provenance;
     matches!(array_use.role, UseKind::Argument(..))
@@ -102,7 +102,7 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
                     continue;
                 };
                 let edit = |role, bounds| ArgumentEdit { unit_index, location: location.clone(), role, bounds };
-                // Only a callee with one known list of bounds makes the call an allocation.
+                // One known list of bounds makes an allocation. With none, a further callee may still allocate.
                 match &bounds[..] {
                     [Some(bounds)] => edits.push(edit(UseKind::Allocate, Some(bounds[..].into()))),
                     [] if !may_allocate(&procedures, callee, &dummy, MAX_DEPTH) => {}
@@ -143,8 +143,8 @@ fn may_allocate(procedures: &Procedures<'_>, unit: &UnitSnapshot, array: &Entity
     dummies.iter().any(|(dummy, callee)| may_allocate(procedures, callee, dummy, depth - 1))
 }
 
-/// Returns the different bounds with which a call allocates each array. They are `None` if they depend on a local
-/// variable of the callee, or on an argument that is not an integer scalar.
+/// Returns the different bounds with which a call allocates each array. They are `None` if they depend on an array or a
+/// local variable of the callee, or on an argument that is not an integer scalar.
 fn allocated_arrays(
     callee: &UnitSnapshot,
     call: &ResolvedCall,
@@ -167,7 +167,7 @@ fn allocated_arrays(
     arrays
 }
 
-/// Reports each call whose new arguments may move the indices of an array.
+/// Reports each call whose integer arguments differ from all old calls in its unit, and may move an array's indices.
 pub(crate) fn report_indirect_allocations(
     [old, new]: &[Vec<IndirectAllocation>; 2],
     renamings: &Renamings,

@@ -29,7 +29,7 @@ impl<'s> Constants<'s> {
         unit.constants.get(name).or_else(|| unit.footprints.as_ref()?.constants.get(name)).copied()
     }
 
-    /// Returns the value of a constant, or of an element of a constant array.
+    /// Returns the value of a constant, or of an element of a constant array. These arrays have rank 1 and start at 1.
     fn value_of_atom(&self, unit: &UnitSnapshot, atom: &Atom) -> Option<i64> {
         let Some([index]) = atom.subscripts() else { return self.value(unit, atom.as_variable()?) };
         if self.configurable.contains(atom.path()) {
@@ -45,7 +45,7 @@ impl<'s> Constants<'s> {
         constants.map(|(name, _)| name.as_str())
     }
 
-    /// Replaces the constants in a subscript by their values. It is written in one of `units`, so these must agree.
+    /// Replaces constants by their values, unless one of the `units` has another value or a variable for the name.
     pub(crate) fn folded(&self, subscript: &SymbolicSubscript, units: &[&UnitSnapshot]) -> SymbolicSubscript {
         let value = |atom: &Atom| {
             let name = atom.path();

@@ -21,13 +21,12 @@ use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{ArrayDeclaration, IntegerDefinition, Provenance, Snapshot, UnitSnapshot, subscripts_text};
 
-/// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
-/// declaration per unit.
+/// The declarations and allocations of an array in one version. A COMMON array has one declaration per unit.
 #[derive(Clone, Default)]
 pub(super) struct ProgramDeclarations<'s> {
     pub declarations: Vec<&'s ArrayDeclaration>,
     pub allocations: BTreeMap<&'s [SymbolicSubscript], &'s Provenance>,
-    /// The bounds of each allocation that is a [placeholder](is_placeholder).
+    /// The bounds of each [placeholder](is_placeholder), such as `allocate(a(0))`. Other allocations are *full*.
     placeholders: Vec<&'s [SymbolicSubscript]>,
     /// The units that declare or allocate the array.
     pub units: Vec<&'s UnitSnapshot>,
@@ -45,7 +44,6 @@ pub(super) struct BoundsPlace<'s> {
     pub is_written: bool,
 }
 
-/// The old and new declarations of an array.
 #[derive(Default)]
 pub(super) struct DeclarationPair<'s> {
     pub old: ProgramDeclarations<'s>,
@@ -113,8 +111,8 @@ impl<'s> DeclarationPair<'s> {
         Some([self.old.distinctive_bounds(old, &self.new), self.new.distinctive_bounds(new, &self.old)])
     }
 
-    /// Returns whether a name that the bounds have lost still exists. From `a(is:ie)` to `a(isd:ied)`, it was then not
-    /// renamed.
+    /// Returns whether a name that the bounds have lost, as `is` from `a(is:ie)` to `a(isd:ied)`, was not renamed: it
+    /// still exists in a module or in a unit with these bounds, or is visible there from a host or as a global.
     pub(super) fn has_replaced_living_name(&self, program: &Snapshot) -> bool {
         let Some([old, new]) = self.bounds() else { return false };
         let scopes = self.new.units.iter().copied().chain(program.modules());
@@ -157,7 +155,7 @@ impl<'s> DeclarationPair<'s> {
         self.new.allocations.get(bounds).copied().or(Some(&self.changed_declaration()?.provenance))
     }
 
-    /// Returns the new bounds with their place, if they are written in only one.
+    /// Returns the new bounds with their place, if they are written in only one, and no macro may change them.
     pub(super) fn origin(&self) -> Option<BoundsOrigin> {
         let [_, bounds] = self.bounds()?;
         let (written, is_allocation) = match (&self.new.written_allocations[..], &self.new.declarations[..]) {
@@ -195,7 +193,8 @@ impl<'s> DeclarationPair<'s> {
         layout.loses_slices = layout.dropped_dimensions().into_iter().any(|old| self.only_index(Old, old).is_none());
     }
 
-    /// Corrects the layout of `x(1-nh:)` after an edit of `nh`. Its bounds suggest a shift, but the halo has changed.
+    /// Corrects the layout of `x(1-nh:)` after an edit of `nh`. The values, from `x(0:)` to `x(-1:)`, suggest a shift,
+    /// but the halo has changed. The upper end is not written, so it is taken to gain as much as the lower one.
     pub(super) fn account_for_edited_width(&self, layout: &mut LayoutChange) {
         let Some((old, new)) = self.replaced_declaration().zip(self.changed_declaration()) else { return };
         let has_other_value =
@@ -234,8 +233,7 @@ impl<'s> DeclarationPair<'s> {
         })
     }
 
-    /// Returns the declarations that still have the bounds that another one replaced. They are in other units of a
-    /// COMMON array, or in other preprocessor branches.
+    /// Returns the declarations that keep bounds which another replaced: in other units of a COMMON, or other branches.
     pub(super) fn stale_declarations(&self) -> impl Iterator<Item = &'s ArrayDeclaration> {
         let bounds = self.replaced_declaration().zip(self.changed_declaration());
         let old_bounds = bounds.filter(|(old, new)| old.bounds != new.bounds).map(|(old, _)| &old.bounds);
@@ -272,6 +270,7 @@ impl<'s> DeclarationPair<'s> {
         })
     }
 
+    /// Reports the declarations that keep the old bounds. Unless the indices have moved, they only need a review.
     pub(super) fn declaration_reports(&self, array: &ArrayReport) -> Vec<ComparedUse> {
         if !array.is_changed() {
             return Vec::new();
@@ -334,7 +333,7 @@ impl<'a> BoundNames<'a> {
     }
 }
 
-/// Returns whether two expressions are equal, except for pairs of variables that `is_renamed` accepts.
+/// Returns whether two expressions are equal, except for the variables and components that `is_renamed` accepts.
 fn differ_in_names([old, new]: [&Atom; 2], is_renamed: &dyn Fn(&str, &str) -> bool) -> bool {
     if let (Some(old), Some(new)) = (old.as_variable(), new.as_variable()) {
         return is_renamed(old, new);
@@ -382,8 +381,7 @@ impl<'s> ProgramDeclarations<'s> {
         self.declarations.iter().map(|declaration| &*declaration.bounds).chain(self.allocations.keys().copied())
     }
 
-    /// Returns the bounds of a declaration. For a deferred shape, returns those of an allocation, preferably one that
-    /// the other version lacks.
+    /// Returns the declared bounds, or for `(:,:)` those of an allocation, preferably one that the other version lacks.
     fn distinctive_bounds(&self, declaration: &'s ArrayDeclaration, other_version: &Self) -> &'s [SymbolicSubscript] {
         let declared_bounds = &*declaration.bounds;
         let allocations = self.allocations.keys().copied();
@@ -410,7 +408,6 @@ fn is_placeholder(bounds: &[SymbolicSubscript], unit: &UnitSnapshot, constants: 
     extents().flatten().any(i64::is_negative) || extents().all(|extent| extent == Some(0))
 }
 
-/// Returns whether a declaration has a deferred shape, such as `(:,:)`.
 fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
     bounds.iter().all(|bound| *bound == SymbolicSubscript::WHOLE)
 }

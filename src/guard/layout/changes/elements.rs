@@ -63,7 +63,7 @@ pub struct ElementMap {
 }
 
 impl ElementMap {
-    /// Returns `None` if the places of the elements are not known.
+    /// Returns `None` if the places are not known. A list of initial values may now fill other elements.
     fn new(report: &ArrayReport) -> Option<Self> {
         let change = &report.layout;
         let dropped_dimensions = change.dropped_dimensions();
@@ -140,7 +140,7 @@ fn had_one_element(report: &ArrayReport, dimension: usize) -> bool {
         || bounds.get(dimension).and_then(extent).is_some_and(|span| is_zero(&span))
 }
 
-/// Returns the mapping of an array that has an [`ElementMap`].
+/// Returns the mapping of an array that has an [`ElementMap`]: the worst one among its dimensions with a new halo.
 fn mapping_with_map(report: &ArrayReport) -> Mapping {
     let halos = (0..report.layout.rank()).filter(|&dimension| is_halo(&report.layout.bounds[dimension]));
     let mappings = halos.map(|dimension| match resizing(report, dimension) {
@@ -151,7 +151,6 @@ fn mapping_with_map(report: &ArrayReport) -> Mapping {
     mappings.max().unwrap_or(Mapping::Complete)
 }
 
-/// Returns the mapping of an array that has no [`ElementMap`].
 fn mapping_without_map(report: &ArrayReport) -> Mapping {
     // If only `a(n)` has become `a(m)`, the elements are matched by their subscripts.
     let change = &report.layout;
@@ -174,7 +173,6 @@ fn mapping_of_pair([old, new]: &[Place; 2]) -> Mapping {
     }
 }
 
-/// The map of an array in one version.
 #[derive(Debug)]
 struct DeclaredMap {
     map: Arc<ElementMap>,
@@ -230,6 +228,7 @@ impl ElementMaps {
         }
     }
 
+    /// Stores a map under the array's identity in each version, and under its old ones if its type has moved.
     fn add_map(&mut self, report: &ArrayReport, map: &Arc<ElementMap>, correspondence: &Correspondence) {
         for (side, declaration) in Side::enumerate([&report.old_declaration, &report.new_declaration]) {
             let array = declaration.as_ref().map_or(&report.array, |declaration| &declaration.array);
@@ -247,8 +246,7 @@ impl ElementMaps {
         self.up_to_date.extend(uses.map(|array_use| array_use.location.location()));
     }
 
-    /// Returns the map of an array of one version, given its identity. If several files have a copy of its
-    /// module, `is_declared_in` is asked with the name of each.
+    /// Returns the map of an array. If several files have a copy of its module, `is_declared_in` chooses the file.
     pub fn get(&self, side: Side, array: &EntityId, is_declared_in: impl Fn(&str) -> bool) -> Option<&ElementMap> {
         let mut copies = self.arrays[side].get(array)?.iter();
         Some(&copies.find(|copy| copy.file.as_deref().is_none_or(&is_declared_in))?.map)

@@ -43,6 +43,7 @@ impl Witness<'_> {
         self.uses[Old].subscripts != self.uses[New].subscripts
     }
 
+    /// Returns whether a condition of the unit restricts a variable in the subscripts, as in `if (i < n)`.
     fn has_tested_index(&self) -> bool {
         names_in_list(self.uses[New].values.as_deref().unwrap_or_default()).any(|name| self.unit.tests(name))
     }
@@ -126,7 +127,7 @@ fn witnesses<'s>(
     witnesses
 }
 
-/// Returns the layout that most uses of an array follow, if its bounds should have followed too.
+/// Returns the layout that most uses follow, if the bounds should have too. Here, `followers` are such uses.
 fn layout_of_uses(changes: &ChangedArrays<'_>, array: &EntityId, witnesses: &[Witness<'_>]) -> Option<LayoutOfUses> {
     let (moved_uses, other_uses): (Vec<_>, Vec<_>) =
         witnesses.iter().partition(|witness| witness.ranges[Old] != witness.ranges[New]);
@@ -189,7 +190,8 @@ fn is_shift_confirmed(changes: &ChangedArrays<'_>, bounds: &[SymbolicSubscript],
     // Where only the header of a loop has moved, that header or the subscripts are as likely to be wrong.
     let has_edited_use = followers.iter().any(|witness| witness.is_edited());
     let is_part_of_shift = changes.changed_arrays().any(|(_, other)| other.shifts_indices());
-    // Reads alone are a new stencil, `if (i == n) cycle` may keep the uses inside, and an old `a(1)` stands for `a(*)`.
+    // Unless another array has shifted too, it takes several statements and a write: reads alone are a new stencil. `if
+    // (i == n) cycle` may keep the uses inside, and an old `a(1)` stands for `a(*)`.
     let has_moved_write =
         followers.iter().any(|witness| witness.uses[New].role == UseKind::Write && !witness.has_tested_index());
     let has_true_bounds = bounds.last().and_then(extent).is_none_or(|extent| !is_zero(&extent));
@@ -228,14 +230,13 @@ impl Misfit {
     }
 }
 
-/// Asks for a review of a [possible swap](LayoutOfUses::PossibleSwap).
 pub(super) fn review(changes: &ChangedArrays<'_>, array: &EntityId) -> Option<ComparedUse> {
     let message = message!("All subscripts of ", quoted(array.name()), " were permuted, but its bounds were not");
     let location = changes.declarations[array].location_of_bounds()?;
     Some(ComparedUse::not_compared(Doubt::Layout, location, None, message))
 }
 
-/// Reports the forgotten bounds of an array. Only a follower gets a repair.
+/// Reports the forgotten bounds of an array, without a repair. That needs a connected array to require the bounds.
 pub(super) fn report(changes: &ChangedArrays<'_>, array: &EntityId) -> Option<ComparedUse> {
     let layout = changes.layouts.get(array)?;
     let [_, bounds] = changes.bounds(array)?;

@@ -40,6 +40,7 @@ pub(crate) fn substitute_widths(old: &mut Snapshot, new: &mut Snapshot) {
                 let Some(written) = written_bounds.as_deref_mut().filter(|written| has_width(written)) else {
                     continue;
                 };
+                // `values` repeats the bounds with the index scalars expanded, so it needs the same substitution.
                 for bounds in [&mut *subscripts, values].into_iter().flatten() {
                     *bounds = substitute(bounds, written);
                 }
@@ -49,8 +50,7 @@ pub(crate) fn substitute_widths(old: &mut Snapshot, new: &mut Snapshot) {
     }
 }
 
-/// Returns the constants in lower bounds whose values and definitions differ between the versions. The value alone may
-/// differ because of the preprocessor's configuration.
+/// Returns the constants in lower bounds with a new value and definition. The value alone may differ by configuration.
 fn edited_widths(versions: [&Snapshot; 2]) -> FxHashSet<String> {
     let [old_definitions, new_definitions] = versions.map(|version| {
         let definitions = version.units.iter().flat_map(|unit| &unit.definitions);
@@ -86,12 +86,11 @@ fn names_to_evaluate<'n>(dimension: &'n SymbolicSubscript, constant: &'n str) ->
     match dimension.lower().coefficient(&Atom::variable(constant)) {
         0 => Vec::new(),
         ..0 => vec![constant],
-        // In `a(first:last)`, only the values of both ends show whether the indices shift.
+        // `h` in `a(1-h:n)` is a width. In `a(first:last)`, only both ends together show whether the indices shift.
         1.. => dimension.names().collect(),
     }
 }
 
-/// Returns each declaration and allocation of a unit, as the array, its bounds and their source text.
 fn written_bounds(unit: &UnitSnapshot) -> impl Iterator<Item = (&EntityId, &[SymbolicSubscript], &WrittenBounds)> {
     let declarations =
         unit.arrays.iter().map(|declaration| (&declaration.array, &*declaration.bounds, &declaration.written_bounds));

@@ -70,6 +70,7 @@ pub(crate) struct ChangedArrays<'s> {
 }
 
 impl<'s> ChangedArrays<'s> {
+    /// Deduces the layouts and spreads them. An array that is then still unchanged may have forgotten bounds.
     pub(crate) fn new(versions: &AlignedVersions<'s>, kept: KeptArrays) -> Self {
         let constants = Constants::new(versions);
         let mut declarations: FxHashMap<EntityId, DeclarationPair<'s>> = FxHashMap::default();
@@ -253,7 +254,6 @@ impl<'s> ChangedArrays<'s> {
         changes.map(|(array, layout)| (array.clone(), layout.clone())).collect()
     }
 
-    /// Returns whether the dimensions of an array changed.
     pub(crate) fn is_changed(&self, array: &EntityId) -> bool {
         self.layouts.get(array).is_some_and(|layout| !layout.is_identity())
     }
@@ -271,7 +271,7 @@ impl<'s> ChangedArrays<'s> {
         let Some(bounds @ [_, new_bounds]) = self.bounds(array) else { return false };
         let old_bounds = &self.constants.restated_bounds(bounds, self.declarations[array].units());
 
-        // No use gets a vote here. A dimension that moves or shifts must be recognisable by its extent.
+        // No use gets a vote, so a dimension that moves or shifts must be recognisable by its extent or its names.
         let mut layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
         self.declarations[array].account_for_single_elements(&mut layout);
         let keeps_order = layout.keeps_order();
@@ -289,7 +289,7 @@ impl<'s> ChangedArrays<'s> {
         self.layouts.get(array) == Some(&layout) && layout.common_dimensions().iter().all(keeps_extent)
     }
 
-    /// Returns a report for each array whose declaration changed.
+    /// Returns a report for each array that both versions declare, with the faults of its bounds but no uses yet.
     pub(crate) fn reports(&self, program: &Snapshot) -> FxHashMap<EntityId, ArrayReport> {
         let dummies = program.units.iter().flat_map(|unit| unit.dummies.iter().map(|name| unit.path.entity(name)));
         let dummies = FxHashSet::from_iter(dummies);
@@ -300,7 +300,7 @@ impl<'s> ChangedArrays<'s> {
             let Some(new_declaration) = declarations.changed_declaration() else { continue };
             let layout = self.layout(name, new_declaration.bounds.len());
             let is_changed_by_allocation = !layout.is_identity() && old_declaration.bounds == new_declaration.bounds;
-            // A dummy array `x(0:n+1)` that was `x(n)` has a halo only if its actual arguments have gained one.
+            // A dummy `x(0:n+1)` that was `x(n)` has a halo only if its actual arguments do. Bounds can prove a swap.
             let is_confirmed = || {
                 !dummies.contains(name)
                     || self.confirmed_dummies.contains(name)
@@ -363,6 +363,7 @@ fn deduce_layouts(
         let old = if is_renaming { new } else { &restated };
         let mut layout = dimensions::deduce_layout(old, new, &|layout| count_votes(layout, uses));
         declarations[array].account_for_edited_width(&mut layout);
+        // No single layout fits all subscripts if `#if` and `#else` have changed their declarations differently.
         layout.is_known &= !layout.moves_indices() || declarations[array].has_one_layout(&layout);
         declarations[array].account_for_single_elements(&mut layout);
         (array.clone(), layout)

@@ -15,14 +15,15 @@ pub(super) fn count_votes(layout: &LayoutChange, uses: &[MatchedUse<'_>]) -> usi
     uses.iter().filter(|MatchedUse { old, new, .. }| votes_for(layout, old, new)).count()
 }
 
+/// Returns whether the subscripts of a use are up to date for a layout, if its loops are taken to be unchanged.
 fn votes_for(layout: &LayoutChange, old: &ArrayUse, new: &ArrayUse) -> bool {
     // A use inside subscripts moves with them, so its counterpart is uncertain.
     if new.subscripts.is_none() || new.nested_reference.is_some() {
         return false;
     }
 
-    // A dimension was replaced only if its subscripts were, as when `a(i,j)` became `a(i,k)`. New bounds in an
-    // allocation show only another size.
+    // A new dimension at the same rank replaces one. That needs other variables, as from `a(i,j)` to `a(i,k)`; new
+    // bounds in an allocation show only another size.
     let has_other_variables = |dimension| {
         !new.has_bounds()
             && index_in(old, dimension).zip(index_in(new, dimension)).is_some_and(|(old, new)| !old.has_same_terms(new))
@@ -52,8 +53,8 @@ pub(super) fn following_statements<'s>(layout: &LayoutChange, uses: &[MatchedUse
     statements
 }
 
-/// Withdraws the swaps for which one formula is the only evidence, because `b(i,j) = a(j,i)` may be a deliberate
-/// transposition. They stay if that formula follows the swap of another array too.
+/// Withdraws the swaps for which the bounds are unchanged and one statement is the only evidence: `b(i,j) = a(j,i)` may
+/// be a deliberate transposition. They stay if that statement uses an array whose swap has better evidence.
 pub(super) fn withdraw_lone_swaps(
     layouts: &mut FxHashMap<EntityId, LayoutChange>,
     uses: &FxHashMap<&EntityId, Vec<MatchedUse<'_>>>,

@@ -6,7 +6,6 @@ use rustc_hash::FxHashSet;
 
 use crate::snapshot::written::{UnexpandedSource, WrittenBounds};
 
-/// The unexpanded source text of the old and the new version.
 pub(super) struct SourceVersions<'s> {
     sources: [&'s UnexpandedSource; 2],
     /// The macros with a definition that was edited, or that uses such a macro.

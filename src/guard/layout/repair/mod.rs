@@ -3,8 +3,7 @@
 //! A replacement says how each subscript moves and what is added to it, and not what it becomes. So the terms that it
 //! does not touch keep their spelling, and it is the same in all configurations of the preprocessor.
 //!
-//! Two kinds of edit concern a loop: one of its [`headers`] may explain several faults, and a swap may leave [`nests`]
-//! strided.
+//! Two edits concern loops: one of the [`headers`] may explain several faults, and a swap may leave [`nests`] strided.
 
 pub(crate) mod headers;
 pub(crate) mod nests;
@@ -49,6 +48,7 @@ impl NewSubscript {
         NewSubscript::Moved { position, additions: [0, 1].map(addition) }
     }
 
+    /// Returns the new item. A single bound is an upper end, so `n` becomes `0:n-1` if the lower end has an amount.
     fn applied_to(&self, stale: &[SymbolicSubscript]) -> Option<SymbolicSubscript> {
         let (stale, additions) = match self {
             NewSubscript::Moved { position, additions } => (stale.get(*position)?, additions),
@@ -176,7 +176,6 @@ pub(crate) struct BoundsOrigin {
     pub is_allocation: bool,
 }
 
-/// The purpose of an edit.
 #[derive(Clone, Debug)]
 pub(crate) enum Purpose {
     /// The bounds of a declaration or an allocation follow the layout.
@@ -192,7 +191,7 @@ pub(crate) enum Purpose {
     },
 }
 
-/// A replacement with its place.
+/// A replacement, with the use or declaration that it applies to.
 #[derive(Clone, Debug)]
 pub(crate) struct UseEdit {
     pub array: EntityId,
@@ -211,7 +210,6 @@ impl PartialEq for UseEdit {
 }
 
 impl UseEdit {
-    /// Returns the edit of one list of subscripts or bounds.
     pub(super) fn new(array: &EntityId, location: &Provenance, purpose: Purpose, replacement: Replacement) -> Self {
         UseEdit { array: array.clone(), location: location.clone(), replacement, purpose, origin: None }
     }

@@ -27,7 +27,6 @@ pub(crate) struct StridedNest {
 }
 
 impl StridedNest {
-    /// Returns the header of the innermost loop.
     pub(crate) fn innermost(&self) -> &Provenance {
         &self.loops[self.loops.len() - 1].0
     }
@@ -44,7 +43,8 @@ struct References<'s> {
     has_edited_use: bool,
 }
 
-/// Returns the nests in which a swap has made most references strided, as `a(j,i)` is in an inner loop over `i`.
+/// Returns the nests in whose innermost loop most references are strided, and more than before a swap. A reference is
+/// *strided* if the loop's variable first occurs after its first subscript, as in `a(j,i)` for a loop over `i`.
 pub(crate) fn strided_nests(loops: &UnitLoops<'_, '_>, changes: &ChangedArrays<'_>) -> Vec<StridedNest> {
     let statements = &loops.unit().statements;
     let is_swapped = |array: &EntityId| changes.moves_indices(array) && !changes.layout(array, 0).keeps_order();
@@ -116,7 +116,7 @@ pub(crate) fn strided_nests(loops: &UnitLoops<'_, '_>, changes: &ChangedArrays<'
     by_loop.into_iter().filter_map(nest).collect()
 }
 
-/// Returns the subscripts that a use has once it is up to date.
+/// Returns the subscripts that a use has once it is up to date. An edited use is taken to be so already.
 fn repaired_subscripts([old, new]: [&ArrayUse; 2], changes: &ChangedArrays<'_>) -> Vec<SymbolicSubscript> {
     let present = new.values.as_deref().unwrap_or_default();
     let moved =

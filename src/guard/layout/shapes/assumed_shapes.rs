@@ -35,6 +35,7 @@ impl NewExtent<'_, '_> {
         }
 
         for unit in units {
+            // A mention, as in a directive, is not among the uses, and may depend on the extent.
             if unit.mentions.iter().any(|mention| mention.name.borrowed() == (&dummy.array).into()) {
                 return false;
             }
@@ -83,6 +84,7 @@ impl NewExtent<'_, '_> {
                 matches!(name.text(), "present" | "lbound")
                     || intrinsics::function(name.text()).is_some_and(|known| known.class == IntrinsicClass::TypeInquiry)
             }
+            // `call f(x)` leaves the question to `f`, but in `call f(x+y)` the extent must match that of `y`.
             UseKind::Argument(_, Some(_)) => {
                 let is_alone = !statement.uses.iter().any(|other| array_use.is_combined_with(other));
                 let extent = NewExtent { dimension, ..*self };
@@ -97,8 +99,8 @@ impl NewExtent<'_, '_> {
     }
 }
 
-/// Returns whether a procedure finds the elements of a dummy array by means of its dummy arguments `widths`: these flow
-/// into the bounds of the array, or into each use of its elements.
+/// Returns whether the dummy arguments `widths` flow into the bounds of a dummy array, or into each use of its
+/// elements: into its subscripts, or into the integer arguments of the call that gets it.
 pub(crate) fn is_indexed_through(
     calls: &ProceduresByName<'_, '_>,
     (callee, dummy): Dummy<'_>,

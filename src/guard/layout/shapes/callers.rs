@@ -11,7 +11,6 @@ use crate::align::dimensions::LayoutChange;
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{Mention, MentionKind, Snapshot, UnitSnapshot};
 
-/// The indirect calls of a program.
 #[derive(Default)]
 pub(crate) struct IndirectCalls<'s> {
     /// The mentions of each procedure, binding and generic name.
@@ -41,7 +40,8 @@ impl<'s> IndirectCalls<'s> {
         array: &EntityId,
         layout: &LayoutChange,
     ) -> bool {
-        // Another rank selects another specific procedure, and scalars are not compared through other names.
+        // Another rank selects another specific procedure of a generic name, and a binding's scalars are not compared.
+        // An unknown argument such as `[1,2]` concerns only its own dummy array. Other mentions are unresolved calls.
         let has_other_rank = layout.rank() != layout.old_rank;
         let involves_scalar = layout.rank() == 0 || layout.old_rank == 0;
         self.chain(mention).into_iter().any(|link| match &link.kind {
@@ -67,7 +67,7 @@ impl<'s> IndirectCalls<'s> {
         mentions.get(&name).into_iter().flatten().copied()
     }
 
-    /// Returns a mention, followed by the mentions of the names that lead to it.
+    /// Returns a mention, followed by the mentions of the bindings and generic names that lead to it.
     fn chain(&self, mention: &'s Mention) -> Vec<&'s Mention> {
         let mut chain = vec![mention];
         let mut seen = FxHashSet::default();

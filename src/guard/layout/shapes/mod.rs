@@ -1,7 +1,7 @@
 //! The change in the shape of a whole array or a section, and whether its consumer accepts the new shape.
 //!
-//! Right subscripts are not enough: `a(:,:,k)` may have its elements in another order, and `a(:)` may have gained a
-//! halo. Only the consumers that are listed here are known not to mind.
+//! Right subscripts are not enough: `a(:,:,k)` may have another order of elements, and `a(:)` a new halo. Only the
+//! *consumers* listed here (the operations, intrinsics or I/O that get the value) are known not to mind.
 //!
 //! [`agreement`] compares two arrays that meet. [`assumed_shapes`] and [`callers`] look at the other side of a call,
 //! and [`scalars`] at the variables whose rank was or has become 0.
@@ -62,6 +62,7 @@ impl ShapeChange {
             let old_dimension = layout.old_dimensions[dimension];
             let change = &layout.bounds[dimension];
             let is_whole = new.subscripts.is_none() || pair.is_bounds();
+            // Bounds grow with the array, and a section only if `may_resize` allows it. A new dimension has none.
             let growth = match old_dimension {
                 Some(_) if pair.is_bounds() => Some(change.growth.clone()),
                 Some(_) if pair.may_resize => pair.growth(dimension),
@@ -163,8 +164,8 @@ impl ShapeChange {
         !self.is_resized() && !self.loses_slices && self.axes.iter().all(is_kept)
     }
 
-    /// Checks a use against its consumer. Returns `None` for the argument of a procedure that is not intrinsic.
-    /// `opens_loop` says whether the use is in the header of a loop.
+    /// Checks a use against its consumer, or returns `None` if that is a procedure and not intrinsic. `opens_loop`
+    /// holds in a loop header. Operands and allocations pass here, because `agreement` compares their shapes.
     pub(super) fn consumer_verdict(&self, old: &ArrayUse, new: &ArrayUse, opens_loop: bool) -> Option<UseVerdict> {
         let text = new.text();
         let other_elements = "a different number or order of elements";
@@ -241,8 +242,7 @@ impl ShapeChange {
         }
     }
 
-    /// Classifies a use such as `size(a, 2)` by the dimension that it names, and by the shape of the result. After a
-    /// swap of `a(n,m)`, that use is stale and `size(a, 1)` is up to date.
+    /// Classifies a use such as `size(a, 2)`, which a swap must turn into `size(a, 1)`, by its dimension and result.
     fn dimension_verdict(&self, old: &ArrayUse, new: &ArrayUse, name: &str, dimension: u32) -> UseVerdict {
         // The dimension is 0 if it is not a constant, as in `size(a, k)`.
         let (UseKind::Inquiry(_, old_dimension @ 1..), 1.., Some(function)) =
@@ -273,6 +273,7 @@ impl ShapeChange {
             None if dimension == *old_dimension && old_position < self.old_rank => {
                 return stale("was removed".to_owned());
             }
+            // The number was beyond the old rank already, so it does not identify a dimension.
             None if dimension == *old_dimension => return intrinsic_verdict(!self.is_changed(), new, name),
             _ => {
                 let message = message!(

@@ -16,7 +16,7 @@ use crate::snapshot::{ArrayUse, StorageUse, UseKind};
 pub(super) type Converted = Result<Vec<Replacement>, Option<Obstacle>>;
 
 impl<'s> ComparedStatement<'_, 's> {
-    /// Extends the `moves` of a statement, so that the values of an operand set suit their consumer.
+    /// Extends the `moves` of a statement, so that an operand set (the arrays of one expression) suits its consumer.
     pub(super) fn conversion(&self, set: u32, moves: &[Replacement], context: &UseContext<'s>) -> Converted {
         let uses = &self.statement.uses;
         let is_in_set =
@@ -58,7 +58,7 @@ impl<'s> ComparedStatement<'_, 's> {
         context: &UseContext<'s>,
     ) -> bool {
         let mut statement = self.statement.clone();
-        // Such a use is recorded only while the whole array gets the very result of RESHAPE.
+        // The shape in `a = reshape(b, [n,m])` is a use only until the result is converted, so it leaves the set.
         shapes.iter().for_each(|&position| statement.uses[position].operands.number = u32::MAX);
         let (_, verdicts) = ComparedStatement { statement: &statement, ..*self }.after(replacements, context);
         values.iter().all(|&position| verdicts[position].class == UseClass::UpToDate)

@@ -55,7 +55,8 @@ impl ComparedStatement<'_, '_> {
         layout: &LayoutChange,
         context: &UseContext<'_>,
     ) -> Option<Message> {
-        // In `q(i,j)/area(i,j)`, the unchanged `q` shows that `i` and `j` have not exchanged their ranges.
+        // The bounds of an unedited loop do not count if it has an *anchor*, an unedited use of an unchanged array. In
+        // `q(i,j)/area(i,j)`, `q` shows that `i` and `j` have not exchanged their ranges. It cannot rule out a shift.
         let is_anchor = |new: &&ArrayUse| {
             !self.changes.is_changed(&new.array)
                 && context.old.uses.iter().any(|old| old.name == new.name && old.values == new.values)

@@ -15,6 +15,7 @@ impl ComparedStatement<'_, '_> {
     pub(super) fn has_equivalent_subscripts(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> bool {
         let is_edited = pair.old.subscripts != pair.new.subscripts;
         let is_inlined = pair.old.inlined_values.is_some() || pair.new.inlined_values.is_some();
+        // Only an edit or an inlined value, such as `map(i)` for `k`, can show more than the first comparison has.
         if !is_edited && !is_inlined || self.is_indexed_by_changed_array(pair.new) {
             return false;
         }

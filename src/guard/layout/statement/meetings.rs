@@ -82,14 +82,14 @@ impl<'s> ComparedStatement<'_, 's> {
             return (!self.has_caught_up(meeting)).then(|| stale("their dimensions no longer correspond"));
         }
 
-        // `a = b` gives an allocatable `a` the shape of `b`, so the two need not conform.
+        // `a = b` gives an allocatable `a` the shape of `b`, as `p => b` does for `p`, so the two need not conform.
         let shares_bounds = uses[0].operands.shares_bounds;
         let may_reallocate = uses[0].may_take_shape() && self.changes.has_deferred_shape(arrays[0]);
         // But after `allocate(a(0:n+1))`, `a = b + c` with other extents loses the lower bound of `a`.
         let moves_elements = !first.shape.keeps_positions() || !second.shape.keeps_positions();
         let loses_bounds = meeting.has_changed_layout && moves_elements && self.changes.is_allocated(arrays[0]);
         let takes_shape = uses[0].operands.is_association || (shares_bounds || may_reallocate) && !loses_bounds;
-        // `p => b(:,k)` and `a = b + c` give bounds that start at 1, whatever the new layout requires.
+        // `p => b(:,k)` and `a = b + c` start at 1, whatever the layout requires. `a = a + b` keeps the bounds of `a`.
         let takes_section = shares_bounds && uses[0].may_take_shape() && uses[1].subscripts.is_some();
         let takes_expression = !shares_bounds
             && may_reallocate
@@ -153,6 +153,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::up_to_date() };
         let new_dummy = self.calls.dummy(self.unit, new);
         let declaration = new_dummy.map(|(_, dummy)| dummy);
+        // A callee that treats all elements alike, as `x = 0` does, suits any layout of the right rank.
         let is_indifferent = |dummy: &ArrayDeclaration| {
             self.changes.helper(&dummy.array) == Some(Helper::Indifferent) && shape.axes.len() == dummy.bounds.len()
         };
@@ -186,8 +187,8 @@ impl<'s> ComparedStatement<'_, 's> {
         self.with_missing_callee(verdict, new)
     }
 
-    /// Checks an actual argument for a dummy array of another rank, such as `eta(nx,ny)` for `x(nx,ny,1)`. Returns
-    /// `None` unless both have at most a new order of the dimensions that they have in common.
+    /// Checks an actual argument for a dummy array of another rank, such as `eta(nx,ny)` for `x(nx,ny,1)`. Their common
+    /// dimensions must have the same order now, and have had equal extents. Returns `None` if that cannot be decided.
     fn sequence_verdict(
         &self,
         uses: [&ArrayUse; 2],
@@ -246,6 +247,7 @@ impl<'s> ComparedStatement<'_, 's> {
             // `x(m,n)` needs no edit if the caller now passes the two sizes in the other order.
             let has_other_extents = self.shapes.change_of_fit(meeting).is_lt();
             let may_fit = (gets_other_bounds || is_unmatched) && !has_other_extents;
+            // A helper is called with several layouts, so its `x(:,:)` may suit this one too.
             let may_adapt = dummy.kind == DeclarationKind::AssumedShape && self.changes.helper(&dummy.array).is_some();
             return argument.other_order(may_fit || may_adapt);
         }
@@ -265,8 +267,8 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    /// Returns whether a call tells its callee about the new elements of an assumed-shape dummy array, as from
-    /// `call wrap(a, 1)` to `call wrap(a, 2)`. An argument must have grown like each halo, and locate the elements.
+    /// Returns whether a call tells its callee about the new halos of an assumed-shape dummy array, as from `wrap(a,1)`
+    /// to `wrap(a,2)`. In each dimension, an argument that locates elements must grow by the lower halo or both.
     fn passes_new_width(&self, uses: [&ArrayUse; 2], dummies: [Dummy<'s>; 2], shape: &ShapeChange) -> bool {
         let (callee, dummy) = dummies[New];
         if dummy.kind != DeclarationKind::AssumedShape || !shape.is_changed() {
@@ -339,7 +341,7 @@ impl<'s> ComparedStatement<'_, 's> {
         self.shapes.compare(meeting)
     }
 
-    /// Returns whether two arrays fit each other better in the new version, so that the edit has repaired them.
+    /// Returns whether more extents of two arrays are known to be equal than before, so the edit has repaired them.
     fn has_caught_up(&self, meeting: &Meeting<'_, 's>) -> bool {
         self.shapes.change_of_fit(meeting).is_gt()
     }
@@ -424,7 +426,7 @@ impl<'s> ArgumentFault<'s> {
     /// `is_unmatched` says whether a dimension of either array may have been split or joined.
     fn other_rank(&self, rank: usize, is_unmatched: bool) -> UseVerdict {
         let ArgumentFault { declaration, procedure, actual, dummy, .. } = self;
-        // `call f(a(1), n)` passes the elements after a new halo, and `a(points)` may be passed for `x(nx,ny)`.
+        // `call f(a(1), n)` passes the elements from there on. `a(points)` may suit `x(nx,ny)`, and any rank `x(*)`.
         let starts_sequence = (rank == 0 || is_unmatched) && declaration.kind == DeclarationKind::ExplicitShape;
         if starts_sequence || declaration.kind == DeclarationKind::AssumedSize {
             let message = message!(

@@ -22,7 +22,7 @@ impl ComparedStatement<'_, '_> {
             return None;
         }
 
-        // A list, as in I/O, must have had the same elements in the same order.
+        // The old use must have been one element. A list, as in I/O, must also have had the elements in this order.
         let old_uses = Vec::from_iter(context.old.uses.iter().filter(|old| old.array == pair.old.array));
         let is_in_order = |run: &[&ArrayUse]| slices.iter().zip(run).all(|(slice, old)| replaces(slice, old));
         let keeps_order =

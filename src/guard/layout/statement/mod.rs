@@ -60,22 +60,17 @@ pub(crate) struct ComparedStatement<'a, 's> {
     pub statement: &'a StatementSnapshot,
 }
 
-/// The context that all array uses of one statement share.
 struct UseContext<'s> {
     old_unit: &'s UnitSnapshot,
     old: &'s StatementSnapshot,
-    /// The index of the old statement in its unit.
     old_index: usize,
-    /// The loops around the old statement.
     old_loops: Vec<&'s LoopBounds>,
-    /// The loops around the new statement.
     new_loops: Vec<&'s LoopBounds>,
-    /// The change from the old enclosing loops to the new enclosing loops.
     loop_change: LoopChange,
     /// Whether the subscripts of some array in the statement have to change. If not, other edits of subscripts have
     /// nothing to do with layouts, and are left to the footprints.
     moves_indices: bool,
-    /// The operand sets that have a resized array.
+    /// The numbers of the operand sets (the arrays of one expression) that have a resized array or are passed to one.
     resized_sets: FxHashSet<u32>,
 }
 
@@ -101,8 +96,8 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    /// Reports the shapes that an edit of the statement has broken, although no layout concerns it. In
-    /// `call f(a, 1-h, n+h)`, the declaration of `a` may be the edit that was forgotten.
+    /// Reports the shapes that an edit of a whole array or a section has broken, although no layout concerns its
+    /// statement. In `call f(a, 1-h, n+h)`, the declaration of `a` may be the edit that was forgotten.
     pub(crate) fn report_broken_shapes(self, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
         let uses = &self.statement.uses;
         let Some((old_unit, old_index)) = self.loops.old_version(self.index) else { return };
@@ -292,7 +287,7 @@ impl<'s> ComparedStatement<'_, 's> {
         UsePair { old, new, layout, bounds, loop_change: &context.loop_change, may_resize }
     }
 
-    /// Classifies one use by its subscripts, and then by its consumer. Also returns the change of its shape.
+    /// Classifies one use by its subscripts, its consumer (such as a callee) and its range. Also returns its shape.
     fn verdict(&self, pair: UsePair<'_>, context: &UseContext<'s>) -> (UseVerdict, ShapeChange) {
         let UsePair { old, new, layout, .. } = pair;
         let shape = ShapeChange::new(pair);
@@ -336,8 +331,8 @@ impl<'s> ComparedStatement<'_, 's> {
         context.old.hash != self.statement.hash
     }
 
-    /// Classifies the subscripts of a use by their values: after `im1 = i-1`, the text `a(im1)` has the value `a(i-1)`.
-    /// The text supplies the message and the repair if it agrees.
+    /// Classifies subscripts by their values: after `im1 = i-1`, the text `a(im1)` has the value `a(i-1)`. The text
+    /// decides if the values agree with it, if it has the right bounds, or if an unchanged array has other names now.
     fn subscript_verdict(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> UseVerdict {
         let [old, new] = &[pair.old, pair.new]
             .map(|array_use| ArrayUse { subscripts: array_use.values.clone(), ..array_use.clone() });
@@ -417,7 +412,7 @@ impl<'s> ComparedStatement<'_, 's> {
             && hashes(context.old_unit) != hashes(self.unit)
     }
 
-    /// Classifies a use that has no old counterpart.
+    /// Classifies a use that has no old version, by its rank, its likeness to a removed use, its range and its strides.
     fn new_use_verdict(&self, array_use: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&array_use.array, 0);
 
@@ -448,8 +443,8 @@ fn subscript_names(array_use: &ArrayUse, renamings: &NewNames) -> FxHashSet<Stri
     names
 }
 
-/// Reports an assignment that now writes more or fewer elements of an array whose indices move. The footprints do not
-/// compare the ranges of such an array.
+/// Reports an assignment that now writes more or fewer elements of an array whose indices move, because the footprints
+/// do not compare its ranges. A resized array is exempt: its loops may have to cover the new extent.
 fn resized_loop_verdict(UsePair { new, layout, loop_change, .. }: UsePair<'_>) -> Option<UseVerdict> {
     let is_compared = new.role == UseKind::Write && layout.moves_indices() && !layout.is_resized();
     if !is_compared {

@@ -15,8 +15,8 @@ use crate::snapshot::footprints::inquiry_atom;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, StatementSnapshot, UnitSnapshot, UseKind};
 
 impl ComparedStatement<'_, '_> {
-    /// Extends the replacement that moves the subscripts of a use, so that it selects only its old elements. Returns
-    /// `None` if no section can take the place of the use.
+    /// Extends the replacement that moves the subscripts of a use, so that it *cuts* off a halo or a new dimension.
+    /// Returns `moved` if there is nothing to cut, and `None` if no section can take the place of the use.
     pub(super) fn old_section(
         &self,
         array_use: &ArrayUse,
@@ -54,7 +54,7 @@ impl ComparedStatement<'_, '_> {
         is_valid.then_some(replacement)
     }
 
-    /// Writes out both ends of the range in one dimension of a use. Returns `None` if it has no range there.
+    /// Writes out both ends of the range in one dimension, or returns `None`. A dummy `x(:)` has `1:size(x,1)`.
     pub(super) fn write_ends(
         &self,
         array_use: &ArrayUse,
@@ -192,6 +192,7 @@ impl ComparedStatement<'_, '_> {
                 !(is_whole && array_use.operands.shares_bounds)
             }
             UseKind::Inquiry(name, _) | UseKind::Argument(name, None) => {
+                // A section may have other bounds, strides or another address than the use that it replaces.
                 !BOUND_INQUIRIES.contains(&name.text())
                     && name.text() != "is_contiguous"
                     && !self.calls.takes_address(self.unit, array_use)

@@ -23,7 +23,7 @@ enum Overrun {
 }
 
 impl ComparedStatement<'_, '_> {
-    /// Reports a use that may reach the elements that its array has lost, or that lies outside a new dimension.
+    /// Reports subscripts of the right rank that may reach the lost elements of an array, or leave a new dimension.
     pub(super) fn range_verdict(&self, array_use: &ArrayUse, layout: &LayoutChange) -> Option<UseVerdict> {
         if array_use.has_bounds() || !layout.is_resized() && layout.added_dimensions().is_empty() {
             return None;
@@ -61,13 +61,13 @@ impl ComparedStatement<'_, '_> {
         })
     }
 
-    /// Checks one end of a dimension: 0 is the lower end, and 1 the upper.
+    /// Returns how a subscript may leave one end of a dimension, or `None` if it is safe. 0 is the lower end.
     fn overrun(&self, array_use: &ArrayUse, layout: &LayoutChange, dimension: usize, end: usize) -> Option<Overrun> {
         let all_bounds = self.changes.bounds(&array_use.array)?;
         let bounds = &all_bounds[New][dimension];
         let old_bounds = layout.old_dimensions[dimension].and_then(|old| all_bounds[Old].get(old));
         let growth = &layout.bounds[dimension].growth[end];
-        // An end that has not moved is as safe as before, and a new dimension `(:)` has no known end.
+        // An end that has not moved, or has moved outwards, is as safe as before. A new `(:)` has no known end.
         if old_bounds.map_or(bounds.upper().is_none(), |_| is_zero(growth)) {
             return None;
         }
@@ -93,7 +93,7 @@ impl ComparedStatement<'_, '_> {
         let is_size = |name: &str| old_bounds.names().chain(bounds.names()).any(|other| other == name);
         let is_inside =
             |distance: &SymbolicSum| names_in_sum(distance).all(is_size) && sizes.is_never_negative(distance, &context);
-        // `a(3)` is inside `a(n)` if the program sets `n` to 4.
+        // `a(n)` is inside `a(n+h)`, as sizes are not negative. `a(3)` is inside `a(n)` if the program sets `n` to 4.
         let is_fixed_inside = index.names().next().is_none()
             && new_distances.iter().any(|distance| sizes.recorded_value(distance, &context) >= Some(0));
         if new_distances.iter().any(is_inside) || is_fixed_inside {

@@ -1,7 +1,7 @@
 //! Decides which edits restore the meaning of a statement.
 //!
-//! The stale subscripts move first. The statement is then compared as if they had moved, and each expression that
-//! still has a fault needs a [conversion](super::conversions).
+//! The stale subscripts move first. The statement is then compared as if they had moved. Each *operand set* (the arrays
+//! of one expression) that still has a fault needs a [conversion](super::conversions) to the value's old shape.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use crate::snapshot::affine::names_in_sum;
 use crate::snapshot::{ArrayUse, Provenance, StatementSnapshot, UseKind};
 
 impl<'s> ComparedStatement<'_, 's> {
-    /// Returns the repair of each use that has a fault, or the obstacle to it, if the right text is known.
+    /// Returns for each use its repair, its obstacle, or `None` if no text is known. Without faults, the list is empty.
     pub(super) fn repairs(&self, verdicts: &[UseVerdict], context: &UseContext<'s>) -> Vec<Option<UseRepair>> {
         let uses = &self.statement.uses;
         if verdicts.iter().all(|verdict| verdict.class == UseClass::UpToDate) {
@@ -36,7 +36,7 @@ impl<'s> ComparedStatement<'_, 's> {
             match conversions.get(&array_use.operands.number) {
                 _ if verdicts[position].class == UseClass::UpToDate => None,
                 Some(Ok(replacements)) => Some(self.edits_at_border(array_use.operands.number, replacements, context)),
-                // The fault at a dummy array is reported once the subscripts are up to date.
+                // No conversion exists. A stale argument still gets its subscripts below, and is reported afterwards.
                 Some(&Err(Some(obstacle)))
                     if replacement.is_empty() || !self.calls.passes_elements(self.unit, array_use) =>
                 {
@@ -67,7 +67,7 @@ impl<'s> ComparedStatement<'_, 's> {
             return verdict.repair.clone();
         }
 
-        // A use with another number of subscripts has no expected ones.
+        // A use with the old rank has no expected subscripts. `allocate(a(n))` needs bounds in the new dimension too.
         let layout = &self.changes.layout(&array_use.array, 0);
         let stale = array_use.subscripts.as_deref()?;
         // An unedited `a(i,j)` can still become `a(1,i,j)` if the new dimension has one element.
@@ -84,7 +84,7 @@ impl<'s> ComparedStatement<'_, 's> {
         Some(Replacement::of_list(layout, [stale, &new]))
     }
 
-    /// Returns the numbers of the operand sets whose values do not suit their consumers after some subscripts moved.
+    /// Returns the operand sets that after the `moves` have a fault outside their subscripts, or another rounding.
     fn sets_to_convert(&self, moves: &[Replacement], context: &UseContext<'s>) -> Vec<u32> {
         let (statement, verdicts) = self.after(moves, context);
         let mut sets = Vec::new();
@@ -119,13 +119,15 @@ impl<'s> ComparedStatement<'_, 's> {
         (statement, verdicts)
     }
 
-    /// Returns the edits of all uses in an operand set whose consumer keeps the old layout.
+    /// Returns the edits of all uses in an operand set at a *border*, where the consumer keeps the old layout.
     fn edits_at_border(&self, set: u32, replacements: &[Replacement], context: &UseContext<'_>) -> UseRepair {
         let mut edits = Vec::new();
         for (array_use, replacement) in self.statement.uses.iter().zip(replacements) {
             if array_use.operands.number != set || replacement.is_empty() {
                 continue;
             }
+            // A resized array is *cut*: `call f(a(1:n))` omits its new elements. The plan then tells the user which
+            // dummy array misses them. `call f(transpose(a))` passes all elements, and needs no note.
             let is_cut = self.changes.layout(&array_use.array, 0).is_resized();
             let dummy = if is_cut { self.calls.dummy(self.unit, array_use) } else { None };
             let dummy = dummy.map(|(_, dummy)| (dummy.array.clone(), dummy.provenance.clone()));
@@ -155,8 +157,8 @@ impl<'s> ComparedStatement<'_, 's> {
         self.statement.uses.iter().filter(is_edited).map(|array_use| array_use.provenance.clone()).collect()
     }
 
-    /// Returns whether a name in the bounds of an array still has the value that it had there. That holds for a
-    /// constant, and for an argument of the declaring procedure that nothing assigns.
+    /// Returns whether a name in the bounds of an array still has the value that it had there: it is a constant with
+    /// that value, or the unit declares the array and the name is an argument that nothing assigns.
     pub(super) fn keeps_value_of_bound(&self, array: &EntityId, name: &str) -> bool {
         if self.unit.declares(array) {
             return self.unit.constants.contains_key(name) || self.shapes.sizes(New).is_fixed_argument(self.unit, name);

@@ -9,7 +9,7 @@ use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::{ArrayUse, UseKind};
 
 impl ComparedStatement<'_, '_> {
-    /// Replaces the verdict on a use whose subscripts may be right, if its new strides are a worse fault.
+    /// Adds the check of the strides to a verdict. An error stays, and otherwise the worse of the two verdicts wins.
     pub(super) fn with_strides(&self, verdict: UseVerdict, old: Option<&ArrayUse>, new: &ArrayUse) -> UseVerdict {
         if verdict.class < UseClass::NotCompared {
             return verdict;
@@ -17,13 +17,13 @@ impl ComparedStatement<'_, '_> {
         self.stride_verdict(old, new).filter(|fault| fault.class < verdict.class).unwrap_or(verdict)
     }
 
-    /// Returns whether other subscripts would make an unedited use strided where that may do harm.
+    /// Returns whether other subscripts would make an unedited use strided where that may do harm, or break a remap.
     pub(super) fn must_stay_contiguous(&self, array_use: &ArrayUse, subscripts: &[SymbolicSubscript]) -> bool {
         let is_strided = lost_contiguity(self.changes, Some(array_use), array_use, subscripts).is_some();
         is_strided && self.hazard(array_use).is_some() || self.breaks_remapping(array_use, subscripts)
     }
 
-    /// Returns whether a use is the target of a pointer with new bounds, and cannot be so with some subscripts.
+    /// Returns whether a use is the target in a remapping, `p(1:n) => a(:,:)`, and cannot be so with some subscripts.
     fn breaks_remapping(&self, array_use: &ArrayUse, subscripts: &[SymbolicSubscript]) -> bool {
         self.statement.is_pointer_assignment() && array_use.role == UseKind::Sequence && !can_be_remapped(subscripts)
     }
@@ -54,6 +54,7 @@ impl ComparedStatement<'_, '_> {
         })
     }
 
+    /// Returns the reason why a use must be contiguous, such as a nonblocking MPI call that keeps its address.
     fn hazard(&self, array_use: &ArrayUse) -> Option<Hazard> {
         // The statement may be a copy with other subscripts, which lead to the same places.
         let statement = &self.unit.statements[self.index];

@@ -1,7 +1,7 @@
 //! The places that may depend on the layout of an array, but hold no use that can be compared.
 //!
-//! Most of them do not have the name of the array, so the account of its names cannot find them. An example is the
-//! output of a structure that contains it.
+//! Most of these *mentions* name only the array's *owner*: its type, COMMON block or procedure. An example is the
+//! output of a structure that contains the array.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +21,7 @@ use crate::message::{Message, message, quoted};
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArrayUse, Mention, MentionKind, UnitSnapshot};
 
-/// Reports each mention that may concern a changed array.
+/// Reports each mention that may concern a changed array, unless its file is built only with a namesake of the owner.
 pub(crate) fn report_mentions(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
@@ -60,6 +60,7 @@ pub(crate) fn report_mentions(
                         ComparedUse::not_compared(Doubt::Mention, &mention.provenance, &unit.path, message)
                     });
                     let uses = &mut ArrayReport::entry(arrays, changed_array.array).uses;
+                    // Shifted subscripts would be wrong whenever the array gets its bounds here, so no use is repaired.
                     if changed_array.may_lose_shift(mention, changes) {
                         let repairs = uses.iter_mut().filter_map(|array_use| array_use.repair.as_mut());
                         repairs.for_each(|repair| *repair = Err("the array may also be allocated with the old bounds"));
@@ -150,6 +151,7 @@ impl ChangedArray<'_> {
             MentionKind::Namelist(_) if self.layout.shifts_indices() => {
                 message!("The subscripts of ", quoted(&name), " in namelist input now select other elements")
             }
+            // A new dimension of one element does not change a structure's storage, only subscripts and ranks.
             MentionKind::Structure(_) | MentionKind::Namelist(_) | MentionKind::Constructor(..)
                 if has_other_elements || is_reshaped && !matches!(mention.kind, MentionKind::Structure(_)) =>
             {
@@ -190,7 +192,7 @@ impl ChangedArray<'_> {
         self.unit.is_some_and(|procedure| procedure.result.as_deref() == Some(self.array.name()))
     }
 
-    /// Returns whether the call in a mention is a use that has the layout of this result.
+    /// Returns whether the call in a mention is compared as a use with this result's layout. A former scalar's is not.
     fn is_compared_at(&self, call: &Mention, unit: &UnitSnapshot, changes: &ChangedArrays<'_>) -> bool {
         let mut results = unit.uses().filter(|result| result.is_result && result.public_name() == call.name.text());
         let is_here = |result: &ArrayUse| result.provenance.location().encloses(&call.provenance.location());

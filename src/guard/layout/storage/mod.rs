@@ -39,6 +39,7 @@ pub(crate) fn report_storage_accesses(
         for mention in &unit.mentions {
             let MentionKind::Storage(access) = &mention.kind else { continue };
             let cause = match access {
+                // A procedure with source is taken to declare the structure with its own type.
                 StorageAccess::Argument(_, procedure) if defined.contains(procedure.text()) => continue,
                 StorageAccess::Argument(_, procedure) => Cause::Callee(procedure.clone()),
                 StorageAccess::Overlay(_) | StorageAccess::BindingLabel(_) => Cause::Doubt(Doubt::Mention),

@@ -1,4 +1,4 @@
-//! Reports the uses that may reach a namesake of the array or the procedure with which they were compared.
+//! Reports the uses that may reach a *namesake*: another type, module or procedure with the same name.
 
 use std::cell::LazyCell;
 
@@ -16,7 +16,8 @@ use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::{ArrayUse, Snapshot, UseKind};
 
-/// Reports the unchanged uses that now denote a namesake with other bounds, as after a type was split into two.
+/// Reports the unchanged uses that now denote a namesake with bounds that the old array never had, as after a type was
+/// split into two. A statement that both versions share in memory still denotes the same arrays.
 pub(crate) fn report_redirected_uses(versions: &AlignedVersions<'_>, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
     let bounds = LazyCell::new(|| [versions.old, versions.new].map(bounds_by_array));
     for (unit, [old, new]) in versions.matched_statements().filter(|&(_, [old, new])| !std::ptr::eq(old, new)) {
@@ -46,6 +47,8 @@ pub(crate) fn has_new_namesake(old: &Snapshot, new: &Snapshot) -> bool {
     new_arrays.difference(&old_arrays).any(|array| old_names.contains(&(array.owner_name(), array.name())))
 }
 
+/// Returns whether two arrays belong to different owners of one name, such as two types `grid`. Another name shows a
+/// move, which the pairing of variables handles. COMMON blocks of one name are one storage, and not namesakes.
 fn are_namesakes(old: &EntityId, new: &EntityId) -> bool {
     old != new && old.owner_name() == new.owner_name() && !new.is_in_common()
 }

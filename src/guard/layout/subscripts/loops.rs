@@ -15,7 +15,6 @@ use crate::snapshot::affine::{Atom, SymbolicSum, designators_in_sum, map_atoms};
 use crate::snapshot::footprints::CounterTerm;
 use crate::snapshot::{ArrayUse, LoopBounds, UnitSnapshot};
 
-/// The nesting of the loops in one version of a unit.
 struct LoopNest<'s> {
     unit: &'s UnitSnapshot,
     /// For each statement, the index of the statement that opens its innermost enclosing loop.
@@ -57,7 +56,6 @@ struct ShiftedLoop<'s> {
     change: LoopChange,
 }
 
-/// The loops of both versions of a unit.
 pub(crate) struct UnitLoops<'a, 's> {
     new: LoopNest<'s>,
     /// The old version, unless the unit is new.
@@ -224,7 +222,7 @@ impl<'a, 's> UnitLoops<'a, 's> {
     }
 }
 
-/// Returns whether a new term has the value of an old one after a change of the loops.
+/// Returns whether a new term has the value of an old one after a change of the loops. An `offset` may be a real.
 fn follows(old: &CounterTerm, new: &CounterTerm, change: &LoopChange) -> bool {
     let distance = || change.expected_index(&old.sum, &SymbolicSum::default()).distance_from(&new.sum);
     (&old.head, old.comparison) == (&new.head, new.comparison)

@@ -33,7 +33,6 @@ use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind, subscripted};
 /// The intrinsic functions that give the lower and the upper end of a dimension.
 pub(super) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
 
-/// The explanation of a verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum UseMessage {
     Text(Message),
@@ -56,7 +55,6 @@ impl UseMessage {
     }
 }
 
-/// The verdict on one use of an array.
 #[derive(Clone, Debug)]
 pub(crate) struct UseVerdict {
     pub class: UseClass,
@@ -152,7 +150,7 @@ impl LoopChange {
         ) = (&*old_loop.bounds, &*new_loop.bounds)
             && step == old_step
         {
-            // A loop is shifted if both ends move alike, as from `do i = 1, n` to `do i = 0, n-1`.
+            // A loop is shifted if both ends move alike, as from `1, n` to `0, n-1`. A change to `1, m` is ignored.
             let shift = gain(old_first, first);
             let variable = new_loop.variable.to_string();
             match shift.distance_from(&gain(old_last, last)) {
@@ -211,7 +209,6 @@ pub(crate) struct UsePair<'s> {
     pub layout: &'s LayoutChange,
     /// The old and new bounds of the array's declaration or allocations, where they are known.
     pub bounds: Option<BoundsPair<'s>>,
-    /// How the loops around the use changed.
     pub loop_change: &'s LoopChange,
     /// Whether a section may have other bounds, because it is combined with a resized array. Conformity then decides.
     pub may_resize: bool,
@@ -228,6 +225,7 @@ impl<'s> UsePair<'s> {
 
         let old_subscripts = self.old_subscripts();
         let new_subscripts = self.new_subscripts();
+        // The layout is unknown if `#if` and `#else` have changed differently. Then only a new rank is relied on.
         if new_subscripts.len() != layout.rank() && (layout.is_known || layout.rank() != layout.old_rank) {
             let message = rank_mismatch_message(new, new_subscripts.len(), layout);
             let is_old = new_subscripts.len() == layout.old_rank;
@@ -273,7 +271,8 @@ impl<'s> UsePair<'s> {
         subscripts_of(self.new, self.layout.rank())
     }
 
-    /// Returns the subscript that a current dimension should have, or `None` if the dimension is new.
+    /// Returns the subscript that a current dimension should have, or `None` if the dimension is new. A shift moves
+    /// both bounds of an allocation, as from `a(n)` to `a(0:n-1)`, and leaves the extents in a RESHAPE as they are.
     fn expected_subscript(self, dimension: usize) -> Option<SymbolicSubscript> {
         let old = self.old_subscripts().get((*self.layout.old_dimensions.get(dimension)?)?)?.clone();
         let shift = &self.layout.bounds[dimension].shift;
@@ -318,8 +317,7 @@ impl<'s> UsePair<'s> {
         (old_stride == stride && (stride.is_none() || growth.iter().all(is_zero))).then_some(growth)
     }
 
-    /// Returns the number of elements between an index and an end of a current dimension, if the index is written with
-    /// LBOUND or UBOUND of that dimension.
+    /// Returns the number of elements between an index and an end, if the index has LBOUND or UBOUND of its dimension.
     fn margin(self, index: &SymbolicSum, dimension: usize, end: usize) -> Option<SymbolicSum> {
         let is_bound = |atom: &&Atom| {
             let Some((function, [array, number])) = atom.as_intrinsic_call() else { return false };
@@ -340,7 +338,7 @@ impl<'s> UsePair<'s> {
             return false;
         }
         match (expected, new) {
-            // `a(:)` and `a(1:n)` may have the same elements.
+            // `a(:)` and `a(1:n)` may have the same elements. Beside a resized array, conformity decides instead.
             (SymbolicSubscript::Section(..), SymbolicSubscript::Section(..)) if !self.is_bounds() => {
                 !self.may_resize && self.growth(dimension) != Some(Growth::default())
             }
@@ -447,7 +445,7 @@ impl<'s> UsePair<'s> {
         UseVerdict { class, message, wrong_subscripts, repair, cause, disagreement: None }
     }
 
-    /// Derives each expected subscript from a present one, by moving or shifting it.
+    /// Derives each expected subscript from a present one. That moves only if the use still has the old order.
     fn repair(
         self,
         new_subscripts: &[SymbolicSubscript],
@@ -468,7 +466,6 @@ fn subscripts_of(array_use: &ArrayUse, rank: usize) -> Cow<'_, [SymbolicSubscrip
     array_use.subscripts.as_deref().map_or_else(|| vec![SymbolicSubscript::WHOLE; rank].into(), Cow::Borrowed)
 }
 
-/// Returns the message for a use whose number of subscripts differs from the array's rank.
 pub(super) fn rank_mismatch_message(array_use: &ArrayUse, subscripts: usize, layout: &LayoutChange) -> Message {
     let number = counted(subscripts, "subscript");
     message!(quoted(&array_use.text()), " has ", number, ", but the array now has rank ", layout.rank())

@@ -29,7 +29,7 @@ impl<'s> NewDimensions<'s> {
         for (index, statement) in loops.unit().statements.iter().enumerate() {
             let Some((old_unit, old_index)) = loops.old_version(index) else { continue };
             for array_use in statement.uses.iter().filter(|array_use| changes.moves_indices(&array_use.array)) {
-                // A loop that indexed the array before is there only by mistake.
+                // A loop that indexed an old dimension of the array does not show how the new one should be indexed.
                 let old_uses = || old_unit.statements[old_index].uses.iter().filter(|old| old.name == array_use.name);
                 let is_new = |around: &&LoopBounds| old_uses().all(|old| indexed_by(old, around).is_empty());
                 for dimension in changes.layout(&array_use.array, 0).added_dimensions() {
@@ -57,7 +57,7 @@ impl<'s> NewDimensions<'s> {
         NewDimensions { loops: dimensions, forwards }
     }
 
-    /// Reports the uses of a statement whose index in a new dimension disagrees with the other uses.
+    /// Reports the uses whose index in a new dimension disagrees with the others. A whole array has missed the edit.
     pub(crate) fn check(
         &self,
         uses: &[ArrayUse],
@@ -109,7 +109,7 @@ impl<'s> NewDimensions<'s> {
         added_dimensions: &[usize],
         loops: &[&'l LoopBounds],
     ) -> Option<&'l LoopBounds> {
-        // An assignment to all slices wipes those of the earlier iterations.
+        // Bounds and reads of all slices need no index. An assignment to all slices wipes those of earlier iterations.
         if array_use.role == UseKind::Allocate || array_use.spans(dimension) && array_use.role != UseKind::Write {
             return None;
         }

@@ -137,6 +137,7 @@ fn keeps_order_of_transfer(pair: UsePair<'_>, axes: &[SectionAxis], loops: &[Loo
                 return false;
             }
         }
+        // A dimension that is still a section varies fastest, so it counts as the innermost loop.
         depths.push(
             indexing.and_then(|(_, indexing)| loops.iter().position(|around| around == indexing)).unwrap_or(usize::MAX),
         );
@@ -175,6 +176,7 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
         // The sections `a(:)` and `b(:)` of two pointers may start at different indices.
         let has_known_offset = pair.old.name == guide.old.name || axis.has_known_start && guide_axis.has_known_start;
         converted.is_uncertain |= !has_known_offset || offset.as_constant().is_none();
+        // With another stride than the guide's, the index cannot be derived. It is accepted, and left for review below.
         let subscript = if axis.stride == guide_axis.stride {
             SymbolicSubscript::Index(plus_scaled(&old_index, 1, &offset))
         } else {
@@ -264,7 +266,8 @@ fn swept_dimensions<'u>(pair: UsePair<'u>, removed_loops: &'u [LoopBounds]) -> V
     dimensions
 }
 
-/// Rewrites the indices of an old use as the sections that they swept in the loops which were removed.
+/// Rewrites the indices of an old use as the sections that they swept in removed loops: `a(i)` becomes `a(1:n)`. The
+/// result is uncertain unless its ends differ from those of the new section by known numbers.
 fn as_section(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse> {
     let loops = &pair.loop_change.removed_loops;
     let dimensions = swept_dimensions(pair, loops);

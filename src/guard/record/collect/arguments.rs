@@ -17,7 +17,7 @@ use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArgumentPosition, CallArgument, Callee, MentionKind, StorageUse, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
-    /// Visits the arguments of a procedure that is not intrinsic.
+    /// Visits the arguments of a procedure that is not intrinsic, and records its result if that may be an array.
     pub(super) fn collect_call(&mut self, procedure: &PartName, symbol: Option<SymbolId>, call: &'t Reference) {
         let recorder = self.recorder;
         let names = &self.recorder.tree.names;
@@ -32,8 +32,7 @@ impl<'t> UseCollector<'_, 't> {
         }
 
         let target = CallTarget::new(recorder, self.id, call);
-        // A function without an explicit interface returns a scalar. A dummy procedure may have got one from
-        // `procedure(name)`.
+        // Without an explicit interface, a function returns a scalar. But `procedure(name)` may give a variable one.
         let is_variable = symbol.map(|id| recorder.resolved.symbol(id)).is_some_and(|symbol| match symbol.kind {
             SymbolKind::ExternalProcedure => symbol.is_dummy,
             SymbolKind::ProcedurePointer => true,
@@ -67,6 +66,7 @@ impl<'t> UseCollector<'_, 't> {
                 argument_sets.push(collector.consumer.operands);
                 collector.operands().may_pass_descriptor = may_pass_descriptor;
                 walk_argument(collector, argument, Access::Read);
+                // In `call f([a, b])`, the dummy gets an array that is not a use and so cannot be compared.
                 if collector.operands().has_unknown_shape && !is_scalar {
                     let (procedure, position) = target.destination(procedure, position);
                     collector.mention(MentionKind::UnknownArgument(position), &procedure, argument.span);
@@ -76,6 +76,7 @@ impl<'t> UseCollector<'_, 't> {
 
         let Some(last) = call.parts.last() else { return };
         self.mention_results(&target.candidates, last.name.span);
+        // The arguments of an unresolved binding or generic name are not found under the name of their procedure.
         if is_indirect && target.path(recorder).is_none() {
             self.mention(MentionKind::Procedure, procedure, last.name.span);
         }
@@ -123,7 +124,8 @@ impl<'t> UseCollector<'_, 't> {
         }
     }
 
-    /// Adds the callee and the other arguments of a call to the uses in the operand sets of its arguments.
+    /// Adds the callee to each use that a call passes. A whole array or a section also gets the other arguments, which
+    /// the bounds of its dummy may name. These include the object: `x(self%nx)` depends on `grid` in `call grid%f(a)`.
     fn describe_call(
         &mut self,
         written_name: &PartName,
@@ -166,7 +168,7 @@ impl<'t> UseCollector<'_, 't> {
         }
     }
 
-    /// Visits the arguments of an elemental procedure. Those of a function are operands of the enclosing expression.
+    /// Visits the arguments of an elemental call: operands of the enclosing expression, or plain reads in a CALL.
     fn collect_operands(&mut self, arguments: impl Iterator<Item = &'t Argument>, is_subroutine: bool) {
         let outer_consumer = self.consumer.clone();
         self.consumer.is_operand = true;
@@ -177,8 +179,7 @@ impl<'t> UseCollector<'_, 't> {
         self.consumer = outer_consumer;
     }
 
-    /// Visits a reference to an intrinsic procedure. If the call names one dimension of an array, as `size(a, 2)` does,
-    /// the recorded use includes that dimension.
+    /// Visits a call of an intrinsic procedure. If it names a dimension, as `size(a, 2)` does, the use records that.
     pub(super) fn collect_intrinsic(&mut self, function: &'static Intrinsic, call: &'t Reference) {
         let recorder = self.recorder;
         let name = PartName::Plain(self.recorder.texts.intern(function.name));
@@ -187,6 +188,7 @@ impl<'t> UseCollector<'_, 't> {
             let arrays = list.items.iter().filter_map(Argument::expression);
             return arrays.for_each(|array| self.consume_value(UseKind::Sequence, array));
         } else if matches!(function.shape, ResultShape::Elemental | ResultShape::Sequence) {
+            // `call move_alloc(a, b)` gives `b` the bounds of `a`. An intrinsic that is not a function is a subroutine.
             self.operands().shares_bounds |= function.name == "move_alloc";
             return self.collect_operands(list.items.iter(), intrinsics::function(function.name).is_none());
         }
@@ -214,6 +216,7 @@ impl<'t> UseCollector<'_, 't> {
         self.masked_spans.extend(compared.map(|dimension| dimension.span));
 
         let is_scalar = function.shape.is_scalar(dimension.is_some());
+        // No use shows the shape of an array result such as `matmul(a, b)`. The result of `null()` has no shape.
         self.operands().has_unknown_shape |= !is_scalar && !is_operand && function.shape != ResultShape::Disassociated;
 
         let first_use = self.uses.len();
@@ -222,7 +225,7 @@ impl<'t> UseCollector<'_, 't> {
             if is_operand {
                 collector.consumer.operands = outer_operands;
             }
-            // The arguments of the other intrinsics need not conform.
+            // The arguments of `sum(a, mask=m)` must conform, so they share a set. Those of `matmul(a, b)` need not.
             let is_conforming =
                 matches!(function.shape, ResultShape::Reduction | ResultShape::Location | ResultShape::Shifted);
             for value in list.items.iter().filter_map(Argument::expression) {
@@ -238,14 +241,14 @@ impl<'t> UseCollector<'_, 't> {
         if first_use < self.uses.len() {
             self.layout_spans.extend(compared.map(|dimension| (first_use, dimension.span)));
         }
+        // In `b(size(a,1))`, a new layout of `a` changes the DIM, so the whole call is the nested reference.
         if self.consumer.is_in_subscript && dimension.is_some() && first_use < self.uses.len() {
             self.uses[first_use].nested_reference = Some(recorder.context(self.id).resolve_reference(call));
         }
     }
 }
 
-/// Returns the arguments of a call from which a dummy array can take its bounds: the integers, and the variables that
-/// it can name as in `grid%nx` or `size(a)`.
+/// Returns the arguments that the bounds of a dummy array can name: integers, and any variable, as in `size(a)`.
 fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Vec<CallArgument> {
     let is_integer =
         |value| file.context(id).type_of(value).is_none_or(|type_| type_.category == TypeCategory::Integer);
@@ -269,7 +272,7 @@ struct CallTarget<'t> {
     candidates: Vec<SpecificProcedure<'t>>,
     /// The only one, if its arguments are known.
     procedure: Option<SpecificProcedure<'t>>,
-    /// Its arguments, if the call goes through a generic name or a binding.
+    /// Its name and dummy arguments, if the call goes through a generic name or a binding.
     specific: Option<Specific>,
 }
 
@@ -323,6 +326,7 @@ pub(crate) fn only_specific(file: &FileRecorder<'_>, id: StatementId, call: &Ref
     specific_of(file, &call_site(file.context(id), call)?)
 }
 
+/// Returns the only procedure that a call may invoke, if each argument has a dummy. The object is the last argument.
 fn specific_of(file: &FileRecorder<'_>, site: &CallSite<'_>) -> Option<Specific> {
     let [specific] = site.specifics()[..] else { return None };
     let associations = site.associations(specific.interface?)?;
@@ -331,8 +335,8 @@ fn specific_of(file: &FileRecorder<'_>, site: &CallSite<'_>) -> Option<Specific>
     Some(Specific { name: file.texts.intern(specific.name.text(file.tree, file.resolved)), dummies, object })
 }
 
-/// Returns the name of the procedure that a reference may call, unless it is intrinsic. A type-bound procedure, whose
-/// target depends on the type, counts as a component.
+/// Returns the procedure that a reference with a list may call, unless it is intrinsic. An unknown `u(i)` may be a
+/// call. A type-bound procedure, whose target depends on the type, counts as a component.
 pub(crate) fn callee_name(
     file: &FileRecorder<'_>,
     id: StatementId,

@@ -8,8 +8,7 @@ use super::UseCollector;
 use crate::snapshot::{MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
-    /// Visits a structure constructor, or a generic function with the name of a type. An allocatable or pointer
-    /// component takes the bounds of its value.
+    /// Visits a structure constructor, or a generic of that name. A deferred-shape component takes its value's bounds.
     pub(super) fn collect_constructor(&mut self, part: &'t Part, type_: Option<SymbolType>) {
         let arguments = part.lists.first().map_or(&[][..], |list| &list.items);
         if let Some(type_) = type_.and_then(|type_| type_.derived()) {
@@ -23,7 +22,7 @@ impl<'t> UseCollector<'_, 't> {
         }
     }
 
-    /// Records the array components that get one of the arguments (7.5.10).
+    /// Mentions the array components that get an argument (7.5.10), or all of them if their order is unknown.
     fn mention_components(&mut self, part: &Part, type_: TypeId, arguments: &[Argument]) {
         let recorder = self.recorder;
         let context = recorder.context(self.id);

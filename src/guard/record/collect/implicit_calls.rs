@@ -1,5 +1,4 @@
-//! Finds the calls that name no procedure: bindings, generic names, defined operations and assignments, and
-//! finalization.
+//! Finds the calls that name no procedure: bindings, generic names, defined operators and assignments, finalization.
 
 use camfort_project::program::calls::{Overload, assignment_overloads, operator_overloads};
 use camfort_semantics::names::{DerivedTypeTable, OperatorName, ProcedureInterface, SymbolType};
@@ -13,8 +12,7 @@ use crate::snapshot::MentionKind;
 use crate::snapshot::designators::PartName;
 
 impl<'t> UseCollector<'_, 't> {
-    /// Returns the procedures that may define the outermost operators of an expression, or `None` if these work element
-    /// by element.
+    /// Returns the procedures that may define the outermost operators, or `None` if these work element by element.
     pub(super) fn defined_operations(&self, kind: &ExpressionKind) -> Option<Vec<Overload<'t>>> {
         let context = self.recorder.context(self.id);
         let is_object = |operand: &Expression| context.derived_type(operand).is_some();
@@ -27,7 +25,7 @@ impl<'t> UseCollector<'_, 't> {
             }
         } else if let ExpressionKind::Binary(chain) = kind {
             is_defined |= chain.operands().any(is_object);
-            // A program may also define `matrix * vector`.
+            // A program may also define `matrix * vector`, whose ranks differ. In `a*b*c`, `a*b` has no known type.
             let mut ranks = chain.operands().filter_map(|operand| context.rank(operand)).filter(|&rank| rank > 0);
             if is_defined || ranks.next().is_some_and(|first| ranks.any(|rank| rank != first)) {
                 let mut left = Some(&chain.first);
@@ -75,7 +73,7 @@ impl<'t> UseCollector<'_, 't> {
             for Binding { name, target } in bindings {
                 let procedure = interface.or(*target).unwrap_or(*name);
                 let binding = PartName::Component(file.texts.intern(file.text(name.name)));
-                // A binding and the one that it overrides must declare their arrays alike.
+                // A binding must declare its arrays like the one that it overrides. One with an interface is deferred.
                 if interface.is_some() || self.may_override(name.name) {
                     self.mention(MentionKind::Procedure, &binding, name.span);
                 }
@@ -84,7 +82,7 @@ impl<'t> UseCollector<'_, 't> {
         }
     }
 
-    /// Returns the mention of a specific procedure. The calls through an operator are not compared.
+    /// Returns the mention for a member of a generic. The calls through an operator or `=` count as unresolved.
     fn generic_kind(&self, generic: &GenericSpec, is_bound: bool) -> MentionKind {
         let GenericSpec::Name(name) = generic else { return MentionKind::Procedure };
         MentionKind::Generic(PartName::new(self.recorder.texts.intern(self.recorder.text(name.name)), is_bound))
@@ -106,7 +104,7 @@ impl<'t> UseCollector<'_, 't> {
         members
     }
 
-    /// Returns whether an ancestor of the type that is being defined may have a binding.
+    /// Returns whether an ancestor of the type that is being defined has a binding, or is not completely known.
     fn may_override(&self, binding: Name) -> bool {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let owner = resolved.enclosing_type(tree, self.id).and_then(|owner| self.recorder.symbol(self.id, owner));
@@ -136,7 +134,6 @@ impl<'t> UseCollector<'_, 't> {
         }
     }
 
-    /// Returns the type of a variable or a component that the statement declares.
     fn declared_type(&self, name: Name) -> Option<SymbolType> {
         let file = self.recorder;
         let Some(owner) = file.resolved.enclosing_type(file.tree, self.id) else {

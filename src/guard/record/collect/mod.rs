@@ -1,7 +1,8 @@
 //! Collects the array uses of one statement, and the loops that it opens.
 //!
 //! The consumer of a value determines the [`UseKind`] of the arrays in it. The collector also records the spans of
-//! subscripts and bounds, which are ignored when statements are matched.
+//! subscripts and bounds, which are ignored when statements are matched. A *mention* is a place that may depend on an
+//! array but cannot be compared. The arrays in one *set of operands* are combined element by element.
 
 mod arguments;
 mod constructors;
@@ -31,7 +32,7 @@ use crate::snapshot::affine::{Atom, SumEvaluator, SymbolicSubscript, sum_of};
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArrayUse, ImpliedLoop, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact};
 
-/// A function that returns the value of an index.
+/// A function that returns an index with the values of its scalars.
 pub(crate) type IndexEvaluator<'e> = &'e dyn Fn(&Expression) -> IndexValue;
 
 /// Collects the array uses of a statement, in source order.
@@ -61,7 +62,6 @@ struct Consumer {
     is_in_subscript: bool,
     /// Whether the value is in an implied DO, whose variable the values of index scalars do not account for.
     is_in_implied_do: bool,
-    /// The implied DO loops of an I/O list around the value.
     implied_loops: ThinVec<ImpliedLoop>,
 }
 
@@ -257,7 +257,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         let recorder = self.recorder;
         let text = self.recorder.text(name.name);
         let symbol = recorder.resolved.symbol_at(self.id, name.name);
-        // A variable of a derived type stands for its array components too.
+        // A scalar structure stands for its array components. In a namelist, whose input names them, an array does too.
         let kind = if role == UseKind::Namelist { MentionKind::Namelist } else { MentionKind::Structure };
         if recorder.defined_type(self.id).is_none()
             && let Some(variable) = symbol.map(|id| recorder.resolved.symbol(id))
@@ -293,7 +293,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         }
     }
 
-    /// Visits parenthesised lists that may be subscripts.
+    /// Visits lists that may be subscripts. The order of the elements matters in a vector subscript, as in `a(map)`.
     fn collect_indices(&mut self, part: &'t Part) {
         for list in part.all_lists() {
             self.consume(UseKind::Sequence, |collector| {
@@ -322,7 +322,8 @@ impl<'r, 't> UseCollector<'r, 't> {
             let span = Span::new(reference.parts[0].name.span.start, part.end());
 
             let is_doubtful = symbol.is_some_and(|symbol| resolved.symbol(symbol).is_doubtful);
-            // A bare name from a missing module may be an array.
+            // A bare name from a missing module may be an array. With a list, as in `u(1:n)`, it counts as a call, and
+            // `collect_call` decides whether its shape is unknown.
             if (*class == PartClass::Unknown || is_doubtful) && !(is_last && access == Access::Called) {
                 self.operands().has_unknown_shape |= is_last && part.lists.is_empty();
             }
@@ -334,6 +335,7 @@ impl<'r, 't> UseCollector<'r, 't> {
                 let array = match (symbol, component) {
                     (Some(symbol), _) => self.array_of(symbol),
                     (None, Some((_, owner))) => self.recorder.component(owner, name),
+                    // The owner is unknown: `t` in `grid%t(i)` is only inferred from its uses if `grid` has no type.
                     (None, None) if part_index == 0 => EntityId::new(Owner::Unknown, name),
                     (None, None) => DerivedTypeId::default().component(name),
                 };
@@ -352,6 +354,7 @@ impl<'r, 't> UseCollector<'r, 't> {
                 self.record_use(role, array, (&path, span), list, spanned_dimensions);
                 self.collect_indices(part);
             } else if is_last
+                // A CALL without a `callee` is intrinsic or has no list, like `call abort`.
                 && (*class == PartClass::Intrinsic || access == Access::Called)
                 && let Some(function) = intrinsics::procedure(name)
             {
@@ -375,7 +378,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         }
     }
 
-    /// Returns the set of dimensions that a list of subscripts spans.
+    /// Returns a bit for each dimension with a section or a vector subscript, or for all if there is no list.
     fn spanned_dimensions(&self, list: Option<&ArgumentList>, rank: u32) -> u16 {
         let context = self.recorder.context(self.id);
         let is_spanned = |dimension: &usize| match list {
@@ -407,6 +410,8 @@ impl<'r, 't> UseCollector<'r, 't> {
         component.shape.as_ref().map(|_| self.recorder.component(owner, name))
     }
 
+    /// Adds a use. Its subscripts are stored as written, with the values of index scalars (`i-1` for `im1`), and with
+    /// the values that have array references too (`map(i)` for `k`), if there are any.
     fn record_use(
         &mut self,
         role: UseKind,

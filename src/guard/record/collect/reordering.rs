@@ -68,7 +68,7 @@ impl<'t> UseCollector<'_, 't> {
     }
 
     /// Records the order in which `a = reshape(v, [m,n,l], order=[2,1,3])` fills the dimensions of its target. With two
-    /// dimensions, a repair writes TRANSPOSE instead.
+    /// dimensions, a repair writes TRANSPOSE instead. Under a mask, the target must keep the order of the mask.
     pub(super) fn record_order_of_filling(&mut self, value: &Expression) {
         if let Some(order) = order_of_filling(value, self.recorder.context(self.id))
             && let Some(target) = self.uses.iter_mut().rfind(|target| target.role == UseKind::Write)
@@ -83,7 +83,7 @@ impl<'t> UseCollector<'_, 't> {
     /// Visits the right side of an assignment, after its target. In `t = transpose(…)`, the target counts as
     /// transposed instead, so that the source may have operands which are not uses.
     pub(super) fn collect_assigned_value(&mut self, value: &'t Expression) {
-        // A mask is an operand too, and has the order of the target.
+        // Only TRANSPOSE has no `extents`. A WHERE mask keeps the order of the target, so that cannot be transposed.
         if let Some(Reordering { source, order, extents: [] }) =
             as_reference(value).and_then(|call| self.reordering(call))
             && let Some(target) =

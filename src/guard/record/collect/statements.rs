@@ -33,6 +33,7 @@ impl<'t> UseCollector<'_, 't> {
                             self.mention_reallocation(object);
                         }
                     }
+                    // The objects must conform to the source, so all share one set. Otherwise each gets its own.
                     return walk_statement(self, kind);
                 }
                 type_spec.iter().for_each(|type_spec| walk_type_spec(self, type_spec));
@@ -101,12 +102,13 @@ impl<'t> UseCollector<'_, 't> {
         }
 
         self.collect_assigned_value(value);
+        // `a = [1, 2]` and `a = f(x)` may allocate `a` with indices that start at 1.
         if self.operands().has_unknown_extents() && !context.is_scalar(value) && self.is_allocatable(target) {
             self.mention_reallocation(target);
         }
     }
 
-    /// Gives an associate name to the section that was visited before it.
+    /// Gives an associate name to the section before it. An operand, or a section that has a name, is not `Variable`.
     pub(super) fn name_selector(&mut self, name: Identifier) {
         let is_selector = |array_use: &&mut ArrayUse| {
             array_use.role == UseKind::Sequence
@@ -160,7 +162,7 @@ impl<'t> UseCollector<'_, 't> {
         if is_remapped { self.consume_value(UseKind::Sequence, value) } else { self.expression(value, Access::Read) }
     }
 
-    /// Returns whether a reference is a whole allocatable variable or component.
+    /// Returns whether a reference is a whole allocatable variable, or a whole component with a deferred shape.
     fn is_allocatable(&self, reference: &Reference) -> bool {
         if let Some(name) = reference.as_name() {
             return self.recorder.symbol(self.id, name.name).is_some_and(|symbol| symbol.is_allocatable);
@@ -198,7 +200,7 @@ impl<'t> UseCollector<'_, 't> {
         self.loops.push(opened);
     }
 
-    /// Records the shape that RESHAPE gives to the array that is assigned.
+    /// Adds a second use of the assigned array, whose subscripts are the shape that RESHAPE gives to it.
     fn record_reshape(&mut self, shape: Vec<SymbolicSubscript>) {
         let Some(array_use) = self.uses.iter().rfind(|array_use| array_use.role == UseKind::Write).cloned() else {
             return;

@@ -27,7 +27,7 @@ impl UseCollector<'_, '_> {
             let allocation = self.allocation_from_address(call);
             return self.uses.extend(allocation);
         }
-        // Only a call of an external procedure by its name can be recognised as one without source.
+        // An external procedure may lack its source. Only a call by its own name shows that, unlike one via a pointer.
         let is_indirect = symbol.is_dummy
             || symbol.is_pointer
             || matches!(symbol.kind, SymbolKind::Generic { .. } | SymbolKind::ProcedurePointer);

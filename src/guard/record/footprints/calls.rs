@@ -12,8 +12,7 @@ use camfort_syntax::visit::{Access, walk_references};
 use super::values::UnitValues;
 use crate::snapshot::footprints::ResolvedCall;
 
-/// Records a reference to a procedure. For a generic name, the callee is the first specific procedure that may
-/// accept the arguments.
+/// Returns a call with its integers and the whole arrays that it may allocate. A generic name gets its first match.
 pub(super) fn resolved_call(values: &UnitValues<'_>, position: FlowPosition, call: &Reference) -> Option<ResolvedCall> {
     let file = values.file;
     let site = call_site(file.context(values.flow.statements[position]), call)?;
@@ -42,8 +41,8 @@ pub(super) fn resolved_call(values: &UnitValues<'_>, position: FlowPosition, cal
     })
 }
 
-/// Returns whether a root only handles the status of a library, as `status = nf90_put_var(file, id, t(2:n))` and
-/// `call check(nf90_put_var(…))` do. That is not a formula.
+/// Returns whether a root (an assignment or the operands of a statement) only handles the status of a library, as
+/// `call check(nf90_put_var(…))` does, or gets all its reads from such statements. That is not a formula.
 pub(super) fn is_status(values: &UnitValues<'_>, root: &Root) -> bool {
     has_status(values, root.position)
         || !root.contributions.is_empty() && root.contributions.iter().all(|read| has_status(values, read.position))
@@ -67,7 +66,7 @@ fn has_status(values: &UnitValues<'_>, position: FlowPosition) -> bool {
         }
         has_status |= match values.symbol(position, name).map(|symbol| &file.resolved.symbol(symbol).kind) {
             Some(SymbolKind::Variable | SymbolKind::Parameter(_)) => false,
-            // Other libraries are known only by their interface bodies.
+            // Other libraries show only interface bodies: an impure `f` in `ierr = f(a)` returns a status.
             Some(SymbolKind::Function { interface: Some(interface) }) if interface.is_external && assigns_name => {
                 !interface.is_pure
             }

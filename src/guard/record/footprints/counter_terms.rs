@@ -1,4 +1,4 @@
-//! Records the values that depend on a loop variable outside subscripts. They must follow a shift of the loop.
+//! Records *terms*: values with a loop variable outside subscripts, like `i - 0.5`. They must follow a shifted loop.
 
 use std::cell::RefCell;
 
@@ -17,7 +17,7 @@ use crate::record::heads::statement_head;
 use crate::snapshot::affine::{Atom, SymbolicSum, minus, plus_scaled, sum_with};
 use crate::snapshot::footprints::CounterTerm;
 
-/// Returns the terms of a unit. A scalar such as `kp = k + 1` is replaced by its value where it is used.
+/// Returns the terms of a unit. An *abbreviation*, a local integer that is assigned once, is replaced by its value.
 pub(super) fn counter_terms(values: &UnitValues<'_>) -> Vec<CounterTerm> {
     let positions = || values.flow.statements.indices();
     let assigned_name = |position| Some(assignment_of(&values.statement(position).kind)?.0.as_name()?.name);
@@ -44,7 +44,7 @@ pub(super) fn counter_terms(values: &UnitValues<'_>) -> Vec<CounterTerm> {
             terms: &mut terms,
         };
 
-        // The right side of `kp = k + 1` is not a term, because it is compared where `kp` is used.
+        // `kp = k + 1` is compared where `kp` is used, so it is not a term. A product or a function call is one.
         let assignment = assignment_of(&values.statement(position).kind);
         let is_nonlinear = |kind: &Form| kind.has_parentheses() || kind.is_multiplicative();
         let is_linear = |value| !finder.sum(value).atoms().any(|atom| atom.contains(is_nonlinear));
@@ -160,7 +160,7 @@ impl TermFinder<'_, '_> {
         CounterTerm { head, comparison: None, sum, offset: 0.0, header, location }
     }
 
-    /// Evaluates an expression as a sum. A conversion to a real number does not change the value.
+    /// Evaluates a sum, ignoring conversions to real. Adds the integers that depend on a loop variable to `seen_names`.
     fn sum(&self, expression: &Expression) -> SymbolicSum {
         let file = self.values.file;
         let id = self.values.flow.statements[self.position];

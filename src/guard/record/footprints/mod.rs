@@ -38,8 +38,8 @@ use crate::snapshot::{Provenance, UnitSnapshot};
 /// An array of a file: the symbol of its first name, and all its names.
 type FileArray = (Option<SymbolId>, Atom);
 
-/// Adds the footprints of a file to its units. A statement has one for each meaning that the
-/// configurations of the preprocessor give it.
+/// Adds the footprints of a file to its units. A statement has one for each meaning that the preprocessor gives it.
+/// Where its configurations disagree on a constant or on bounds, the first one wins.
 pub(crate) fn record_footprints(view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]) {
     let mut by_name: FxHashMap<UnitPath, UnitFootprints> = FxHashMap::default();
     for view in view.all_builds() {
@@ -89,7 +89,6 @@ pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
     unit.dummies.iter().filter(|dummy| names.contains(dummy.as_str()) && !is_array(dummy)).cloned().collect()
 }
 
-/// Returns the name and the footprints of each unit in one configuration of a file.
 fn configuration_footprints(
     file: &FileRecorder<'_>,
     configuration: ConfigurationId,
@@ -141,7 +140,6 @@ struct UnitRecorder<'v, 't> {
     values: &'v UnitValues<'t>,
     /// The bounds with which the file declares or allocates each array.
     shapes: &'v mut FxHashMap<FileArray, FxHashSet<Vec<SymbolicSubscript>>>,
-    /// The arrays that the unit mentions.
     arrays: BTreeSet<FileArray>,
     footprints: UnitFootprints,
 }
@@ -157,6 +155,7 @@ impl UnitRecorder<'_, '_> {
             // A component has no symbol, but a variable may have the same name.
             let is_component = file.defined_type(values.flow.statements[position]).is_some();
             let symbol = if is_component { None } else { values.symbol(position, entity.name.name) };
+            // A local array is a temporary until `record_reference` finds that it may be defined in another way.
             if symbol.is_some_and(|symbol| values.is_local(symbol)) {
                 self.footprints.temporaries.insert(name.clone());
             }
@@ -183,6 +182,7 @@ impl UnitRecorder<'_, '_> {
         let file = self.values.file;
         let id = self.values.flow.statements[position];
         let classes = file.resolved.classify(file.tree, id, reference);
+        // A function is recorded as a call only under a plain name, and not through a binding as in `grid%f(n)`.
         if access == Access::Called || classes[..] == [PartClass::Function] {
             return self.record_call(position, reference);
         }
@@ -196,6 +196,7 @@ impl UnitRecorder<'_, '_> {
         }
 
         let array = (Some(symbol), values.array_name(&ArrayKey::new(symbol, &reference.parts)));
+        // The first mention stores the constant bounds of the declaration, which may be in another file.
         if self.arrays.insert(array.clone()) {
             let shapes = file.resolved.part_shapes(file.tree, id, reference);
             let bounds = shapes.into_iter().flatten().flat_map(|shape| &shape.bounds).map(|dimension| {
@@ -212,7 +213,7 @@ impl UnitRecorder<'_, '_> {
             let subscripts: Vec<_> = subscripts.map(|bounds| values.evaluate_subscript(position, bounds)).collect();
             self.record_bounds(position, array, &subscripts, file.provenance(reference.span()));
         } else if access != Access::Deallocated && !is_assignment {
-            // A statement such as `read *, a` may define elements that no assignment shows.
+            // A temporary is a local array that only assignments define. `read *, a` or `call f(a)` may define it too.
             self.footprints.temporaries.remove(&array.1);
         }
     }
@@ -235,6 +236,7 @@ impl UnitRecorder<'_, '_> {
         let values = self.values;
         let file = self.values.file;
         self.footprints.calls.extend(resolved_call(values, position, reference));
+        // The footprints of calls are compared by the procedure's name, which a binding such as `grid%f` does not show.
         let [part] = reference.parts.as_slice() else { return };
         let target = Target::new(values, position, file.path(&reference.parts), Vec::new());
         let mut footprint = target.footprint(FootprintKind::Call, file.provenance(part.name.span));
@@ -248,7 +250,7 @@ impl UnitRecorder<'_, '_> {
         self.footprints.footprints.push(footprint);
     }
 
-    /// Records the assignments, and the conditions and arguments that read an array.
+    /// Records the *roots*: all assignments, and the conditions and arguments that read an array.
     fn record_roots(&mut self, unit: &UnitContext<'_>, specifications: &[(RangeInclusive<StatementId>, String)]) {
         let values = self.values;
         let mut footprints = BTreeMap::new();

@@ -18,7 +18,6 @@ const MAX_PASSES: usize = 4;
 /// The conditions under which a statement is executed.
 #[derive(Default)]
 pub(super) struct GuardedRegion {
-    /// The ranges of the counters that the conditions restrict.
     narrowed_ranges: FxHashMap<usize, SymbolicSubscript>,
     pub conditions_hash: u64,
     /// A hash of the conditions that restrict no range, or 0 if there are none.
@@ -33,7 +32,7 @@ impl GuardedRegion {
         let mut region = GuardedRegion::default();
         let mut conjuncts = Vec::new();
 
-        // A branch is executed if its condition is true and the conditions of the earlier branches are false.
+        // A branch needs its own condition true and the earlier ones false. CASEs are disjoint, so only its own counts.
         let enclosing_constructs = tree.construct_ids_around(id);
         for construct in enclosing_constructs.take(MAX_CONTEXT).collect::<Vec<_>>().into_iter().rev() {
             let headers = &tree.constructs[construct].headers;

@@ -1,4 +1,5 @@
-//! Expresses the reads of a statement through the origins of its target.
+//! Expresses the reads of a statement through the *origins* of its target: the indices of the written element.
+//! A *root* is an assignment, or the operands of another statement, with all array reads that flow into it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -75,6 +76,7 @@ pub(super) fn root_footprint(
         let region_hash = if hash == target.region.conditions_hash { 0 } else { hash };
         let provenance = || file.provenance(site.read.span);
         footprint.reads.entry(ElementRead { region_hash, ..target.read(site, written) }).or_insert_with(provenance);
+        // For `b(2:n) = a(1:n-1)`, `reads` has only the offset -1. `sections` keeps `1:n-1`, to show an edited end.
         if written.is_some()
             && site.read.subscripts.iter().any(|index| matches!(index.kind, SubscriptKind::Aligned { .. }))
         {
@@ -91,7 +93,7 @@ pub(super) fn root_footprint(
     footprint
 }
 
-/// Returns the region in which each value of a choice is assigned, for a formula at a position.
+/// Returns a hash of the conditions under which each value of a choice is assigned, as by `if (c) x = a(i)`.
 fn choice_regions(values: &UnitValues<'_>, position: FlowPosition, formula: &Formula) -> FxHashMap<NodeId, u64> {
     let region = |value: NodeId| {
         let is_source = |&source: &FlowPosition| values.statement(source).span.encloses(formula.nodes[value].span);
@@ -107,7 +109,6 @@ fn has_elements(site: &Contribution) -> bool {
     !site.read.is_alias && !site.read.subscripts.iter().any(is_guess)
 }
 
-/// Returns the name of the procedure, if a statement is a CALL.
 fn called_procedure<'t>(values: &UnitValues<'t>, position: FlowPosition) -> Option<&'t str> {
     let StatementKind::Call { procedure, .. } = values.statement(position).kind.executed_statement() else {
         return None;
@@ -177,8 +178,8 @@ fn section(
 }
 
 impl<'v, 't> Target<'v, 't> {
-    /// Creates a target. It solves `origin = index` for the atom that varies fastest in each index, which is a counter
-    /// or an element of an index list.
+    /// Creates a target. It solves `origin = index` for the innermost counter or index list element of each index, if
+    /// its factor is 1 or -1: `i` is the origin - 1 in `b(i+1)`. In `b(i,i)`, the first dimension wins.
     pub(super) fn new(
         values: &'v UnitValues<'t>,
         position: FlowPosition,
@@ -233,7 +234,7 @@ impl<'v, 't> Target<'v, 't> {
     /// `written` becomes an offset from the origin.
     fn read(&self, site: &Contribution, written: Option<&ArrayReference>) -> ElementRead {
         let values = self.values;
-        // A scalar may carry the read from an earlier iteration.
+        // A scalar may carry the read from an earlier iteration, so that `a(i)` is `a(i-1)` for the present one.
         let earlier_value = |atom: &Atom| {
             let header = values.counters.get(atom.as_counter()?)?.header;
             let mut loops = site.distance.iter().map(|&(id, iterations)| (&values.flow.loops.loops[id], iterations));
@@ -281,8 +282,8 @@ impl<'v, 't> Target<'v, 't> {
         Some(plus_scaled(&first, factor, &minus(&origin, &start)))
     }
 
-    /// Replaces the counters in an index with their solutions, except for that of `swept_dimension`, and the other
-    /// counters with their ranges.
+    /// Replaces the counters in an index with their values in terms of the origins, and the others with their ranges.
+    /// The counter of `swept_dimension` gets its range too, which yields the range that this dimension covers.
     pub(super) fn without_counters(
         &self,
         index: &SymbolicSubscript,

@@ -1,4 +1,4 @@
-//! Writes the indices of a unit as sums over names, since two versions share no symbols.
+//! Writes the indices of a unit as sums over names, since two versions share no symbols. A *counter* numbers a loop.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -47,7 +47,7 @@ pub(crate) fn comparison_flow(file: &FileRecorder<'_>, unit: UnitId, statements:
     let FileRecorder { tree, resolved, .. } = *file;
     let mut effects = effects(tree, resolved, &statements);
 
-    // The effects omit the scalars in loop bounds, allocations and most arguments.
+    // Add the scalars in loop bounds, allocations and most arguments. Of two equal uses, the data flow is retained.
     for (position, &id) in (0..).map(FlowPosition::new).zip(&statements) {
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
             if access == Access::Assigned {
@@ -61,7 +61,7 @@ pub(crate) fn comparison_flow(file: &FileRecorder<'_>, unit: UnitId, statements:
     effects.uses.sort_unstable_by_key(|usage| (usage.position, usage.variable, !usage.is_data_flow));
     effects.uses.dedup_by_key(|usage| (usage.position, usage.variable));
 
-    // Bounds are often passed to callees without INTENT, which rarely change them. A number may be only a default.
+    // A callee without INTENT rarely changes a bound: an integer that is only computed. `n = 0` may be just a default.
     let mut is_bound: FxHashMap<VariableId, bool> = FxHashMap::default();
     for Definition { position, variable, kind, .. } in effects.definitions.iter().copied() {
         let assignment = assignment_of(&tree.statements[statements[position.index()]].kind);
@@ -78,6 +78,7 @@ pub(crate) fn comparison_flow(file: &FileRecorder<'_>, unit: UnitId, statements:
         !is_passed || definition.kills || is_bound.get(&definition.variable) != Some(&true)
     });
 
+    // These are the calls that may change any non-local variable.
     effects.calls.clear();
     unit_flow(tree, resolved, unit, statements, effects)
 }
@@ -260,7 +261,7 @@ impl<'t> UnitValues<'t> {
         })
     }
 
-    /// Returns an expression with counters in place of its loop variables, and with the given values of its scalars.
+    /// Returns an expression with counters in place of its loop variables. A listed scalar with one value is replaced.
     pub(super) fn expression(
         &self,
         position: FlowPosition,

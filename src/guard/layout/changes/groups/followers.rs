@@ -1,4 +1,4 @@
-//! Reports the arrays that need new bounds to follow an array that they meet, each with its repair.
+//! Reports the *followers*, which need new bounds to follow an array that they meet. A *link* is such a meeting.
 
 use camfort_diagnostics::Location;
 use camfort_project::workspace::Side::New;
@@ -71,7 +71,7 @@ impl ChangedArrays<'_> {
             }
         }
 
-        // A conversion is the repair only where no array has to follow.
+        // A border edit, such as TRANSPOSE, keeps a value's old shape. It is the repair only where no array follows.
         let statements = FxHashSet::from_iter(
             arrays
                 .values()
@@ -96,8 +96,7 @@ impl ChangedArrays<'_> {
 }
 
 impl Follower<'_> {
-    /// Returns the class of the stale bounds of this array, given the classes of the faulty uses. Returns `None` if new
-    /// bounds are not the way to repair its links.
+    /// Returns the worst class among the `faults` at the links, or `None` if new bounds are not the way to repair them.
     fn fault(&self, array: &EntityId, faults: &FxHashMap<Location, UseClass>) -> Option<UseClass> {
         let fault_at = |link: &Link<'_>| {
             let class = *link.uses().filter_map(|array_use| faults.get(&array_use.provenance.location())).min()?;
@@ -151,7 +150,7 @@ impl Follower<'_> {
     }
 }
 
-/// Returns the text of new bounds, with the terms of the old ones first: `1-h:n+h`.
+/// Returns the text of new bounds. If a named width is added, the old terms come first: `1-h:n+h`, not `1-h:h+n`.
 fn bounds_text([old, new]: [&SymbolicSubscript; 2]) -> Code {
     let Some((old_upper, upper)) = old.upper().zip(new.upper()) else { return Code::new(new) };
     let size = old_upper.clone().with_constant(0);

@@ -16,7 +16,6 @@ use crate::snapshot::affine::{
 use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
 use crate::snapshot::{Action, ArrayUse, Head, Provenance, UnitSnapshot, UseKind};
 
-/// The inquiries about swapped arrays on which the bounds of an array depend.
 #[derive(Default)]
 struct Inquiries<'s> {
     uses: Vec<&'s ArrayUse>,
@@ -39,8 +38,8 @@ impl<'s> ChangedArrays<'s> {
             let votes = |layout: &LayoutChange| count_votes(layout, &uses);
             let layout = deduce_layout(&self.with_new_dimension_numbers(&old, &inquiries.uses), &new, &votes);
 
-            // Otherwise the inquiry is stale, as in `w(3,size(q,2))`, or where the subscripts keep their order. A
-            // stored size has other uses too, so only swapped subscripts show that it is meant to change.
+            // The array follows only if its size and its uses allow that. Otherwise the inquiry is stale, as in
+            // `w(3,size(q,2))`. A stored size has other uses too, so it needs one more use with swapped subscripts.
             let required_votes = votes(&self.layout(array, new.len())) + usize::from(!inquiries.stored.is_empty());
             if !layout.is_resized() && votes(&layout) >= required_votes {
                 let inquiry = inquiries.uses[0];
@@ -51,7 +50,7 @@ impl<'s> ChangedArrays<'s> {
         }
     }
 
-    /// Returns the arrays whose bounds inquire about a swapped array, as `w(size(q,1),size(q,2))` does.
+    /// Returns the arrays whose bounds inquire about a swapped array, unless they have followed already or must not.
     fn sized_arrays(&self, versions: &AlignedVersions<'s>) -> BTreeMap<&'s EntityId, Inquiries<'s>> {
         let mut sized_arrays = BTreeMap::new();
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
@@ -78,7 +77,7 @@ impl<'s> ChangedArrays<'s> {
         matches!(array_use.role, UseKind::Inquiry(..)) && self.layout(&array_use.array, 0).is_permuted()
     }
 
-    /// Returns the unedited inquiries that a unit assigns to the variables in some bounds.
+    /// Returns the unedited `n = size(q,1)` and its like for the names in some bounds. A swap changes their values.
     fn stored_inquiries(
         &self,
         unit: &'s UnitSnapshot,

@@ -1,5 +1,4 @@
-//! Finds the places where two arrays meet in both versions: as an actual and a dummy argument, as a pointer and its
-//! target, or as operands.
+//! Finds the places where two arrays meet in both versions: as actual and dummy, pointer and target, or operands.
 
 use std::collections::BTreeSet;
 
@@ -33,7 +32,7 @@ impl<'s> End<'s> {
         }
     }
 
-    /// Returns whether the end has all dimensions of its array in their order, and no subscripts.
+    /// Returns whether the end is its whole array: it has no subscripts, except bounds, and no TRANSPOSE around it.
     pub(super) fn is_whole(self) -> bool {
         match self {
             End::Use(uses) => uses.iter().all(|array_use| {
@@ -47,7 +46,6 @@ impl<'s> End<'s> {
 /// A place where the elements of two arrays must correspond.
 #[derive(Clone, Copy)]
 pub(crate) struct Link<'s> {
-    /// The unit with the statement.
     pub unit: &'s UnitSnapshot,
     pub statement: &'s StatementSnapshot,
     /// The old and the new version of the actual argument, or of the first operand.
@@ -70,7 +68,7 @@ impl<'s> Link<'s> {
         [self.first[New]].into_iter().chain(second)
     }
 
-    /// Returns whether one array takes the bounds of the other, as a pointer and an allocatable dummy array do.
+    /// Returns whether one array takes the other's bounds, as in `p => a` or for an allocatable dummy. No section does.
     pub(super) fn shares_bounds(self) -> bool {
         let is_shared = match self.second {
             End::Use(_) => self.first[New].operands.shares_bounds,
@@ -92,7 +90,6 @@ impl<'s> Link<'s> {
     }
 }
 
-/// All links of a program.
 #[derive(Default)]
 pub(crate) struct Links<'s> {
     by_array: FxHashMap<&'s EntityId, Vec<Link<'s>>>,
@@ -127,6 +124,7 @@ impl<'s> Links<'s> {
                     pairs.as_ref().and_then(|(unit, pairs)| Some((*unit, &unit.statements[pairs.old_index(index)?])));
                 let mut values =
                     old.map(|(_, old)| versions.renamings.matched_uses([old, statement])).unwrap_or_default();
+                // An element has no shape, and the use for `a = reshape(…)` holds the requested shape, not a value.
                 values.retain(|uses| {
                     uses.iter().all(|value| value.spanned_dimensions != 0 && value.role != UseKind::Reshape)
                 });
@@ -134,7 +132,7 @@ impl<'s> Links<'s> {
 
                 for new in &statement.uses {
                     let Some(dummy) = dummy_declaration(&procedures[New], unit, new) else { continue };
-                    // A call is a link only if its old version passed this array to the same dummy array.
+                    // A call is a link, also to namesakes, only if it passed this array to the same dummy before.
                     let actual = old.zip(values.iter().find(|uses| std::ptr::eq(uses[New], new)));
                     let old_dummy = actual
                         .and_then(|((old_unit, _), uses)| dummy_declaration(&procedures[Old], old_unit, uses[Old]));

@@ -1,7 +1,8 @@
 //! Spreads a changed layout along the [`links`] between arrays, in both directions.
 //!
-//! A link passes on only what a section cannot hide. That is always the order of the dimensions. A shift, a halo and a
-//! new dimension pass only where an array takes the bounds of another, and a halo also where a dummy array needs it.
+//! A *link* is a call, pointer assignment or expression in which two arrays, its *ends*, meet. It passes on only what a
+//! section cannot hide, which is always the order of the dimensions. A shift, a halo and a new dimension pass only
+//! where an array takes the bounds of another, and a halo also where a dummy array needs it.
 //!
 //! An array whose bounds already fit, such as `x(:,:)` or `x(n,n)` after a swap, *inherits* the layout and passes it
 //! on. Any other array is a [follower](followers), and passes it on only in a [`plan`]. A swap also reaches the arrays
@@ -82,8 +83,8 @@ impl<'s> ChangedArrays<'s> {
             visited.into_iter().filter(|array| self.has_changed_as_its_arguments(links, array)).collect();
     }
 
-    /// Returns whether an array may still get a layout from another. An array that is kept in a procedure or in its
-    /// interface body is kept in both.
+    /// Returns whether an array may still get a layout. A *kept* array is exempt from following, and so are its
+    /// *counterparts*, which declare it in the procedure or an interface body, unless the kept one was edited.
     fn may_follow(&self, links: &Links<'s>, array: &EntityId, visited: &FxHashSet<&EntityId>) -> bool {
         let mut counterparts = links.counterparts(array).iter().map(|[_, (_, other)]| &other.array);
         !visited.contains(array)
@@ -134,8 +135,8 @@ impl<'s> ChangedArrays<'s> {
         self.helpers.get(dummy).copied()
     }
 
-    /// Gives the array at the second end a layout if its bounds fit that, and else records it as a follower. Returns
-    /// whether it has got the layout. An interface body and its procedure have no `link`.
+    /// Gives the array at the second end a layout if its bounds fit that, and returns whether it did. Otherwise it is a
+    /// follower, unless its bounds were edited. An interface body and its procedure have no `link`.
     fn follow(
         &mut self,
         versions: &AlignedVersions<'s>,
@@ -164,8 +165,7 @@ impl<'s> ChangedArrays<'s> {
         false
     }
 
-    /// Gives the array at the second end a layout that fits its bounds, unless its own layout is more likely. Returns
-    /// whether it has got the layout.
+    /// Gives the second end a layout that fits its bounds, unless its own is more likely. Returns whether it did.
     fn inherit(
         &mut self,
         versions: &AlignedVersions<'s>,
@@ -182,6 +182,7 @@ impl<'s> ChangedArrays<'s> {
             }
         }
 
+        // An inherited layout counts as certain, which a guess must not become by being passed on.
         if self.has_certain_layout(leader.array()) {
             self.inherited.insert(array, Lead::new(link, ends));
         }
@@ -189,7 +190,7 @@ impl<'s> ChangedArrays<'s> {
         true
     }
 
-    /// Records that the array at the second end needs new bounds for a layout, if it can take that layout.
+    /// Records that the second end needs new bounds for a layout. If links disagree, the first layout stays.
     fn add_follower(&mut self, link: Option<Link<'s>>, ends @ [leader, end]: [End<'s>; 2], layout: LayoutChange) {
         // No repair can choose which slice of `a(n,m)` remains in `a(n)`.
         if layout.loses_slices || self.rival_layout(end.array(), &layout).is_some() {
@@ -232,6 +233,7 @@ impl<'s> ChangedArrays<'s> {
         let mut takes_extents = link.shares_bounds() || is_edited;
         let mut takes_rank = takes_extents;
         match ends {
+            // A procedure cannot follow if it has no source, or if that may break calls that are not known.
             [_, End::Dummy(dummy)] if !links.has_body(dummy.0) || links.has_unknown_callers(dummy, &layout) => {
                 return None;
             }
@@ -240,7 +242,7 @@ impl<'s> ChangedArrays<'s> {
                 takes_extents |= !needs_old_extents(links, dummy, &layout);
                 takes_rank |= layout.added_dimensions().is_empty();
             }
-            // The actual arguments differ, so the procedure may be meant for any layout.
+            // The actual arguments differ. An unedited dummy array may then be a helper's, meant for any layout.
             [_, End::Dummy(dummy)] => {
                 let helper =
                     if takes_extents { storage_helper(links, dummy.1) } else { self.helper_kind(links, dummy.1) };
@@ -252,8 +254,7 @@ impl<'s> ChangedArrays<'s> {
             // No section of `a(n)` fills `x(0:n+1)`.
             [End::Dummy(_), End::Use(_)] => takes_extents = true,
             [End::Use(_), End::Use([_, new])] => {
-                // A halo below would shift and resize an array that numbers its elements from 1. A layout cannot
-                // describe both changes.
+                // `b = a` may resize `b`. But a halo below would shift it too, and a layout cannot describe both.
                 let keeps_start = layout.bounds.iter().all(|change| is_zero(&change.growth[0]));
                 takes_extents = link.shares_bounds() || self.takes_shape(new) && keeps_start;
                 // The result of a function has no section that could hide a new dimension.
@@ -307,7 +308,7 @@ impl<'s> ChangedArrays<'s> {
         results.map(|result| self.layout_of_use(result)).any(|layout| layout.rank() != layout.old_rank)
     }
 
-    /// Returns whether a use gives its array the extents of a value, because no ALLOCATE statement gives it others.
+    /// Returns whether a use such as `b = a` or `p => a` gives its array its extents, and no ALLOCATE gives it others.
     fn takes_shape(&self, array_use: &ArrayUse) -> bool {
         let is_allocatable = self
             .declaration(&array_use.array)
@@ -325,6 +326,7 @@ impl<'s> ChangedArrays<'s> {
         (links.has_all_calls(dummy, &first) && changes.all(|other| other.as_ref() == Some(&first))).then_some(first)
     }
 
+    /// Returns whether a dummy array has the new order and the growth of all its actual arguments. No shift is passed.
     fn has_changed_as_its_arguments(&self, links: &Links<'s>, array: &EntityId) -> bool {
         let Some(End::Dummy(dummy)) = links.calls(array).next().map(|link| link.second) else { return false };
         let growth = |layout: &LayoutChange| Vec::from_iter(layout.bounds.iter().map(|change| change.growth.clone()));
@@ -359,8 +361,7 @@ impl<'s> ChangedArrays<'s> {
         self.had_several_shapes(links, &dummy.array).then_some(Helper::General)
     }
 
-    /// Returns whether one caller passed arrays with unlike extents to a dummy array, such as `a(n,m)` and `b(m,n)`.
-    /// The names in the bounds of different callers cannot be compared.
+    /// Returns whether one caller passed unlike extents, such as `a(n,m)` and `b(m,n)`. Other callers have other names.
     fn had_several_shapes(&self, links: &Links<'s>, dummy: &EntityId) -> bool {
         let mut first_extents: FxHashMap<(&UnitPath, usize), SymbolicSum> = FxHashMap::default();
         for Link { unit, first: [old, new], .. } in links.calls(dummy) {
@@ -383,7 +384,7 @@ impl<'s> ChangedArrays<'s> {
     }
 }
 
-/// Returns the kind of helper that only allocates or frees its dummy array. Such a helper connects no arrays.
+/// Returns the kind of helper that only allocates or frees its dummy array. Only an ALLOCATE depends on the layout.
 fn storage_helper(links: &Links<'_>, dummy: &ArrayDeclaration) -> Option<Helper> {
     links.only_manages_storage(dummy).then_some(if links.is_allocated(dummy) {
         Helper::General
@@ -392,17 +393,15 @@ fn storage_helper(links: &Links<'_>, dummy: &ArrayDeclaration) -> Option<Helper>
     })
 }
 
-/// Returns whether some bounds are explicit, and give the same extents as `other`.
 fn has_explicit_extents_of(bounds: &[SymbolicSubscript], other: &[SymbolicSubscript]) -> bool {
     other.iter().map(extent).eq(bounds.iter().map(extent)) && bounds.iter().all(|bounds| bounds.upper().is_some())
 }
 
-/// Returns whether two lists of bounds are equal. `n` counts as `1:n`.
 fn are_same_bounds(left: &[SymbolicSubscript], right: &[SymbolicSubscript]) -> bool {
     left.iter().map(SymbolicSubscript::with_lower_bound).eq(right.iter().map(SymbolicSubscript::with_lower_bound))
 }
 
-/// Returns whether a use has all elements of a dimension.
+/// Returns whether a use has all elements of a dimension, as `a` and `a(:)` do, but not `a(1:n)`.
 fn is_open(array_use: &ArrayUse, dimension: usize) -> bool {
     array_use
         .subscripts
@@ -479,7 +478,7 @@ fn whole_layout(value: LayoutChange, uses: [&ArrayUse; 2]) -> Option<LayoutChang
     (!layout.is_identity()).then_some(layout)
 }
 
-/// Returns the shifts and the widths in a layout.
+/// Returns the shifts in a layout, and the *widths*: the numbers of elements gained at each end.
 fn amounts(layout: &mut LayoutChange) -> impl Iterator<Item = &mut SymbolicSum> {
     layout.bounds.iter_mut().flat_map(|change| change.growth.iter_mut().chain([&mut change.shift]))
 }
@@ -492,7 +491,7 @@ fn in_terms_of_callee(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSna
             let value = SymbolicSum::atom(Atom::variable(name));
             let dummy =
                 callee.dummies.iter().find(|dummy| call.first[New].actual_argument(callee, dummy) == Some(&value));
-            // An internal procedure sees the variables of its host.
+            // A width that is not passed must not be a local of either unit, unless the caller is the callee's host.
             let is_hidden =
                 callee.has_local(name) || call.unit.has_local(name) && callee.path.host() != Some(&call.unit.path);
             match dummy {
@@ -506,8 +505,7 @@ fn in_terms_of_callee(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSna
     Some(layout)
 }
 
-/// Writes the change of a dummy array with the names that the bounds of its actual argument can use. Returns `None` if
-/// a width cannot be written with these names.
+/// Writes the change of a dummy array with names that its actual argument's bounds can use, or else returns `None`.
 fn in_terms_of_caller(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSnapshot) -> Option<LayoutChange> {
     let argument = call.first[New];
     for amount in amounts(&mut layout) {

@@ -1,4 +1,5 @@
-//! Decides the layouts of a whole group before anything is edited: each follower takes its layout, and passes it on.
+//! Decides the layouts of a *group* of connected arrays before any edit. Each *follower*, an array that needs new
+//! bounds to match another, takes its layout and passes it on.
 //!
 //! An array that has taken a layout keeps it, so a later link cannot undo an earlier one.
 
@@ -14,8 +15,8 @@ use crate::layout::array_report::{ComparedUse, UseClass};
 use crate::layout::changes::{ChangedArrays, KeptArrays};
 
 impl<'s> ChangedArrays<'s> {
-    /// Returns the arrays whose layout other code fixes, so that a repair must convert them: the dummy arrays and
-    /// results that may have unknown callers, and the arrays that a shared helper allocates.
+    /// Returns the arrays that a repair must convert, because other code fixes their layout: the dummy arrays and
+    /// results that may have unknown callers, and the arrays that a callee allocates, which leaves no bounds to edit.
     pub(crate) fn fixed_arrays(versions: &AlignedVersions<'s>) -> KeptArrays {
         let links = Links::new(versions);
         let mut arrays = KeptArrays::default();
@@ -37,8 +38,8 @@ impl<'s> ChangedArrays<'s> {
         arrays
     }
 
-    /// Lets all followers take their layouts, except the `frozen` ones, until no further array has to follow. Returns
-    /// the reports of their declarations and allocations, each with its repair.
+    /// Lets all followers take their layouts until no further array has to follow, except the `frozen` ones, whose
+    /// bounds cannot be rewritten. Returns the reports of their declarations and allocations, each with its repair.
     ///
     /// The author may have adapted the places where a follower meets an edited array. Unless it is among those with
     /// `stale` bounds, it follows only for a further place.

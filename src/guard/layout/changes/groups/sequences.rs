@@ -28,7 +28,7 @@ pub(crate) struct PairedDimensions {
 }
 
 impl PairedDimensions {
-    /// Returns the new order of the pairs, unless the array has changed in another way too.
+    /// Returns the new order of the pairs, unless the array has also changed its size or rank, or replaced a dimension.
     pub(crate) fn order(&self, layout: &LayoutChange) -> Option<Vec<usize>> {
         if !layout.is_known || layout.is_resized() || layout.moves_dimensions() && !layout.is_permuted() {
             return None;
@@ -70,6 +70,7 @@ impl ChangedArrays<'_> {
         }
 
         let [actual_bounds, _] = self.bounds(&uses[New].array)?;
+        // The extent of `:` and of `2:n` is known. That of `:n`, a stride or a vector subscript is not computed.
         let actual_extent = |dimension: usize| match uses[Old].subscripts.as_deref().map(|list| &list[dimension]) {
             None | Some(SymbolicSubscript::Section(None, None, None)) => extent(actual_bounds.get(dimension)?),
             Some(section @ SymbolicSubscript::Section(Some(_), _, None)) => extent(section),

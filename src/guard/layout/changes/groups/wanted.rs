@@ -13,8 +13,8 @@ use crate::layout::shapes::callers::IndirectCalls;
 use crate::snapshot::{StatementSnapshot, UseKind};
 
 impl ChangedArrays<'_> {
-    /// Returns the names of the changed arrays and the followers that other files may use, and of the procedures that
-    /// declare or get one. The comparison needs all files that mention these.
+    /// Returns the words whose files the comparison must record: the changed arrays, those that must follow them, and
+    /// the procedures that declare or get one.
     pub(crate) fn wanted_words<'a>(
         &'a self,
         versions: &AlignedVersions<'_>,
@@ -37,6 +37,7 @@ impl ChangedArrays<'_> {
         for array in
             self.changed_arrays().map(|(array, _)| array).chain(self.followers.keys().copied()).chain(former_scalars)
         {
+            // Other files reach the array of a procedure only by calling that, perhaps by a binding or a generic name.
             let procedure = array.unit().filter(|owner| !modules.contains(owner));
             words.insert(procedure.map_or(array.name(), UnitPath::name).to_owned());
             let other_names = procedure.into_iter().flat_map(|procedure| indirect_calls.other_names(procedure.name()));
@@ -45,7 +46,7 @@ impl ChangedArrays<'_> {
         words
     }
 
-    /// Returns the names of the arrays that meet a changed array, and whose declaration or allocation was not recorded.
+    /// Returns the arrays of other units that meet a changed operand or dummy array, and lack recorded bounds.
     fn partners_without_bounds(&self, versions: &AlignedVersions<'_>) -> BTreeSet<String> {
         let mut names = BTreeSet::new();
         if self.changed_arrays().next().is_none() {

@@ -28,7 +28,7 @@ pub(super) enum Outcome {
     },
 }
 
-/// A meeting with one origin for each array.
+/// A meeting of two arrays, its *parties*, with one *origin* for each: a declaration or allocation of its bounds.
 pub(super) struct Case<'c, 's> {
     pub comparer: &'c ShapeComparer<'c, 's>,
     pub meeting: &'c Meeting<'c, 's>,
@@ -58,6 +58,7 @@ impl<'s> Case<'_, 's> {
         };
         let broken = Outcome::Broken { dimension };
 
+        // `x(:)` and `x(*)` adapt to any extent, so only the first element can be wrong.
         let Some(new) = self.extent_difference(New, dimension) else {
             // Two lower bounds that have become equal may be a correction.
             let has_same_start = self.start_difference(New, dimension).as_ref().is_some_and(is_zero);
@@ -152,6 +153,7 @@ impl<'s> Case<'_, 's> {
             return Relation::Unknown;
         }
 
+        // A shift renames the indices and moves no element, so it is taken out of the difference.
         let unshifted = minus(&new, &minus(&axes[0].bounds.shift, &axes[1].bounds.shift));
         let old = old_number.map_or(old, SymbolicSum::constant);
         self.change_of([&old, &unshifted]).map_or(Relation::Unknown, |change| self.relation(New, &change))
@@ -198,7 +200,7 @@ impl<'s> Case<'_, 's> {
 
     /// Returns whether a condition may make a difference 0, as in `if (halo == 0) call copy(a, n)`.
     fn may_be_guarded(&self, difference: &SymbolicSum) -> bool {
-        // An old test of one name, such as `if (halo > n) stop`, hardly accounts for a new layout.
+        // An old test of one name, as in `if (halo > n) stop`, hardly explains a new layout. One between two names may.
         let [old, new] = self.meeting.sites;
         let has_new_condition = new.statement().blocks.0.len() > old.statement().blocks.0.len();
         let trusts_any_test = has_new_condition || !self.meeting.has_changed_layout;
@@ -241,7 +243,7 @@ impl<'s> Case<'_, 's> {
         designators_in_sum(difference).any(|size| is_reassigned(size, unit))
     }
 
-    /// Returns whether this case matters although the arrays agree in another.
+    /// Returns whether this case matters although another agrees: its allocation must reach the use, or was forgotten.
     pub(super) fn has_suspect_allocation(&self) -> bool {
         // The allocations of two arrays may be chosen by one condition, so that only some of the cases occur.
         let parties = self.meeting.parties.iter().zip(self.histories);

@@ -29,7 +29,6 @@ use crate::message::Message;
 use crate::snapshot::footprints::substituted;
 use crate::snapshot::{Provenance, Snapshot};
 
-/// The result of comparing two arrays that meet.
 pub(crate) enum Agreement {
     Kept,
     /// The shapes may differ, or other elements are now combined.
@@ -69,7 +68,7 @@ impl<'s> Party<'s> {
         Party { name: dummy.array.name().to_owned(), shapes, axes, dummy: Some(dummies[New]) }
     }
 
-    /// Returns the old and the new shape for each origin. If origins came or went, any two may belong together.
+    /// Pairs the old and new shape of each origin: a declaration or allocation. If some came or went, any two may pair.
     fn histories(&self) -> Vec<[&Shape<'s>; 2]> {
         let [old, new] = &self.shapes;
         if old.len() == new.len() {
@@ -129,7 +128,7 @@ impl<'a, 's> ShapeComparer<'a, 's> {
         let mut is_doubtful = !is_ever_kept && outcomes.contains(&Outcome::Unknown);
         for (case, outcome) in cases.iter().zip(outcomes) {
             let Outcome::Broken { dimension } = outcome else { continue };
-            // If another allocation fits, this one may never reach the use.
+            // If another allocation fits, this one may never reach the use. It is a doubt, unless it is suspect.
             if !is_ever_kept || case.has_suspect_allocation() {
                 return Agreement::Broken { dimension, evidence: case.evidence() };
             }

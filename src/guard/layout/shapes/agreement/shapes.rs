@@ -109,7 +109,7 @@ impl<'s> Shape<'s> {
     }
 }
 
-/// Returns the value that a name in a callee has in a call, unless the name means the same to the caller.
+/// Returns the value of a callee's name in a call, or `None` if it means the same there. An unknown `n` becomes `$n`.
 pub(super) fn in_terms_of_caller(atom: &Atom, callee: &UnitSnapshot, call: Site<'_, '_>) -> Option<SymbolicSum> {
     let name = atom.as_variable()?;
     if callee.has_dummy(name) {
@@ -119,8 +119,7 @@ pub(super) fn in_terms_of_caller(atom: &Atom, callee: &UnitSnapshot, call: Site<
     hidden_constant(name, callee, call.unit)
 }
 
-/// Returns the value of a constant of one unit, if its name means something else in another. Each of two procedures may
-/// have a `parameter (nh = …)`.
+/// Returns the value of a constant of one unit, if another unit has its own `parameter (nh = …)` or variable `nh`.
 fn hidden_constant(name: &str, owner: &UnitSnapshot, user: &UnitSnapshot) -> Option<SymbolicSum> {
     let value = owner.constants.get(name)?;
     let is_hidden = user.constants.get(name).map_or_else(|| user.defines(name), |other| other != value);
@@ -131,7 +130,7 @@ fn count(first: &SymbolicSum, last: &SymbolicSum) -> SymbolicSum {
     shifted(&minus(last, first), 1)
 }
 
-/// Returns the elements that a section or a vector subscript selects between some bounds.
+/// Returns the elements that a subscript selects. For a vector or a stride, the extent is an opaque `size(…)`.
 fn selected_elements(subscript: &SymbolicSubscript, lower: &SymbolicSum, upper: &SymbolicSum) -> Dimension {
     let SymbolicSubscript::Section(first, last, stride) = subscript else {
         let [first, extent] =
@@ -218,7 +217,7 @@ impl<'s> Shapes<'s> {
         origins
     }
 
-    /// Returns the statements that may have given an allocatable array or a pointer the bounds that it has at a use.
+    /// Returns the statements that may have given a use its bounds: the earlier ones in its unit, or else the others.
     fn reaching_statements(&self, site: Site<'s, '_>) -> Vec<Site<'s, 's>> {
         let mut statements = self.statements.get(&site.array_use.array).cloned().unwrap_or_default();
         // `old = new` is usually a copy into an array that already has its shape.

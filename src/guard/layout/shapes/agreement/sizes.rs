@@ -84,7 +84,6 @@ enum SizeAtom {
     Expression(Atom),
 }
 
-/// The source of an [`SizeAtom`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Source {
     /// The value is read from a file.
@@ -186,7 +185,7 @@ impl<'s> Sizes<'s> {
             return Relation::from_signs([factor]);
         }
 
-        // Two widths in one scope are different things. But `nh` in one procedure may be `ng` in another.
+        // Two inputs, two dimensions or two widths in one scope are unrelated. But `nh` here may be `ng` elsewhere.
         let unit = context.units[0];
         let is_in_scope = |name: &str| {
             unit.has_dummy(name)
@@ -222,7 +221,7 @@ impl<'s> Sizes<'s> {
         self.evaluate(sum, &context.units, 0)?.sum.as_constant()
     }
 
-    /// Returns whether a name is a dummy argument of a unit that keeps its value throughout a call.
+    /// Returns whether a name is a dummy argument that neither its unit nor a callee may assign. An unknown callee may.
     pub(crate) fn is_fixed_argument(&self, unit: &'s UnitSnapshot, name: &str) -> bool {
         let mut pending = vec![unit.path.entity(name)];
         let mut seen = FxHashSet::default();
@@ -238,7 +237,7 @@ impl<'s> Sizes<'s> {
         true
     }
 
-    /// Returns whether a size may change after an array has been allocated with it, as in `n = n + 1`.
+    /// Returns whether a size may change after an allocation: by `n = n + 1`, or as a local with several values.
     pub(super) fn is_reassigned(&self, size: &Atom, units: &[&'s UnitSnapshot]) -> bool {
         let Some(variable) = self.find(last_part(size), units) else { return false };
         let values = Vec::from_iter(
@@ -330,7 +329,7 @@ impl<'s> Sizes<'s> {
         value
     }
 
-    /// Returns the value on which all definitions of a variable agree.
+    /// Returns the value on which all definitions agree. An opaque one, such as a READ, makes the variable an input.
     fn defined_value(&self, variable: &EntityId, depth: usize) -> Option<Value> {
         let mut is_read = false;
         let mut values = Vec::new();
@@ -351,6 +350,7 @@ impl<'s> Sizes<'s> {
         if values.iter().any(|other| *other != value) {
             return None;
         }
+        // Code that was not recorded may set a global, and a callee may set its argument.
         let may_be_replaced = variable.unit().is_none() || self.outputs.contains(variable);
         value.is_default |= may_be_replaced && value.sum.as_constant().is_some();
         Some(value)

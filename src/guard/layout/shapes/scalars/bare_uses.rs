@@ -1,4 +1,4 @@
-//! Classifies the uses of a former scalar that have no subscripts.
+//! Classifies the *bare* uses of a former scalar, which have no subscripts.
 //!
 //! Such a use is stale where a scalar is needed, or inside a loop that the other uses follow. It is up to date if it
 //! was written for the array, or does to each element what it did to the scalar. Any other is not compared.
@@ -46,7 +46,6 @@ impl<'s> FormerScalars<'s> {
     }
 }
 
-/// The uses of the former scalars in one unit.
 struct UnitUses<'a, 's> {
     scalars: &'a FormerScalars<'s>,
     loops: &'a UnitLoops<'a, 's>,
@@ -87,7 +86,7 @@ impl<'s> UnitUses<'_, 's> {
         let unit = &self.loops.unit().path;
         let name = quoted(&bare.name);
         let stale = |message| Some(ComparedUse::new(UseClass::Stale, &bare.provenance, unit, message));
-        // An edited statement may have been written for the array.
+        // An edited statement may have been written for the array, and a callee may take one.
         let is_edited = self.scalars.statements.has_new_text(&self.statement(index).provenance, &bare.array);
         let may_get_array = (is_edited || matches!(bare.role, UseKind::Argument(..))) && !needs_scalar;
         let followed_loop = self.followed_loop(index, bare);
@@ -111,7 +110,7 @@ impl<'s> UnitUses<'_, 's> {
         let unit = self.loops.unit();
         let statement = self.statement(index);
         match &bare.role {
-            // The first set of operands is that of the assignment itself.
+            // Set 0 has the operands of the assignment itself. A target that is not an array use is a scalar.
             UseKind::Read if statement.is_assignment() && bare.operands.number == 0 => {
                 let mut targets = statement.uses.iter().filter(|target| target.role == UseKind::Write);
                 !bare.operands.has_unknown_extents() && targets.all(|target| target.spanned_dimensions == 0)
@@ -203,7 +202,7 @@ impl<'s> UnitUses<'_, 's> {
             if same_array.iter().any(|&&(index, other)| self.loops.is_in_loop(index, header) && !follows(other)) {
                 continue;
             }
-            // The loop may have been split, or hold no other use of this array.
+            // The loop may have been split, or hold only a peer: another former scalar with the same bounds.
             let is_followed_anywhere =
                 same_array.iter().any(|&&(index, other)| follows(other) && self.loops.around(index).contains(&around));
             let is_followed_by_peer = self.by_array.values().flatten().any(|&(index, other)| {

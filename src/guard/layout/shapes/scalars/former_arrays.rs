@@ -48,7 +48,7 @@ pub(crate) fn report_former_arrays(
     }
 }
 
-/// Returns the shapes of the old statements that depend on the number of an array's elements.
+/// Returns the shapes (hashes of the text without names) of the old statements that need all elements of an array.
 fn shapes_with_all_elements(old: &Snapshot, array: &EntityId, calls: &ProceduresByName<'_, '_>) -> FxHashSet<u64> {
     let mut locations = FxHashSet::default();
     for unit in &old.units {
@@ -68,6 +68,7 @@ fn shapes_with_all_elements(old: &Snapshot, array: &EntityId, calls: &Procedures
         .collect()
 }
 
+/// Returns whether a whole array's use depends on its size, as I/O and calls do. `b = 2*a` suits a scalar too.
 fn needs_all_elements(unit: &UnitSnapshot, array_use: &ArrayUse, calls: &ProceduresByName<'_, '_>) -> bool {
     if array_use.subscripts.is_some() {
         return false;

@@ -27,7 +27,6 @@ use crate::message::{message, quoted};
 use crate::snapshot::outline::UnitOutline;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
 
-/// The arrays that were scalars.
 pub(crate) struct FormerScalars<'s> {
     arrays: FxHashMap<&'s EntityId, FormerScalar<'s>>,
     statements: ScalarStatements<'s>,
@@ -113,6 +112,7 @@ fn call_reports<'s>(
         // A caller that has no arrays may have no snapshot.
         let caller = units.get(&(outline.file.as_str(), outline.path.clone())).copied();
         let callee = caller.and_then(|caller| calls.callee(New, caller, procedure));
+        // The caller means another procedure of the same name.
         if callee.is_some_and(|callee| Some(&callee.path) != array.unit()) {
             continue;
         }
@@ -135,7 +135,7 @@ fn passes_array(caller: &UnitSnapshot, call: &Provenance, dummy: &EntityId, call
     arrays.filter_map(|actual| calls.dummy(caller, actual)).any(|(_, declaration)| declaration.array == *dummy)
 }
 
-/// Returns the current identity of each old scalar of the changed files, which may have been renamed or moved.
+/// Returns the current identity of each old scalar. A pair with a `scope` holds in only one procedure, and is skipped.
 fn current_identities<'s>(versions: &AlignedVersions<'s>) -> FxHashMap<&'s EntityId, EntityId> {
     let scalars = versions.old.outlines.iter().flat_map(UnitOutline::scalar_entities);
     let mut identities = FxHashMap::from_iter(scalars.map(|old| (old, versions.renamings.current_name(old))));

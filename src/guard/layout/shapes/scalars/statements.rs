@@ -1,4 +1,5 @@
-//! Compares the statements that mention a former scalar. Only the outlines have their old versions.
+//! Compares the statements with a former scalar by their *shapes*: hashes of the text without names and subscripts.
+//! Only the outlines, which list all statements of the changed files, have the old versions.
 
 use camfort_diagnostics::Location;
 use camfort_semantics::identity::EntityId;

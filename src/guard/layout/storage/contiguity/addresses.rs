@@ -23,7 +23,6 @@ enum Memory {
     Temporary,
 }
 
-/// The search from one section.
 pub(super) struct AddressSearch<'s> {
     index: &'s AddressIndex<'s>,
     calls: &'s ProceduresByName<'s, 's>,
@@ -33,6 +32,7 @@ pub(super) struct AddressSearch<'s> {
     arguments: Vec<LocatedUse<'s>>,
     /// The procedures for which a copy is made.
     copying_callees: Vec<&'s str>,
+    /// The names that were followed. The files that mention them must be recorded too.
     pub wanted_words: FxHashSet<&'s str>,
     pub hazard: Option<Hazard>,
 }
@@ -107,6 +107,7 @@ impl<'s> AddressSearch<'s> {
                 self.report(Possible, message!("IS_CONTIGUOUS tests ", name()));
             }
             (_, UseKind::Unparsed) => self.report(Possible, message!("a statement with ", name(), " was not parsed")),
+            // A structure constructor such as `view(a(1,:))` may associate a pointer component.
             (_, UseKind::Sequence) if array_use.operands.shares_bounds && self.may_be_target(array_use) => {
                 self.report(Possible, message!("a component may point to ", name()));
             }
@@ -122,7 +123,7 @@ impl<'s> AddressSearch<'s> {
         array_use.spanned_dimensions != 0 && self.index.declarations.get(&array_use.array).is_none_or(is_target)
     }
 
-    /// Checks `p => x`. `p` must not outlive a copy, and `p(1:n,1:m) => x` or a CONTIGUOUS `p` rules out strides.
+    /// Checks `p => x`. A returned or nonlocal `p` outlives a copy. `p(1:n) => x` or a CONTIGUOUS `p` forbids strides.
     fn visit_target(&mut self, target: LocatedUse<'s>, pointer: &'s EntityId, memory: Memory) {
         let declaration = self.index.declarations.get(pointer);
         let subject = message!("the pointer ", quoted(pointer.name()));

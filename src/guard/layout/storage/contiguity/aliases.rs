@@ -55,12 +55,14 @@ impl<'s> Aliases<'s> {
         uses.retain(|located| {
             !(located.array_use.is_inquiry() || is_read_only && located.array_use.role == UseKind::Read)
         });
+        // A global array may have uses in files that are not recorded yet, which `wanted_words` asks for.
         if uses.is_empty() && !self.arrays.iter().any(|array| self.index.is_global(array)) {
             return None;
         }
 
         let (procedures, has_indirect_calls) = self.reachable_procedures(callees);
         wanted_words.extend(&procedures);
+        // An unknown call may reach any procedure, but hardly the caller, which is waiting for it.
         let is_caller = |located: &LocatedUse<'_>| arguments.iter().any(|call| call.unit.path == located.unit.path);
         let LocatedUse { unit, array_use, .. } = uses.iter().find(|located| {
             procedures.contains(located.unit.path.name()) || has_indirect_calls && !is_caller(located)
@@ -109,7 +111,7 @@ impl<'s> Aliases<'s> {
         uses
     }
 
-    /// Returns the names of the procedures that run during some calls, and whether these may call unknown others.
+    /// Returns the procedures that run during some calls, except known libraries, and whether they may call others.
     fn reachable_procedures(&self, callees: &[&'s str]) -> (FxHashSet<&'s str>, bool) {
         let mut procedures = FxHashSet::default();
         let mut has_indirect_calls = false;
@@ -146,7 +148,6 @@ fn is_in_same_call(argument: &ArrayUse, other: &ArrayUse) -> bool {
     is_passed && other.storage != StorageUse::Value
 }
 
-/// Returns whether two uses of one array are known to have no element in common.
 fn are_disjoint(left: &ArrayUse, right: &ArrayUse) -> bool {
     let [left, right] = [left, right].map(|array_use| array_use.values.as_deref().unwrap_or_default());
     let is_before = |lower, upper| {

@@ -36,11 +36,12 @@ pub(crate) fn lost_contiguity(
     let mut loss = None;
     for ((gap, change), old_dimension) in new_gaps.into_iter().zip(&layout.bounds).zip(&layout.old_dimensions) {
         let old_gap = old_dimension.and_then(|dimension| *old_gaps.get(dimension)?);
-        // `a(1:n,:)` gains a gap with a halo, but a new dimension of one element leaves none.
+        // A gap is new if it is more certain, or if `a(1:n,:)` has a new halo. A new dimension of one element has none.
         if change.only_index.is_none() && (gap > old_gap || change.is_resized()) {
             loss = loss.max(gap);
         }
     }
+    // If the old section may have been strided already, the loss is not certain.
     if old_gaps.iter().any(Option::is_some) { loss.min(Some(Certainty::Possible)) } else { loss }
 }
 

@@ -45,7 +45,7 @@ pub(crate) struct LocatedUse<'s> {
 }
 
 impl<'s> LocatedUse<'s> {
-    /// Returns the array pointer of which this use becomes the target.
+    /// Returns `p` if this use is `a` in `p => a` or `p(1:n) => a`. In the latter, the roles are Allocate and Sequence.
     fn pointer(self) -> Option<&'s EntityId> {
         let LocatedUse { statement, array_use, .. } = self;
         let is_target = statement.is_pointer_assignment()
@@ -109,7 +109,7 @@ impl<'s> AddressIndex<'s> {
         self.uses.get(array).into_iter().flatten().copied()
     }
 
-    /// Returns whether other files may name an array.
+    /// Returns whether other files may name an array: it is in a module, type or COMMON, or its declaration is unknown.
     fn is_global(&self, array: &EntityId) -> bool {
         array.unit().is_none_or(|owner| self.modules.contains(owner)) || !self.declarations.contains_key(array)
     }
