@@ -218,7 +218,7 @@ fn compare_sections(old: &Footprint, new: &Footprint) -> Option<FootprintChange>
     compare_reads(&old, &new, &TargetFootprints::default())
 }
 
-/// Reports the arrays that a changed assignment still reads, but no longer has a specification for.
+/// Reports the arrays that a changed assignment still reads, but that its `!= stencil` comments no longer specify.
 fn lost_specification(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     let is_lost = |array: &&String| !new.specified_arrays.contains(array) && new.read_arrays().contains(array.as_str());
     let arrays: Vec<String> = old.specified_arrays.iter().filter(is_lost).cloned().collect();

@@ -162,7 +162,8 @@ impl DefinitionRecorder<'_, '_> {
         }
     }
 
-    /// Returns whether an assignment counts, as `n = n + 1` does, or has a value or scalar of another type: `int(x)`.
+    /// Returns whether an assignment reads its own target, as `n = n + 1` does, or has a value or a scalar operand that
+    /// is not an integer, as in `n = int(x)`. An array operand is not enough: `size(x)` does not read its values.
     fn is_opaque(&self, target: &Reference, value: &Expression) -> bool {
         let context = self.file.context(self.id);
         let has_other_type =

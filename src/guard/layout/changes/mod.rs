@@ -273,10 +273,11 @@ impl<'s> ChangedArrays<'s> {
 
         // No use gets a vote, so a dimension that moves or shifts must be recognisable by its extent or its names.
         let mut layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
+        // Dimensions of one element are marked as in the stored layout. `a(n)` keeps its order in `a(1,n+1)`.
         self.declarations[array].account_for_single_elements(&mut layout);
         let keeps_order = layout.keeps_order();
         let keeps_extent = |&(old, new): &(usize, usize)| {
-            // From `a(n,m)` to `a(m,0:n+1)`, only one old dimension has the name `n`.
+            // From `a(n,m)` to `a(m,0:n+1)`, only one old dimension has the name `n`. But `0:n-2` may hide a shift.
             let has_its_names = |bounds| dimensions::has_similar_extent(bounds, &new_bounds[new]);
             let is_named = names_in_list(&old_bounds[old..=old]).next().is_some()
                 && !layout.bounds[new].is_ambiguous

@@ -55,6 +55,7 @@ pub(crate) struct ShapeChange {
 }
 
 impl ShapeChange {
+    /// Compares two uses, up to their ranks: a use in a namelist or an initialisation claims to span 16 dimensions.
     pub(super) fn new(pair: UsePair<'_>) -> Self {
         let UsePair { old, new, layout, .. } = pair;
         let old_dimensions = Vec::from_iter(old.axes().into_iter().filter(|&dimension| dimension < layout.old_rank));
@@ -62,7 +63,7 @@ impl ShapeChange {
             let old_dimension = layout.old_dimensions[dimension];
             let change = &layout.bounds[dimension];
             let is_whole = new.subscripts.is_none() || pair.is_bounds();
-            // Bounds grow with the array, and a section only if `may_resize` allows it. A new dimension has none.
+            // Bounds grow with the array, and a value only if it is or meets a resized array. A new axis has no growth.
             let growth = match old_dimension {
                 Some(_) if pair.is_bounds() => Some(change.growth.clone()),
                 Some(_) if pair.may_resize => pair.growth(dimension),

@@ -132,6 +132,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let is_read_only = match &array_use.role {
             // The arguments of an elemental subroutine are operands too.
             UseKind::Read => self.statement.is_assignment(),
+            // `print *, a + 1` and `b = [a]` only read `a`, but a selector or a READ item may be defined.
             UseKind::Sequence | UseKind::InputOutput => is_value || self.statement.is_assignment(),
             UseKind::Inquiry(name, _) | UseKind::Argument(name, None) => {
                 // `shape(transpose(a))` has the old value, but `lbound(transpose(a))` may not.

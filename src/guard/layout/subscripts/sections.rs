@@ -156,6 +156,7 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
         return None;
     }
 
+    // Axes correspond by position, so an operand of another rank, such as the element `c(k)`, cannot be the guide.
     let operands = statement.iter().filter(|operand| operand.old.operands.number == pair.old.operands.number);
     let operands = operands.filter_map(|&operand| Some((operand, section_axes(operand)?)));
     let operands = Vec::from_iter(operands.filter(|(_, operand_axes)| operand_axes.len() == axes.len()));
@@ -173,7 +174,7 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
         // If the guide `b(2:n)` has become `b(i)`, the operand `a(1:n-1)` corresponds to `a(i-1)`.
         let old_index = minus(index, &guide.layout.bounds[guide_axis.new_dimension].shift);
         let offset = minus(&axis.first, &guide_axis.first);
-        // The sections `a(:)` and `b(:)` of two pointers may start at different indices.
+        // Two pointers `a(:)` and `b(:)` may start anywhere. `a(k:) = b(1:)` may be `a(i) = b(i)`, if `k` is 1.
         let has_known_offset = pair.old.name == guide.old.name || axis.has_known_start && guide_axis.has_known_start;
         converted.is_uncertain |= !has_known_offset || offset.as_constant().is_none();
         // With another stride than the guide's, the index cannot be derived. It is accepted, and left for review below.

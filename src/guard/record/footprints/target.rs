@@ -199,7 +199,7 @@ impl<'v, 't> Target<'v, 't> {
         Target { values, name, indices, region: GuardedRegion::new(values, position), origins }
     }
 
-    /// Returns a footprint without reads.
+    /// Returns a footprint without reads. Its region hash omits conditions such as `k > 1`, which its range shows.
     pub(super) fn footprint(&self, kind: FootprintKind, location: Provenance) -> Footprint {
         let range =
             self.indices.iter().enumerate().map(|(dimension, index)| self.without_counters(index, Some(dimension)));

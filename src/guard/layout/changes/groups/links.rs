@@ -194,6 +194,7 @@ impl<'s> Links<'s> {
     /// Links each of the whole arrays and sections of a statement with the first one that it must conform to.
     fn add_operands(&mut self, unit: &'s UnitSnapshot, statement: &'s StatementSnapshot, values: &[[&'s ArrayUse; 2]]) {
         for (position, &second) in values.iter().enumerate() {
+            // A layout fits only one old rank, and `cshift(a, shifts)` combines arrays of different ranks.
             let conforms = |first: &&[&ArrayUse; 2]| {
                 first[New].is_combined_with(second[New]) && rank(first[Old]) == rank(second[Old])
             };

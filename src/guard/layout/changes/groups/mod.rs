@@ -46,7 +46,8 @@ pub(crate) enum Helper {
 }
 
 impl<'s> ChangedArrays<'s> {
-    /// Passes the layouts on until no further array inherits one, and finds the followers.
+    /// Passes the layouts on until no further array inherits one, and finds the followers. A dummy array that changed
+    /// as all its actual arguments did is *confirmed*: they show that `x(0:n+1)` is the old `x(n)` with a halo.
     pub(super) fn follow_links(&mut self, links: &Links<'s>, versions: &AlignedVersions<'s>) {
         self.followers.clear();
         self.helpers.clear();
@@ -112,7 +113,7 @@ impl<'s> ChangedArrays<'s> {
         let End::Dummy(dummy) = call.second else { return None };
         let pairs = self.sequence_association(call.first, dummy)?;
         let mut change = self.change_at(leader)?.layout()?;
-        // A section can cut off a halo.
+        // Only the order passes, as from `a(m,n)` to `x(m,1,n)`, which was `x(n,1,m)`. A section can cut off a halo.
         change.bounds.iter_mut().for_each(|change| change.growth = Growth::default());
         let layout = match follower {
             End::Use(uses) => whole_layout(pairs.actual.layout(&pairs.dummy.order(&change)?), uses)?,

@@ -25,11 +25,12 @@ impl<'s> ChangedArrays<'s> {
             arrays.extend(allocated_by_calls.map(|(allocation, _)| allocation.array.clone()));
 
             for dummy in unit.arrays.iter().filter(|array| array.is_dummy_or_result) {
+                // The new layout is not known yet. The identity stands for any layout that keeps the rank.
                 if links.has_unknown_callers((unit, dummy), &LayoutChange::identity(dummy.bounds.len())) {
                     arrays.insert(dummy.array.clone());
                 }
                 let actuals = FxHashSet::from_iter(links.calls(&dummy.array).map(|link| End::Use(link.first).array()));
-                // After `call create(a)` and `call create(b)`, new bounds for `a` would change `b` too.
+                // A mere allocator must not pass a layout from `a` to an unrelated `b`. Other procedures connect them.
                 if links.is_allocated(dummy) && actuals.len() > 1 && links.only_manages_storage(dummy) {
                     arrays.extend(actuals.into_iter().cloned());
                 }

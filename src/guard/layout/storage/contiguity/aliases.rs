@@ -141,7 +141,7 @@ fn is_in_same_call(argument: &ArrayUse, other: &ArrayUse) -> bool {
         (UseKind::Argument(callee, position), UseKind::Argument(other_callee, other_position)) => {
             callee == other_callee && position != other_position
         }
-        // This is the role of an element whose dummy argument is known to be a scalar.
+        // An element for a scalar dummy has this role. So has `map(i)` in `a(map(i),:)`, which is nested, not passed.
         (_, UseKind::Sequence) => other.spanned_dimensions == 0 && other.nested_reference.is_none(),
         _ => false,
     };
