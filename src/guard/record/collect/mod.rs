@@ -257,11 +257,10 @@ impl<'r, 't> UseCollector<'r, 't> {
         let recorder = self.recorder;
         let text = self.recorder.text(name.name);
         let symbol = recorder.resolved.symbol_at(self.id, name.name);
-        // A scalar structure stands for its array components. In a namelist, whose input names them, an array does too.
+        // A structure, or an array of them, stands for its array components.
         let kind = if role == UseKind::Namelist { MentionKind::Namelist } else { MentionKind::Structure };
         if recorder.defined_type(self.id).is_none()
             && let Some(variable) = symbol.map(|id| recorder.resolved.symbol(id))
-            && (variable.shape.is_none() || role == UseKind::Namelist)
         {
             self.mention_structure(kind, variable.type_, name.span);
         }
