@@ -133,7 +133,10 @@ impl<'s> ComparedStatement<'_, 's> {
             // The arguments of an elemental subroutine are operands too.
             UseKind::Read => self.statement.is_assignment(),
             // `print *, a + 1` and `b = [a]` only read `a`, but a selector or a READ item may be defined.
-            UseKind::Sequence | UseKind::InputOutput => is_value || self.statement.is_assignment(),
+            UseKind::Sequence | UseKind::InputOutput => {
+                // In `v = view(a)`, a pointer component needs a target.
+                is_value || self.statement.is_assignment() && !array_use.operands.shares_bounds
+            }
             UseKind::Inquiry(name, _) | UseKind::Argument(name, None) => {
                 // `shape(transpose(a))` has the old value, but `lbound(transpose(a))` may not.
                 let function = intrinsics::function(name.text());
