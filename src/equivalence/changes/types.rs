@@ -93,8 +93,7 @@ impl<'m> Normaliser<'_, 'm> {
         let mut functions = Vec::new();
         if let Some(definition) = self.program().derived_type(file, name.symbol().scope, name.name()) {
             let owner = definition.owner();
-            functions
-                .extend(definition.constructors().into_iter().map(|function| self.procedure_named(owner, function)));
+            functions.extend(definition.constructors().map(|function| self.procedure_named(owner, function)));
         }
         functions.sort_unstable();
         FxBuildHasher.hash_one((self.type_text(file, type_), self.contents(file, type_), functions))

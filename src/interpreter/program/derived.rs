@@ -86,22 +86,11 @@ impl<'p> DerivedType<'p> {
     }
 
     /// Returns the functions of the generic interface that has the type's name.
-    pub fn constructors(self) -> Vec<&'p str> {
-        let file = self.file;
-        let tree = &*self.file.tree;
-        let mut names = Vec::new();
-        for &id in self.owner().statements() {
-            let header = tree.constructs_around(id).next().map(|construct| &tree.statements[construct.headers[0]].kind);
-            if let (
-                StatementKind::ModuleProcedure { names: specifics, .. },
-                Some(StatementKind::Interface { generic: Some(generic), .. }),
-            ) = (&tree.statements[id].kind, header)
-                && file.text(generic.identifier().name) == self.name()
-            {
-                names.extend(specifics.iter().map(|specific| file.text(specific.name)));
-            }
-        }
-        names
+    pub fn constructors(self) -> impl Iterator<Item = &'p str> {
+        let names = &self.file.names;
+        let symbol = self.file.tree.names.get(self.name()).and_then(|name| names.symbol_at(self.header(), name));
+        let table = symbol.and_then(|id| names.derived_type(names.symbol(id).type_?.derived()?));
+        table.into_iter().flat_map(|table| &table.constructors).map(String::as_str)
     }
 
     /// Returns the components that the type does not inherit.

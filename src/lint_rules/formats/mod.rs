@@ -3,14 +3,13 @@
 //! An array of unknown size may end at any of several descriptors. So the rule tracks the set of descriptors that may
 //! come next, and reports an item only if none of them fits.
 
-mod items;
-
 use std::cell::{LazyCell, RefCell};
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Example, Finding, Harm, Level, Location, Rule};
 use camfort_project::program::InitialValues;
 use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind, TypeCategory};
+use camfort_semantics::names::{element_count, trip_count};
 use camfort_source::limits;
 use camfort_syntax::format::{EditDescriptor, FormatItem, FormatSpecification};
 use camfort_syntax::forms::{as_name, unparenthesised};
@@ -196,13 +195,13 @@ impl<'t> FormatControl<'t> {
     fn transfer_list(&mut self, items: &'t [Expression], start: NextDescriptors) -> Progress<'t> {
         items.iter().map(unparenthesised).try_fold(start, |positions, item| {
             if let ExpressionKind::ImpliedDo(implied_do) = &item.kind {
-                let trips = items::trip_count(self.context, implied_do);
+                let trips = trip_count(self.context, implied_do);
                 return self.repeat(trips, positions, &|control, positions| {
                     control.transfer_list(&implied_do.items, positions)
                 });
             }
             let (type_, size) =
-                (self.context.type_of(item).map(|type_| type_.category), items::size(self.context, item));
+                (self.context.type_of(item).map(|type_| type_.category), element_count(self.context, item));
             // An item of unknown type may be a structure with any number of values.
             let values_per_element = type_.map(|type_| 1 + i64::from(type_ == TypeCategory::Complex));
             let count = values_per_element.and_then(|values| size?.checked_mul(values));

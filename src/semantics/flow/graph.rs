@@ -1,8 +1,8 @@
 //! The control-flow graph of a unit: basic blocks and their edges.
 
 use camfort_syntax::{
-    Construct, ConstructId, ConstructKind, DoControl, RankCase, Statement, StatementId, StatementKind, Tree, TypeGuard,
-    construct_part, declarative,
+    Construct, ConstructId, ConstructKind, DoControl, Statement, StatementId, StatementKind, Tree, construct_part,
+    declarative,
 };
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexSlice, IndexVec, define_index_type, index_vec};
@@ -290,10 +290,7 @@ impl Successors<'_> {
     }
 
     fn is_default(&self, header: StatementId) -> bool {
-        let kind = &self.tree.statements[header].kind;
-        matches!(kind, StatementKind::Case { ranges, .. } if ranges.is_empty())
-            || matches!(kind, StatementKind::TypeGuard(TypeGuard::Default, _))
-            || matches!(kind, StatementKind::RankCase(RankCase::Default, _))
+        self.tree.statements[header].kind.is_default_branch()
     }
 
     fn action_successors(&self, position: FlowPosition, id: StatementId, kind: &StatementKind) -> NextPositions {

@@ -120,17 +120,8 @@ fn map_type_indices(
         let existing =
             merged[..old_count].iter().position(|old| derived_type.name.is_some() && old.name == derived_type.name);
         existing.unwrap_or_else(|| {
-            let (name, parent) = (derived_type.name.clone(), derived_type.parent.clone());
             let (components, bindings) = (Vec::new(), Vec::new());
-            let is_repeatable = derived_type.is_repeatable;
-            merged.push(DeclaredDerivedType {
-                name,
-                parent,
-                components,
-                bindings,
-                is_repeatable,
-                is_incomplete: false,
-            });
+            merged.push(DeclaredDerivedType { components, bindings, is_incomplete: false, ..derived_type.clone() });
             merged.len() - 1
         }) as u32
     };

@@ -3,6 +3,7 @@
 //! Entry point: [`declare`]; result: [`Declarations`], the scopes with their declared names.
 
 use camfort_syntax::*;
+use rustc_hash::FxHashMap;
 
 use super::declared::*;
 use super::entity::declared_type;
@@ -17,6 +18,8 @@ pub(super) struct Declarations {
     pub scopes: Scopes,
     /// The derived types and DEC structures in order: the scope of each, its name, and the name of its parent type.
     pub types: Vec<(ScopeId, Option<Name>, Option<Name>)>,
+    /// The functions of the generic interface that has the name of a type, by the index of the type.
+    pub constructors: FxHashMap<u32, Vec<Name>>,
 }
 
 /// The state of the pass that collects declarations.
@@ -24,6 +27,7 @@ pub(super) struct DeclarationCollector<'t> {
     pub(super) tree: &'t Tree,
     pub(super) scopes: Scopes,
     types: Vec<(ScopeId, Option<Name>, Option<Name>)>,
+    constructors: FxHashMap<u32, Vec<Name>>,
     /// The generic name of the open interface block, for each scope that has such a block.
     open_generic: Vec<(ScopeId, Option<Name>)>,
     /// The previous enumerator, from which the value of the next enumerator is computed.
@@ -32,8 +36,14 @@ pub(super) struct DeclarationCollector<'t> {
 
 pub(super) fn declare(tree: &Tree) -> Declarations {
     let scopes = Scopes::from_tree(tree);
-    let mut collector =
-        DeclarationCollector { tree, scopes, types: Vec::new(), open_generic: Vec::new(), last_enumerator: None };
+    let mut collector = DeclarationCollector {
+        tree,
+        scopes,
+        types: Vec::new(),
+        constructors: FxHashMap::default(),
+        open_generic: Vec::new(),
+        last_enumerator: None,
+    };
     for id in tree.statements.indices() {
         collector.statement(id);
     }
@@ -42,7 +52,7 @@ pub(super) fn declare(tree: &Tree) -> Declarations {
     collector.finish_types();
     collector.apply_implicit_types();
     attach_interfaces(tree, &mut collector.scopes);
-    Declarations { scopes: collector.scopes, types: collector.types }
+    Declarations { scopes: collector.scopes, types: collector.types, constructors: collector.constructors }
 }
 
 impl DeclarationCollector<'_> {
@@ -284,7 +294,7 @@ impl DeclarationCollector<'_> {
         let declaration = self.scopes.get_mut(scope).declare(generic, None);
         match &mut declaration.kind {
             DeclaredKind::Generic(specifics, _) => specifics.extend(names),
-            DeclaredKind::DerivedType(_) => {}
+            DeclaredKind::DerivedType(index) => self.constructors.entry(*index).or_default().extend(names),
             kind @ (DeclaredKind::Data
             | DeclaredKind::Parameter(_)
             | DeclaredKind::Function(_)
@@ -411,7 +421,10 @@ impl DeclarationCollector<'_> {
         let Some(type_scope) = self.add_type(id, Some(name.name), parent) else { return };
         let index = self.types.len() as u32 - 1;
         self.access_attributes(scope, name.name, attributes);
-        self.declaration_mut(scope, name).kind = DeclaredKind::DerivedType(index);
+        let kind = &mut self.declaration_mut(scope, name).kind;
+        if let DeclaredKind::Generic(specifics, _) = std::mem::replace(kind, DeclaredKind::DerivedType(index)) {
+            self.constructors.insert(index, specifics);
+        }
         for parameter in parameters {
             self.declaration_mut(type_scope, *parameter);
         }

@@ -195,6 +195,8 @@ pub struct DeclaredDerivedType<N> {
     pub components: Vec<Declared<N>>,
     /// The type's specific and generic bindings.
     pub bindings: Vec<DeclaredBinding<N>>,
+    /// The functions of the generic interface that has the type's name.
+    pub constructors: Vec<N>,
     /// Whether other units may define the same type again, as SEQUENCE allows.
     pub is_repeatable: bool,
     /// Whether the definition contains an unparsed statement, so the type may have further components.
@@ -406,6 +408,7 @@ impl<N: Clone> DeclaredDerivedType<N> {
             parent: self.parent.as_ref().and_then(rename),
             components: self.components.iter().filter_map(component).collect(),
             bindings: self.bindings.iter().filter_map(|binding| binding.map(rename)).collect(),
+            constructors: self.constructors.iter().filter_map(rename).collect(),
             is_repeatable: self.is_repeatable,
             is_incomplete: self.is_incomplete,
         }

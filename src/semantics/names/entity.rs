@@ -285,6 +285,7 @@ pub(super) fn resolve_derived_type<N>(
         parent,
         is_incomplete: definition.is_incomplete || (definition.parent.is_some() && parent.is_none()),
         module: module.map(str::to_owned),
+        constructors: definition.constructors.iter().map(|name| resolver.text(name).to_owned()).collect(),
         unit: if definition.is_repeatable { None } else { module.map(UnitPath::top_level) },
         ..DerivedTypeTable::default()
     };

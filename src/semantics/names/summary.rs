@@ -150,6 +150,7 @@ pub(super) fn declared_type(tree: &Tree, declarations: &Declarations, index: u32
         parent,
         components: scope.symbols.clone(),
         bindings: scope.bindings.clone(),
+        constructors: declarations.constructors.get(&index).cloned().unwrap_or_default(),
         is_repeatable: matches!(scope.kind, ScopeKind::Type(construct) if is_repeatable(tree, construct)),
         is_incomplete: !scope.unseen_code.is_empty(),
     }

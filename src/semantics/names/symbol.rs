@@ -409,6 +409,8 @@ pub struct DerivedTypeTable {
     pub module: Option<String>,
     /// Type-bound procedures in order.
     pub bindings: Vec<DeclaredBinding<String>>,
+    /// The functions of the generic interface that has the type's name, by their names in the type's module.
+    pub constructors: Vec<String>,
     /// Components and bindings by name.
     pub(super) by_name: FxHashMap<String, MemberIndex>,
     /// See [`DerivedTypeId::unit`].

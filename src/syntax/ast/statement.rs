@@ -397,6 +397,14 @@ impl StatementKind {
         entities.into_iter().filter_map(|entity| Some((entity, entity.shape.as_ref().or(shared_shape)?))).collect()
     }
 
+    /// Returns whether this opens the block of a construct for all remaining cases, as ELSE and CASE DEFAULT do.
+    pub fn is_default_branch(&self) -> bool {
+        use StatementKind as Kind;
+        matches!(self, Kind::Else(_) | Kind::ElseWhere(None, _))
+            || matches!(self, Kind::TypeGuard(TypeGuard::Default, _) | Kind::RankCase(RankCase::Default, _))
+            || matches!(self, Kind::Case { ranges, .. } if ranges.is_empty())
+    }
+
     fn content(&self) -> StatementContent<'_> {
         use StatementKind as Kind;
         match self {

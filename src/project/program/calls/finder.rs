@@ -4,10 +4,12 @@ use std::borrow::Cow;
 use std::rc::Rc;
 
 use camfort_semantics::flow::is_statement_function;
+use camfort_semantics::names::DerivedTypeTable;
 use camfort_semantics::names::{
     ExpressionContext, OperatorName, PartClass, PassedObject, ScopeId, Specifics, SymbolId, SymbolKind,
 };
 use camfort_source::Span;
+use camfort_syntax::Tree;
 use camfort_syntax::visit::{Access, walk_expressions, walk_references};
 use camfort_syntax::{
     BinaryOperator, Expression, ExpressionKind, Part, Reference, StatementId, StatementKind, intrinsics,
@@ -23,6 +25,33 @@ pub fn call_site<'t>(context: ExpressionContext<'t>, reference: &'t Reference) -
     let statement = context.tree.statements[context.statement].kind.executed_statement();
     let is_called = matches!(statement, StatementKind::Call { procedure, .. } if procedure == reference);
     SiteFinder::default().reference_site(context, reference, is_called)
+}
+
+/// Returns the function that a reference such as `t(1, 2)` certainly calls in place of the structure constructor,
+/// because a generic interface has the name of the type (7.5.10).
+pub fn constructor_function<'t>(
+    context: ExpressionContext<'t>,
+    reference: &'t Reference,
+    type_: &'t DerivedTypeTable,
+) -> Option<&'t str> {
+    let ExpressionContext { tree, resolved, statement } = context;
+    let fits = |name: &&'t str| {
+        let in_module = type_.module.as_deref().and_then(|module| resolved.procedure_in_module(module, name));
+        let function = in_module.or_else(|| resolved.procedure_in_scope(tree, resolved.scope_of(statement), name));
+        function.map(Overload::from).is_some_and(|mut overload| {
+            overload.compare(context, &site_arguments(tree, reference));
+            overload.fit == ArgumentFit::Yes
+        })
+    };
+    type_.constructors.iter().map(String::as_str).find(fits)
+}
+
+fn site_arguments<'t>(tree: &'t Tree, reference: &'t Reference) -> Vec<SiteArgument<'t>> {
+    Vec::from_iter(reference.arguments().map(|argument| SiteArgument {
+        keyword: argument.keyword.map(|keyword| tree.names.text(keyword.name)),
+        value: argument.expression().map(Cow::Borrowed),
+        is_object: false,
+    }))
 }
 
 /// Returns the procedures that may define an operator for some operands. An operand is `None` if it is the result of
@@ -85,13 +114,8 @@ impl<'t> SiteFinder<'t> {
             return None;
         }
 
-        let arguments = reference.arguments().map(|argument| SiteArgument {
-            keyword: argument.keyword.map(|keyword| tree.names.text(keyword.name)),
-            value: argument.expression().map(Cow::Borrowed),
-            is_object: false,
-        });
         let name = tree.names.text(last.name.name);
-        let site = new_site(statement, CallForm::Direct, name, last.name.span, arguments.collect());
+        let site = new_site(statement, CallForm::Direct, name, last.name.span, site_arguments(tree, reference));
         let site = CallSite { reference: Some(reference), symbol, is_function: !is_called, ..site };
         Some(match symbol {
             _ if !object.is_empty() => bound_call(context, site, object),

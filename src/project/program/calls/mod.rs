@@ -30,7 +30,7 @@ pub(super) use designated::DesignatedCalls;
 pub use designation::{Designation, designate_specific};
 pub use external::ExternalProcedures;
 pub use file::{CallComponent, FileCalls};
-pub use finder::{assignment_overloads, call_site, operator_overloads};
+pub use finder::{assignment_overloads, call_site, constructor_function, operator_overloads};
 pub use linkage::{FileLinkage, ProgramCalls};
 pub use overload::{ActualArgument, ArgumentFit, Overload, accepts_derived, fit};
 pub use public::PublicProcedures;

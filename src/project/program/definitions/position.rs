@@ -186,10 +186,7 @@ impl<'t> ControlPositions<'t> {
     /// that construct.
     pub(super) fn merge_branches(&self, positions: &mut [ControlPosition]) {
         let tree = self.tree;
-        let is_default = |&id: &StatementId| match &tree.statements[id].kind {
-            StatementKind::Case { ranges, .. } => ranges.is_empty(),
-            kind => matches!(kind, StatementKind::Else(_)),
-        };
+        let is_default = |&id: &StatementId| tree.statements[id].kind.is_default_branch();
         let around =
             positions.iter().flat_map(|position| tree.constructs_around(StatementId::from_raw(position.index)));
         let mut constructs = Vec::from_iter(around.filter(|construct| construct.headers.iter().any(is_default)));

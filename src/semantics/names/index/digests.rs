@@ -32,9 +32,18 @@ impl ModuleIndex {
     pub fn add_digests(&self, digests: &mut FactDigests) {
         self.top_layer.modules.iter().for_each(|module| self.add_module(module, digests));
         for (id, table) in self.top_layer.types.iter().enumerate() {
-            let DerivedTypeTable { name, parent, is_incomplete, components, module, unit, bindings, by_name: _ } =
-                table;
-            digests.add(name_key(name), &(id, parent, is_incomplete, components, module, unit, bindings));
+            let DerivedTypeTable {
+                name,
+                parent,
+                is_incomplete,
+                components,
+                module,
+                unit,
+                bindings,
+                constructors,
+                by_name: _,
+            } = table;
+            digests.add(name_key(name), &(id, parent, is_incomplete, components, module, unit, bindings, constructors));
         }
         for (name, function) in &self.top_layer.external_functions {
             digests.add(name_key(name), &function.file);

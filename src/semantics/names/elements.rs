@@ -1,17 +1,18 @@
-//! The number of elements in an item of an input or output list, or in a message.
+//! The number of elements in an expression, where its declarations make that a constant.
 
-use camfort_semantics::names::{Bounds, ExpressionContext, SymbolKind};
 use camfort_syntax::forms::unparenthesised;
 use camfort_syntax::intrinsics::ResultShape;
 use camfort_syntax::{ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Reference, UnaryOperator};
 
+use super::{Bounds, ExpressionContext, SymbolKind};
+
 /// Returns the number of elements of an expression, if it is constant.
 #[expect(clippy::wildcard_enum_match_arm, reason = "the size of any other item is unknown")]
-pub(super) fn size(context: ExpressionContext<'_>, item: &Expression) -> Option<i64> {
+pub fn element_count(context: ExpressionContext<'_>, item: &Expression) -> Option<i64> {
     match &unparenthesised(item).kind {
         ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => Some(1),
         ExpressionKind::Unary(UnaryOperator::Plus | UnaryOperator::Minus | UnaryOperator::Not, operand) => {
-            size(context, operand)
+            element_count(context, operand)
         }
         ExpressionKind::Binary(operations) if !matches!(operations.rest[0].0, BinaryOperator::Defined(_)) => {
             elemental_size(context, operations.operands())
@@ -23,12 +24,20 @@ pub(super) fn size(context: ExpressionContext<'_>, item: &Expression) -> Option<
             Some(_) => context.is_scalar(item).then_some(1),
             None => designator_size(context, reference),
         },
+        ExpressionKind::ArrayConstructor { values, .. } => total_count(context, values),
+        ExpressionKind::ImpliedDo(implied_do) => {
+            total_count(context, &implied_do.items)?.checked_mul(trip_count(context, implied_do)?)
+        }
         _ => None,
     }
 }
 
+fn total_count(context: ExpressionContext<'_>, values: &[Expression]) -> Option<i64> {
+    values.iter().try_fold(0_i64, |total, value| total.checked_add(element_count(context, value)?))
+}
+
 /// Returns the number of iterations of an implied DO with constant bounds and no step.
-pub(super) fn trip_count(context: ExpressionContext<'_>, implied_do: &ImpliedDo) -> Option<i64> {
+pub fn trip_count(context: ExpressionContext<'_>, implied_do: &ImpliedDo) -> Option<i64> {
     if implied_do.step.is_some() {
         return None;
     }
@@ -37,7 +46,7 @@ pub(super) fn trip_count(context: ExpressionContext<'_>, implied_do: &ImpliedDo)
 
 /// Returns the size of the first operand that may be an array. The other operands conform with it.
 fn elemental_size<'e>(context: ExpressionContext<'_>, operands: impl Iterator<Item = &'e Expression>) -> Option<i64> {
-    operands.map(|operand| size(context, operand)).find(|&size| size != Some(1)).unwrap_or(Some(1))
+    operands.map(|operand| element_count(context, operand)).find(|&size| size != Some(1)).unwrap_or(Some(1))
 }
 
 fn designator_size(context: ExpressionContext<'_>, reference: &Reference) -> Option<i64> {
@@ -55,7 +64,7 @@ fn designator_size(context: ExpressionContext<'_>, reference: &Reference) -> Opt
             let Bounds { lower, upper } = shape?.bounds.get(dimension).copied().unwrap_or_default();
             let selected_count = match part.lists.first().and_then(|list| Some(&list.items.get(dimension)?.value)) {
                 None => extent(lower, upper)?,
-                Some(ArgumentValue::Expression(subscript)) => size(context, subscript)?,
+                Some(ArgumentValue::Expression(subscript)) => element_count(context, subscript)?,
                 Some(ArgumentValue::Section(section)) if section.stride.is_none() => {
                     extent(bound(section.lower.as_deref(), lower), bound(section.upper.as_deref(), upper))?
                 }
