@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_diagnostics::{Location, paths};
+use camfort_project::workspace::Side::Old;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -31,12 +32,13 @@ use crate::layout::storage::namesakes::{has_new_namesake, report_namesake_callee
 use crate::layout::storage::report_storage_accesses;
 use crate::layout::subscripts::loops::UnitLoops;
 use crate::layout::subscripts::new_dimensions::NewDimensions;
+use crate::layout::subscripts::new_elements::report_new_elements;
 use crate::layout::subscripts::removed_dimensions::report_overwritten_slices;
 use crate::layout::subscripts::removed_uses::RemovedUses;
 use crate::layout::{ChangedArrays, KeptArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, designators_in_sum, is_inquiry};
-use crate::snapshot::{ArrayUse, Provenance, Snapshot};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot};
 
 /// The result of comparing two programs.
 #[derive(Clone, Debug, Default)]
@@ -62,6 +64,8 @@ pub struct ProgramComparison {
     units: Vec<(usize, usize)>,
     indirect_allocations: Arc<[Vec<IndirectAllocation>; 2]>,
     kept: KeptArrays,
+    /// Whether an adapted call needs no review. A [repair](Goal::Repair) must not trust its own edits.
+    trusts_calls: bool,
 }
 
 /// The purpose of a comparison.
@@ -142,7 +146,13 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot, goal: Goal<'_>) ->
         let arrays = new.units.iter().flat_map(|unit| &unit.arrays).map(|declaration| &declaration.array);
         kept.extend(arrays.filter(|array| kept_names.iter().any(|name| is_named(array, name))).cloned());
     }
-    let matched = ProgramComparison { correspondence, units, indirect_allocations, ..ProgramComparison::default() };
+    let matched = ProgramComparison {
+        correspondence,
+        units,
+        indirect_allocations,
+        trusts_calls: !matches!(goal, Goal::Repair { .. }),
+        ..ProgramComparison::default()
+    };
     let (versions, changes) = matched.deduce_layouts([old, new], &kept);
     let calls = ProceduresByName::new(&versions, &changes);
     ProgramComparison {
@@ -158,12 +168,12 @@ impl ProgramComparison {
         kept: &KeptArrays,
     ) -> (AlignedVersions<'s>, ChangedArrays<'s>) {
         let mut versions = AlignedVersions::new(old, new, &self.correspondence, self.units.clone());
-        let mut changes = ChangedArrays::new(&versions, kept.clone());
+        let mut changes = ChangedArrays::new(&versions, kept.clone(), &self.indirect_allocations[Old]);
         let layouts = changes.changed_layouts();
         if !layouts.is_empty() {
             // The statements are matched again, now that the expected changes of their subscripts are known.
             versions.align(Some(&layouts));
-            changes = ChangedArrays::new(&versions, kept.clone());
+            changes = ChangedArrays::new(&versions, kept.clone(), &self.indirect_allocations[Old]);
         }
         (versions, changes)
     }
@@ -213,24 +223,28 @@ impl ProgramComparison {
             ArrayReport::entry(&mut arrays, array).uses.push(report);
         }
         let (other_edits, followed_names, nests) =
-            report_uses(versions, changes, calls, &edits, &scalars, &removed_uses, &mut arrays);
+            report_uses(versions, calls, &edits, &scalars, &removed_uses, self.trusts_calls, &mut arrays);
 
         report_indirect_allocations(&self.indirect_allocations, &versions.renamings, &mut arrays);
         report_namesake_callees(new, changes, calls, namesakes, &mut arrays);
         // The faults that are known by now show which followers are stale.
         changes.report_followers(&mut arrays);
         report_stale_members(&correspondence.stale_members, &mut arrays);
-        report_mentions(versions, changes, &scalars, namesakes, &mut arrays);
+        report_mentions(versions, changes, &scalars, namesakes, self.trusts_calls, &mut arrays);
         report_storage_accesses(new, changes, &scalars, &mut arrays);
         report_former_arrays(versions, changes, calls, &mut arrays);
         report_redirected_uses(versions, &mut arrays);
         scalars.complete_reports(new, calls, &mut arrays);
         report_redefined_bounds(versions, changes, &edits, &mut arrays);
+        let mut examined = report_new_elements(versions, changes, &edits, &mut arrays);
+        examined.extend(changes.report_lost_values(versions, &mut arrays));
         arrays.values_mut().for_each(|array| array.removed_uses = removed_uses.of(&array.array).len());
 
         let arrays = sorted_reports(new, changes, arrays);
-        let mut wanted_words = changes.wanted_words(versions, scalars.layouts().map(|(array, _)| array));
+        let mut wanted_words =
+            changes.wanted_words(versions, scalars.layouts().map(|(array, _)| array).chain(examined));
         wanted_words.extend(followed_names.into_iter().chain(correspondence.wanted_words.iter().cloned()));
+        wanted_words.extend(changes.wanted_for_bounds(&edits, &arrays));
         wanted_words.extend(names_needed_by_namesakes(namesakes, &arrays));
 
         ProgramComparison {
@@ -249,6 +263,7 @@ impl ProgramComparison {
             units: self.units.clone(),
             indirect_allocations: Arc::clone(&self.indirect_allocations),
             kept: changes.kept.clone(),
+            trusts_calls: self.trusts_calls,
         }
     }
 }
@@ -299,20 +314,23 @@ fn names_needed_by_namesakes(namesakes: &mut NamesakeIndex<'_>, arrays: &[ArrayR
 /// new and the edited uses in the other statements, the names that strided sections reach, and the strided nests.
 fn report_uses<'s>(
     versions: &AlignedVersions<'s>,
-    changes: &ChangedArrays<'s>,
     calls: &ProceduresByName<'_, 's>,
     edits: &Influence,
     scalars: &FormerScalars<'s>,
     removed_uses: &RemovedUses<'s>,
+    trusts_calls: bool,
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) -> (Vec<Provenance>, BTreeSet<String>, Vec<StridedNest>) {
     let (mut other_edits, mut nests) = (Vec::new(), Vec::new());
+    let changes = calls.changes;
     let contiguity = &Contiguity::new(calls);
-    let shapes = &ShapeComparer::new([versions.old, versions.new], edits);
+    let shapes = &ShapeComparer::new(changes, edits);
     for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
         let is_concerned = |array_use: &ArrayUse| {
+            let is_changed =
+                |dummy: &ArrayDeclaration| changes.is_changed(&dummy.array) || changes.has_become_assumed_shape(dummy);
             changes.is_changed(&array_use.array)
-                || calls.dummy_layout(unit, array_use).is_some_and(|layout| !layout.is_identity())
+                || calls.dummy(unit, array_use).is_some_and(|(_, dummy)| is_changed(dummy))
         };
         // The two versions of an unedited unit share their list of statements.
         let is_edited = pairs.as_ref().is_some_and(|(old, _)| !Arc::ptr_eq(&old.statements, &unit.statements));
@@ -333,6 +351,7 @@ fn report_uses<'s>(
                 loops,
                 new_dimensions,
                 removed_uses,
+                trusts_calls,
                 index,
                 statement,
             };
@@ -345,7 +364,7 @@ fn report_uses<'s>(
         }
         loops.report_counter_terms(edits, arrays);
         blame_headers(loops, changes, arrays);
-        report_overwritten_slices(loops, changes, arrays);
+        report_overwritten_slices(loops, calls, arrays);
         scalars.report_uses(loops, calls, arrays);
         nests.extend(strided_nests(loops, changes));
     }

@@ -24,7 +24,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::compare::{Follower, ProgramComparison, merge_meanings};
 use crate::findings::{complete_comparison, unsuppressed_findings};
-use crate::layout::array_report::{Cause, ComparedUse, UseClass};
+use crate::layout::array_report::{Cause, ComparedUse};
 use crate::layout::repair::{Purpose, UseEdit};
 use crate::record::{RecordedVersions, Sources};
 use crate::rewrite::{Rewriter, Rewriting};
@@ -112,7 +112,7 @@ fn plan_within_border(
     limits: RepairLimits<'_>,
 ) -> RepairPlan {
     let reports = || comparison.arrays.iter().flat_map(|array| array.uses.iter().map(|report| (&array.array, report)));
-    if reports().all(|(_, report)| report.class == UseClass::UpToDate) {
+    if reports().all(|(_, report)| !report.class.is_fault()) {
         return RepairPlan::default();
     }
 
@@ -260,9 +260,7 @@ impl Planner<'_> {
         let planned = FxHashSet::from_iter(bounds.iter().map(|(_, report)| report.location.location()));
 
         let (mut repairs, mut reported) = (Vec::new(), FxHashSet::default());
-        for report in
-            comparison.arrays.iter().flat_map(|array| &array.uses).filter(|report| report.class != UseClass::UpToDate)
-        {
+        for report in comparison.arrays.iter().flat_map(|array| &array.uses).filter(|report| report.class.is_fault()) {
             let location = report.location.location();
             // New bounds are written only if they are planned, because the uses were compared with only those.
             let is_wanted = faults.contains(&location) && !report.edits().is_empty();
@@ -282,8 +280,8 @@ impl Planner<'_> {
         let reports = || comparison.arrays.iter().flat_map(|array| &array.uses);
         loop {
             let repaired = FxHashSet::from_iter(repairs.iter().map(|report| report.location.location()));
-            let left = reports()
-                .filter(|report| report.class != UseClass::UpToDate && !repaired.contains(&report.location.location()));
+            let left =
+                reports().filter(|report| report.class.is_fault() && !repaired.contains(&report.location.location()));
             let unfinished = FxHashSet::from_iter(left.map(|report| report.statement_location.location()));
             // Loops are interchanged only if this repair swaps all their subscripts, and leaves no fault in them.
             let nests = comparison.nests.iter().filter(|nest| {

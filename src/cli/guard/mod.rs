@@ -60,7 +60,7 @@ Examples:
   camfort-rs guard --fix --fix-code --keep buffer
                                             repair them, and let the change stop at one array
 
-Exit status: 0 everything is accounted for, 1 something is wrong or different, 2 the run itself failed,
+Exit status: 0 no fault was found, 1 something is wrong or different, 2 the run itself failed,
 3 no error, but something needs a review.";
 
 /// Arguments of `guard`.

@@ -67,7 +67,8 @@ pub(crate) fn account_for_names(sources: Sources<'_>, comparison: &mut ProgramCo
         return;
     }
     for AccountEntry { array, unit, provenance, verdict } in entries(sources, &comparison.arrays) {
-        let ArrayReport { array, uses, .. } = &mut comparison.arrays[array];
+        let report = &mut comparison.arrays[array];
+        let ArrayReport { array, uses, .. } = report;
         let (doubt, message) = match verdict {
             Verdict::AnotherEntity | Verdict::Independent | Verdict::Compared => continue,
             Verdict::NotCompared(message) => (Doubt::Mention, message),
@@ -89,7 +90,7 @@ pub(crate) fn account_for_names(sources: Sources<'_>, comparison: &mut ProgramCo
                 (Doubt::Namesake, message!("This may be a use of ", quoted(array), " or of ", quoted(&namesake)))
             }
         };
-        uses.push(ComparedUse::not_compared(doubt, &provenance, &unit, message));
+        report.add_mention(ComparedUse::not_compared(doubt, &provenance, &unit, message));
     }
     // A scalar has no elements that the later steps could map, so it stays only if it has a fault.
     comparison.arrays.retain(|array| !array.was_scalar() || !array.uses.is_empty());

@@ -317,9 +317,11 @@ pub(crate) fn deduce_layout(
 ) -> LayoutChange {
     let mut mappings = candidate_mappings(old.len(), new.len());
     mappings.push(mapping_by_extents(old, new));
-    // A dimension with quite another extent may have been replaced, as when a slice `(i,k)` becomes `(i,j)`.
+    // A dimension with quite another extent may have been replaced, as when a slice `(i,k)` becomes `(i,j)`. But
+    // from `a(3)` to `a(n)`, the number has only been generalised.
     let is_unlike = |&position: &usize| {
-        extent(&old[position]).zip(extent(&new[position])).is_some_and(|(old, new)| !old.has_same_terms(&new))
+        let extents = extent(&old[position]).zip(extent(&new[position]));
+        extents.is_some_and(|(old, new)| old.as_constant().is_none() && !old.has_same_terms(&new))
     };
     if old.len() == new.len() {
         for replaced in (0..old.len()).filter(is_unlike) {

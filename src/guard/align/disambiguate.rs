@@ -16,7 +16,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::record::tokens::name_tokens;
-use crate::snapshot::{ArrayDeclaration, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text};
+use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text};
 
 /// Returns the file whose path shares the most directories with `target`. In a tie, the first file wins.
 pub(crate) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, target: &str) -> Option<&'f F> {
@@ -76,12 +76,18 @@ pub(crate) fn disambiguate_units(old: &mut Snapshot, new: &mut Snapshot) {
     }
 }
 
-/// Maps the name of each top-level unit to the files that define such a unit.
+/// Maps the name of each top-level unit to the files that define such a unit. A unit in an included file is one
+/// unit, however many files include it.
 fn files_by_unit(snapshot: &Snapshot) -> FxHashMap<Owner, BTreeSet<String>> {
     let mut owners: FxHashMap<Owner, BTreeSet<String>> = FxHashMap::default();
+    let mut first_places = FxHashMap::default();
     for unit in snapshot.units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody && unit.path.host().is_none())
     {
-        owners.entry(Owner::Unit(unit.path.clone())).or_default().insert(unit.file.clone());
+        let places: &mut Vec<&Provenance> = first_places.entry(&unit.path).or_default();
+        if !places.iter().any(|place| place.is_same_place(&unit.end)) {
+            places.push(&unit.end);
+            owners.entry(Owner::Unit(unit.path.clone())).or_default().insert(unit.file.clone());
+        }
     }
     owners
 }

@@ -15,7 +15,6 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::file_comments::{ArrayReads, CommentClaim, SpecificationComment};
 use crate::align::dimensions::LayoutChange;
 use crate::compare::ProgramComparison;
-use crate::layout::array_report::UseClass;
 use camfort_stencil::infer::{Approximation, subscript_scheme};
 
 /// The maximum number of steps for comparing two stencil regions. If they run out, the regions are taken to match.
@@ -62,7 +61,7 @@ impl<'c> UseOutcomes<'c> {
         let (statements, references, finished_arrays) = Default::default();
         let mut outcomes = UseOutcomes { statements, references, finished_arrays, other_edits };
         for array in comparison.arrays.iter().filter(|array| array.layout.moves_indices() || !array.is_changed()) {
-            if array.is_changed() && array.uses.iter().all(|array_use| array_use.class == UseClass::UpToDate) {
+            if array.is_changed() && !array.has_fault() {
                 outcomes.finished_arrays.insert(array.array.name(), &array.layout);
             }
             let has_shift = array.layout.shifts_indices();
@@ -71,7 +70,7 @@ impl<'c> UseOutcomes<'c> {
                     .statements
                     .entry(position(&array_use.statement_location.location()))
                     .or_insert(StatementOutcome { is_up_to_date: true, has_shift: false });
-                outcome.is_up_to_date &= array_use.class == UseClass::UpToDate;
+                outcome.is_up_to_date &= !array_use.class.is_fault();
                 outcome.has_shift |= has_shift;
                 outcomes.references.insert(position(&array_use.location.location()), &array.layout);
             }

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::causes::MAX_NAMED_PLACES;
 use crate::compare::ProgramComparison;
-use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+use crate::layout::array_report::{ArrayReport, Cause, ChangedAllocation, ComparedUse, UseClass};
 use crate::layout::repair::nests::StridedNest;
 use crate::message::{Message, fortran, message, quoted};
 use crate::record::spelling::Speller;
@@ -208,6 +208,7 @@ fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
             "cannot be passed or associated as before",
         ),
         phrase_for(UseClass::NotCompared, "could not be compared", "could not be compared"),
+        phrase_for(UseClass::Assumed, "is taken to be right", "are taken to be right"),
         phrase_for(UseClass::UpToDate, "is up to date", "are up to date"),
     ];
     phrases.into_iter().flatten().collect::<Vec<_>>().join(", ")
@@ -232,7 +233,7 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
         UseClass::UnexplainedChange => &rules::UNEXPLAINED_USE_CHANGE,
         UseClass::Stale => &rules::STALE_ARRAY_USE,
         UseClass::ArgumentMismatch => &rules::ARGUMENT_SHAPE_DIFFERS,
-        UseClass::NotCompared => &rules::USE_NOT_COMPARED,
+        UseClass::NotCompared | UseClass::Assumed => &rules::USE_NOT_COMPARED,
         UseClass::UpToDate => &rules::USE_FOLLOWS,
     };
     let location = array_use.location.location();
@@ -246,6 +247,9 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
         array_use.wrong_subscripts.iter().map(|(provenance, label)| (provenance.location(), print(label)));
     finding.marks = blamed_subscripts.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
     array_use.evidence.iter().for_each(|(provenance, label)| finding.cite(provenance.location(), print(label)));
+    if let Some(Cause::Assumption(assumption)) = array_use.cause {
+        finding.lower_severity(assumption);
+    }
     let class = array_use.class.name();
     let unit = array_use.unit.as_ref().map(|unit| speller.spell(unit, &location)).unwrap_or_default();
     finding.add_record("use", &UseRecord { array: array.array.to_string(), unit, class });

@@ -2,6 +2,8 @@
 //!
 //! This comes last, because `allow` comments, the baseline, fixes and `--same-results` apply to single findings.
 
+use std::collections::BTreeSet;
+
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Location, Suppressions, paths};
 use camfort_semantics::identity::EntityId;
@@ -9,7 +11,7 @@ use rustc_hash::FxHashMap;
 
 use super::by_array::ArrayFindings;
 use crate::align::dimensions::Growth;
-use crate::layout::array_report::{ArrayReport, Cause, Doubt};
+use crate::layout::array_report::{ArrayReport, Assumption, Cause, Doubt};
 use crate::message::quoted;
 use crate::record::spelling::Speller;
 use crate::rules;
@@ -25,6 +27,8 @@ enum Key {
     Array(Doubt, EntityId),
     /// One reason, for all arrays whose indices stay, and whose first resized dimension has changed by this width.
     Width(Doubt, Growth),
+    /// One assumption, for all arrays.
+    Assumption(Assumption),
     /// The bounds of this array.
     Bounds(EntityId),
     /// A procedure without source, for all arrays that it gets.
@@ -39,8 +43,8 @@ pub struct Causes {
     keys: FxHashMap<(EntityId, Location), Key>,
     /// The findings that replace those in each loop with a wrong header.
     headers: FxHashMap<Key, Finding>,
-    /// The quoted names of the arrays that a procedure without source gets.
-    argument_names: FxHashMap<EntityId, String>,
+    /// The quoted names of the arrays.
+    names: FxHashMap<EntityId, String>,
 }
 
 impl Causes {
@@ -55,11 +59,8 @@ impl Causes {
                     (Some(Cause::Doubt(doubt)), Some(change)) => Key::Width(*doubt, change.growth.clone()),
                     (Some(Cause::Doubt(doubt)), None) => Key::Array(*doubt, array.clone()),
                     (Some(Cause::Bounds(array)), _) => Key::Bounds(array.clone()),
-                    (Some(Cause::Callee(procedure)), _) => {
-                        let name = || speller.print(&quoted(array.name()), &array_use.location.location());
-                        causes.argument_names.entry(array.clone()).or_insert_with(name);
-                        Key::Callee(procedure.clone())
-                    }
+                    (Some(Cause::Assumption(assumption)), _) => Key::Assumption(*assumption),
+                    (Some(Cause::Callee(procedure)), _) => Key::Callee(procedure.clone()),
                     (Some(Cause::Header { location, message }), _) => {
                         let key = Key::Header(location.clone());
                         let message = speller.print(message, location);
@@ -69,6 +70,8 @@ impl Causes {
                         key
                     }
                 };
+                let name = || speller.print(&quoted(array.name()), &array_use.location.location());
+                causes.names.entry(array.clone()).or_insert_with(name);
                 causes.keys.insert((array.clone(), array_use.location.location()), key);
             }
         }
@@ -101,11 +104,19 @@ impl Causes {
 
         let mut names = Vec::new();
         for (array, place) in arguments {
-            names.push(format!("{} at {}", self.argument_names[array], place_name(&place, finding)));
+            names.push(format!("{} at {}", self.names[array], place_name(&place, finding)));
             finding.repeats.push(place);
         }
         let others = counted(names.len(), "more argument");
         finding.add_remark(format!("The same applies to {others}: {}", names.join(", ")));
+    }
+
+    /// Names the arrays of the further uses that a finding about `first` stands for, unless there are no others.
+    fn add_names(&self, finding: &mut Finding, first: &EntityId, arrays: &[&EntityId]) {
+        if arrays.iter().any(|&array| array != first) {
+            let names = BTreeSet::from_iter(arrays.iter().map(|&array| self.names[array].as_str()));
+            finding.add_remark(format!("These are uses of {}", Vec::from_iter(names).join(", ")));
+        }
     }
 
     /// Replaces the findings that have one cause by the one that shows it best, with the others as its repeats.
@@ -137,7 +148,9 @@ impl Causes {
             if matches!(key, Key::Callee(_)) {
                 self.add_arguments(&mut merged, others.collect());
             } else {
-                add_places(&mut merged, "use", others.map(|(_, place)| place).collect());
+                let (arrays, places): (Vec<_>, _) = others.unzip();
+                add_places(&mut merged, "use", places);
+                self.add_names(&mut merged, &groups[position].array, &arrays);
             }
             groups[position].uses.push(merged);
         }

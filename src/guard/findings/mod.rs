@@ -24,7 +24,7 @@ use self::stencils::Origins;
 use crate::account::account_for_names;
 use crate::comments::CommentChecker;
 use crate::compare::{Goal, ProgramComparison, compare};
-use crate::layout::array_report::{UseClass, WRONG_HEADER};
+use crate::layout::array_report::WRONG_HEADER;
 use crate::other_edits::withhold_shifts;
 use crate::record::affected::Reach;
 use crate::record::spelling::Speller;
@@ -121,8 +121,7 @@ fn add_repairs(
 ) {
     let reports = || comparison.arrays.iter().flat_map(|array| &array.uses);
     let is_repair = matches!(goal, Goal::Repair { .. });
-    let explained =
-        reports().filter(|report| report.repair.is_some() || is_repair && report.class != UseClass::UpToDate);
+    let explained = reports().filter(|report| report.repair.is_some() || is_repair && report.class.is_fault());
     let explained = FxHashMap::from_iter(explained.map(|report| (report.location.location(), report)));
     let rewriting = rewriter.write(reports(), &[]);
     let obstacle = rewriting.obstacles(reports());

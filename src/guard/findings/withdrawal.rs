@@ -59,7 +59,7 @@ impl EquivalentProcedure<'_> {
             _ if self.has_local(array) => true,
             (UseClass::UnexplainedChange, _) => statement.is_tested,
             (UseClass::NotCompared, Some(Cause::Doubt(doubt))) => statement.is_tested && concerns_values(*doubt),
-            (UseClass::NotCompared | UseClass::Stale, _) => false,
+            (UseClass::NotCompared | UseClass::Assumed | UseClass::Stale, _) => false,
         }
     }
 }
@@ -100,7 +100,7 @@ impl GuardOutcome {
             let refuted =
                 FxHashSet::from_iter(array.uses.extract_if(.., is_refuted).map(|report| report.location.location()));
             let is_local = procedures.iter().any(|procedure| procedure.has_local(&array.array));
-            let is_settled = array.uses.iter().all(|report| report.class == UseClass::UpToDate);
+            let is_settled = !array.has_fault();
             // The heading goes too if no fault is left, and the array is local or was listed only for the refuted uses.
             if is_settled && (is_local || !refuted.is_empty() && !array.is_changed()) {
                 self.groups.retain(|group| group.array != array.array);

@@ -22,18 +22,25 @@ pub(crate) enum UseClass {
     /// The use is an argument that no longer matches its dummy argument.
     ArgumentMismatch,
     NotCompared,
+    /// The use cannot be compared either, but is taken to be right by an [`Assumption`].
+    Assumed,
     /// The use was updated correctly.
     UpToDate,
 }
 
 impl UseClass {
+    /// Returns whether the use fails a run.
+    pub(crate) fn is_fault(self) -> bool {
+        self < UseClass::Assumed
+    }
+
     /// Returns the name of the verdict in JSON output.
     pub(crate) fn name(self) -> &'static str {
         match self {
             UseClass::UnexplainedChange => "differs-otherwise",
             UseClass::Stale => "still-old",
             UseClass::ArgumentMismatch => "argument",
-            UseClass::NotCompared => "not-compared",
+            UseClass::NotCompared | UseClass::Assumed => "not-compared",
             UseClass::UpToDate => "follows",
         }
     }
@@ -52,6 +59,10 @@ pub(crate) enum Doubt {
     Reach,
     /// The number or the order of the elements matters, as in output.
     Elements,
+    /// The use may have to include or to set the new elements.
+    NewElements,
+    /// The array no longer starts with the values that it had.
+    InitialValue,
     /// A value may no longer pass from one iteration to another as before.
     Iterations,
     /// An intrinsic procedure such as SUM or LBOUND may give another result.
@@ -77,6 +88,8 @@ impl Doubt {
             Doubt::MovedUse | Doubt::Subscripts => "the subscripts may already suit the new layout",
             Doubt::Reach => "the elements that it needs may no longer exist",
             Doubt::Elements | Doubt::Intrinsic => "no section or conversion can take the place of the array here",
+            Doubt::NewElements => "the new layout does not show what the new elements are for",
+            Doubt::InitialValue => "the new layout does not show where the array should get its values",
             Doubt::Iterations => "the new layout does not show which values the iterations must share",
             Doubt::Shapes | Doubt::SharedBounds => "the bounds of the arrays that meet here could not be compared",
             Doubt::Strides => "the elements may have to stay next to each other in memory",
@@ -87,6 +100,15 @@ impl Doubt {
     }
 }
 
+camfort_diagnostics::reasons! {
+    /// The reasons for which a use that is not compared needs no review.
+    #[derive(Copy, Hash)]
+    pub(crate) enum Assumption {
+        UnrelatedBounds => Note: "Nothing shows how the new bounds relate to the old ones, so they are taken to be right",
+        AdaptedArgument => Note: "The call was adapted to the new layout, so it is taken to be right",
+    }
+}
+
 /// The obstacle to the repair of a loop whose header is to blame.
 pub(crate) const WRONG_HEADER: Obstacle = "either the range of the loop or its subscripts must change";
 
@@ -94,6 +116,7 @@ pub(crate) const WRONG_HEADER: Obstacle = "either the range of the loop or its s
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Cause {
     Doubt(Doubt),
+    Assumption(Assumption),
     /// This array has kept its bounds, unlike the arrays that it meets.
     Bounds(EntityId),
     /// The source of this procedure is missing, or its name does not determine it.
@@ -127,6 +150,11 @@ pub(crate) struct ComparedUse {
 }
 
 impl ComparedUse {
+    /// Turns a review into a note.
+    pub(crate) fn assuming(self, assumption: Assumption) -> Self {
+        ComparedUse { class: UseClass::Assumed, cause: Some(Cause::Assumption(assumption)), ..self }
+    }
+
     /// Creates a report that blames no subscript.
     pub(crate) fn new<'u>(
         class: UseClass,
@@ -170,7 +198,7 @@ impl ComparedUse {
             (_, Some(Cause::Bounds(_))) => "the arrays that meet here cannot be given one layout",
             (_, Some(Cause::Doubt(doubt))) => doubt.obstacle(),
             (UseClass::ArgumentMismatch, None) => "the argument and its dummy array cannot be given one layout",
-            (_, None) => "the new layout does not determine the right text",
+            (_, Some(Cause::Assumption(_)) | None) => "the new layout does not determine the right text",
         }
     }
 
@@ -215,6 +243,8 @@ pub(crate) struct ArrayReport {
     pub(crate) is_settled: bool,
     /// Whether a list gives the elements their initial values.
     pub(crate) has_table: bool,
+    /// Whether nothing shows how the new bounds relate to the old ones.
+    pub(crate) has_unrelated_bounds: bool,
 }
 
 impl ArrayReport {
@@ -236,6 +266,16 @@ impl ArrayReport {
         self.layout.old_rank == 0 && self.old_declaration.is_none() && self.is_changed()
     }
 
+    pub(crate) fn has_fault(&self) -> bool {
+        self.uses.iter().any(|report| report.class.is_fault())
+    }
+
+    /// Adds a place that may depend on the bounds of the array, and holds no use that can be compared.
+    pub(crate) fn add_mention(&mut self, report: ComparedUse) {
+        let is_waived = self.has_unrelated_bounds && report.class == UseClass::NotCompared;
+        self.uses.push(if is_waived { report.assuming(Assumption::UnrelatedBounds) } else { report });
+    }
+
     /// Returns the report for an array. If there is no report yet, creates one that records no change.
     pub(crate) fn entry<'a>(arrays: &'a mut FxHashMap<EntityId, ArrayReport>, array: &EntityId) -> &'a mut ArrayReport {
         arrays.entry(array.clone()).or_insert_with(|| ArrayReport {
@@ -249,6 +289,7 @@ impl ArrayReport {
             removed_uses: 0,
             is_settled: false,
             has_table: false,
+            has_unrelated_bounds: false,
         })
     }
 

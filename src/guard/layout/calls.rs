@@ -19,10 +19,10 @@ use crate::snapshot::{ArgumentPosition, ArrayDeclaration, ArrayUse, Snapshot, Un
 pub(super) type Procedures<'s> = FxHashMap<&'s str, Vec<&'s UnitSnapshot>>;
 
 /// A procedure with the declaration of one of its dummy arrays.
-pub(super) type Dummy<'s> = (&'s UnitSnapshot, &'s ArrayDeclaration);
+pub(crate) type Dummy<'s> = (&'s UnitSnapshot, &'s ArrayDeclaration);
 
 pub(crate) struct ProceduresByName<'a, 's> {
-    changes: &'a ChangedArrays<'s>,
+    pub changes: &'a ChangedArrays<'s>,
     /// The new program.
     pub(super) program: &'s Snapshot,
     by_name: [Procedures<'s>; 2],
@@ -88,7 +88,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns the units that can use a procedure's dummy arguments, its body first, or `None` if that is missing.
-    pub(super) fn units_of(&self, procedure: &'s UnitSnapshot) -> Option<Vec<&'s UnitSnapshot>> {
+    pub(super) fn units_of<'u>(&'u self, procedure: &'u UnitSnapshot) -> Option<Vec<&'u UnitSnapshot>> {
         let mut units = vec![procedure];
         // A MODULE PROCEDURE has the dummy arguments of its interface body.
         if procedure.kind == UnitKind::InterfaceBody {
@@ -101,7 +101,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns the dummy array that a current use is passed to.
-    pub(super) fn dummy(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> Option<Dummy<'s>> {
+    pub(crate) fn dummy(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> Option<Dummy<'s>> {
         dummy_declaration(&self.by_name[New], caller, argument)
     }
 

@@ -3,6 +3,7 @@
 //! Entry point: [`ProgramRecorder`]; result: [`RecordedVersions`]. [`Guard`] is the analysis of one file.
 
 pub(crate) mod affected;
+mod blocks;
 pub(crate) mod branches;
 mod callees;
 pub(crate) mod changed_files;

@@ -21,6 +21,7 @@ use camfort_syntax::*;
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::blocks::BlockFinder;
 use super::callees::public_path;
 use super::collect::{IndexEvaluator, UseCollector};
 use super::definitions::{IntegerOwner, integer_definitions};
@@ -30,8 +31,8 @@ use super::heads::{opens_loop, statement_head};
 use super::written::Branches;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, designators_in_list, designators_in_sum, sum_of};
 use crate::snapshot::{
-    ArrayDeclaration, ArrayUse, Block, Blocks, DeclarationKind, IntegerDefinition, Interner, Provenance,
-    StatementSnapshot, UnitSnapshot, collect_exact,
+    ArrayDeclaration, ArrayUse, DeclarationKind, IntegerDefinition, Interner, Provenance, StatementSnapshot,
+    UnitSnapshot, collect_exact,
 };
 
 /// Records the program units of a file. `file` is the name by which the comparison knows the file.
@@ -55,6 +56,7 @@ fn record_unit(recorder: &FileRecorder<'_>, id: UnitId, statements: &[StatementI
         path: recorder.units[id].clone(),
         kind: tree.units[id].kind,
         file: file.to_owned(),
+        end: recorder.provenance(tree.statements[tree.units[id].last].span),
         public_path: public_path(tree, id),
         dummies: dummies(tree, id),
         result: result_name(tree, id),
@@ -70,9 +72,10 @@ fn record_unit(recorder: &FileRecorder<'_>, id: UnitId, statements: &[StatementI
         footprints: None,
         bound_dummies: Vec::new(),
     };
+    let mut blocks = BlockFinder::new(recorder, statements);
     for (position, &id) in statements.iter().enumerate() {
         let evaluate = |index: &Expression| values.evaluate_in_names(FlowPosition::new(position), index);
-        recorder.record_statement(id, &evaluate, &mut unit);
+        recorder.record_statement(id, &evaluate, &mut blocks, &mut unit);
     }
     Arc::make_mut(&mut unit.statements).shrink_to_fit();
     unit
@@ -303,6 +306,7 @@ impl<'t> FileRecorder<'t> {
             is_volatile: symbol.is_some_and(|symbol| symbol.is_volatile),
             is_intent_in: symbol.is_some_and(|symbol| symbol.intent == Some(Intent::In)),
             is_dummy_or_result: symbol.is_some_and(|symbol| symbol.is_dummy || symbol.is_result),
+            has_initial_value: entity.initial.is_some() && kind == DeclarationKind::ExplicitShape,
             is_contiguous,
             provenance,
         })
@@ -315,23 +319,6 @@ impl<'t> FileRecorder<'t> {
             .constructs_around(id)
             .filter(|around| is_loop(around.kind) && around.headers.first() != Some(&id))
             .count() as u32
-    }
-
-    fn blocks_around(&self, id: StatementId) -> Blocks {
-        use ConstructKind::{If, SelectCase, SelectRank, SelectType};
-        let offset = |id: StatementId| self.tree.statements[id].span.start;
-        let mut blocks = Vec::new();
-        if let StatementKind::If { .. } = self.tree.statements[id].kind {
-            blocks.push(Block { construct: offset(id), header: offset(id) });
-        }
-        for construct in self.tree.constructs_around(id) {
-            if matches!(construct.kind, If | SelectCase | SelectRank | SelectType)
-                && let Some(header) = construct.branch_header(id)
-            {
-                blocks.push(Block { construct: offset(construct.headers[0]), header: offset(header) });
-            }
-        }
-        Blocks(collect_exact(blocks.into_iter().rev()))
     }
 
     /// Records whether a name in a shape is a variable or a constant, if that is known, and the value of a constant.
@@ -356,7 +343,13 @@ impl<'t> FileRecorder<'t> {
     }
 
     /// Records the declarations, definitions and mentions of a statement, and itself if it has a use or opens a loop.
-    fn record_statement(&self, id: StatementId, evaluate: IndexEvaluator<'_>, unit: &mut UnitSnapshot) {
+    fn record_statement(
+        &self,
+        id: StatementId,
+        evaluate: IndexEvaluator<'_>,
+        blocks: &mut BlockFinder<'_, 't>,
+        unit: &mut UnitSnapshot,
+    ) {
         let statement = &self.tree.statements[id];
         let UseCollector { uses, loops, mentions, masked_spans, .. } = UseCollector::collect(self, id, evaluate);
         unit.not_understood += usize::from(matches!(statement.kind, StatementKind::Unparsed(_)));
@@ -374,13 +367,12 @@ impl<'t> FileRecorder<'t> {
         if uses.is_empty() && loops.is_empty() {
             return;
         }
-        let has_shape = uses.iter().any(|array_use| array_use.spanned_dimensions != 0);
         Arc::make_mut(&mut unit.statements).push(StatementSnapshot {
             head: statement_head(&statement.kind, self),
             opens_loop: opens_loop(&statement.kind),
             hash: fnv1a(&self.unmasked_text(id, masked_spans)) as u64,
             branch: self.branch_at(statement.span.start),
-            blocks: if has_shape { self.blocks_around(id) } else { Blocks::default() },
+            blocks: blocks.around(id),
             depth: self.loop_depth(id),
             loops: collect_exact(loops.into_iter()),
             uses: collect_exact(uses.into_iter()),

@@ -167,6 +167,11 @@ pub(crate) fn names_in_list(subscripts: &[SymbolicSubscript]) -> impl Iterator<I
     subscripts.iter().flat_map(SymbolicSubscript::names)
 }
 
+/// Returns whether a name is that of an intrinsic function that only asks whether its argument exists.
+pub(crate) fn is_status_test(name: &str) -> bool {
+    matches!(name, "allocated" | "associated" | "present")
+}
+
 /// Returns whether a name is that of an intrinsic function that inquires about a dimension.
 pub(crate) fn is_inquiry(name: &str) -> bool {
     matches!(name, "size" | "lbound" | "ubound")

@@ -35,8 +35,9 @@ pub(crate) enum MentionKind {
     Binding(PartName),
     /// A procedure or a binding that this generic name may select.
     Generic(PartName),
-    /// A procedure that gets an array which is not a use, such as an array constructor, as this argument.
-    UnknownArgument(ArgumentPosition),
+    /// A procedure that gets an array which is not a use, such as an array constructor, as this argument, with the
+    /// length of that constructor.
+    UnknownArgument(ArgumentPosition, Option<u16>),
     /// A call that may invoke the array function with this [public path](super::UnitSnapshot::public_path).
     FunctionResult(UnitPath),
     /// The declaration of an array that a final procedure may get as a whole.
@@ -52,6 +53,6 @@ impl MentionKind {
     /// Returns whether the mention is of a procedure whose arguments are not all found under its own name.
     pub(crate) fn is_indirect_call(&self) -> bool {
         use MentionKind::{Binding, Generic, Procedure, UnknownArgument};
-        matches!(self, Procedure | Binding(_) | Generic(_) | UnknownArgument(_))
+        matches!(self, Procedure | Binding(_) | Generic(_) | UnknownArgument(..))
     }
 }

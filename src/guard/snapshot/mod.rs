@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use camfort_diagnostics::Location;
+use camfort_diagnostics::{Location, paths};
 use camfort_semantics::code::{Code, Fortran};
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_source::LineColumn;
@@ -65,6 +65,8 @@ pub(crate) struct UnitSnapshot {
     pub kind: UnitKind,
     /// The path of the file, relative to the root of the comparison and with slashes.
     pub file: String,
+    /// The last statement, which may be in a file that `file` includes.
+    pub end: Provenance,
     /// The path by which callers know a procedure. Its interface bodies and its namesakes have the same one.
     pub public_path: UnitPath,
     /// The dummy arguments in order.
@@ -190,6 +192,12 @@ impl PartialEq for Provenance {
 }
 
 impl Provenance {
+    /// Returns whether two locations start at the same character, even if their paths are spelt differently.
+    pub(crate) fn is_same_place(&self, other: &Provenance) -> bool {
+        self.start == other.start
+            && (self.path == other.path || paths::canonical(&self.path) == paths::canonical(&other.path))
+    }
+
     /// Returns the location in the form that findings use.
     pub(crate) fn location(&self) -> Location {
         Location { path: PathBuf::clone(&self.path), start: self.start, end: self.end }
@@ -215,6 +223,8 @@ pub(crate) struct ArrayDeclaration {
     pub is_volatile: bool,
     pub is_intent_in: bool,
     pub is_dummy_or_result: bool,
+    /// Whether the declaration gives values to the elements.
+    pub has_initial_value: bool,
     pub provenance: Provenance,
 }
 
@@ -328,6 +338,10 @@ pub(crate) struct OperandSet {
     pub number: u32,
     /// Whether the set has an operand that may be an array and is not a use, such as an array constructor.
     pub has_unknown_shape: bool,
+    /// The number of values in that operand, if it is an array constructor of constant length.
+    pub constructor_length: Option<u16>,
+    /// Whether the operands are allocated with a value, by SOURCE=.
+    pub has_source: bool,
     /// Whether one of its uses is the result of a function.
     pub has_result: bool,
     /// Whether one array may take its bounds from another, as in `p => a`.
@@ -430,6 +444,11 @@ impl ArrayUse {
     /// Returns whether the use only asks for the size or the bounds of its array.
     pub(crate) fn is_inquiry(&self) -> bool {
         matches!(&self.role, UseKind::Inquiry(name, _) | UseKind::Argument(name, None) if is_inquiry(name.text()))
+    }
+
+    /// Returns whether the use only asks whether its array exists.
+    pub(crate) fn is_status_test(&self) -> bool {
+        matches!(&self.role, UseKind::Argument(name, None) if affine::is_status_test(name.text()))
     }
 
     /// Returns whether the use may give values to elements. A `Sequence` may, as the selector of an ASSOCIATE.

@@ -1,6 +1,8 @@
 //! Indices that are not sums, such as `min(i+1,n)`. A shift of the array or of a loop may be written inside them.
 
-use camfort_semantics::expression::Form;
+use std::collections::BTreeMap;
+
+use camfort_semantics::expression::{Form, Operator};
 use camfort_source::limits;
 
 use super::affine::{Atom, SymbolicSum, expanded, map_atoms, minus, plus_scaled, written};
@@ -12,6 +14,9 @@ const FUNCTIONS: [&str; 8] = ["min", "max", "min0", "max0", "mod", "modulo", "me
 /// The maximum number of parentheses in an index that is split. Each level of MIN or MAX may double its normal form.
 const MAX_PARENTHESES: usize = 8;
 
+/// The maximum number of terms in a product of sums.
+const MAX_TERMS: usize = 256;
+
 /// Replaces variables in a sum, also inside products, quotients and the intrinsic functions of indices. The subscripts
 /// of an index array stay as they are, because they have their own verdict.
 pub(crate) fn with_values(sum: &SymbolicSum, value: &dyn Fn(&Atom) -> Option<SymbolicSum>) -> SymbolicSum {
@@ -20,6 +25,42 @@ pub(crate) fn with_values(sum: &SymbolicSum, value: &dyn Fn(&Atom) -> Option<Sym
         None if atom.contains(|form| *form == Form::Reference) => SymbolicSum::atom(atom.clone()),
         None => substituted(&SymbolicSum::atom(atom.clone()), value),
     })
+}
+
+/// Returns whether a sum is the product of some others, as `2*n*m+4*m` is that of `n+2`, `m` and 2.
+pub(crate) fn is_product_of(product: &SymbolicSum, factors: &[SymbolicSum]) -> bool {
+    multiplied(factors).is_some_and(|expected| multiplied(std::slice::from_ref(product)) == Some(expected))
+}
+
+/// Multiplies some sums out. Each term of the result is a sorted list of atoms. Returns `None` if it is too large.
+fn multiplied(factors: &[SymbolicSum]) -> Option<BTreeMap<Vec<Atom>, i64>> {
+    let mut product = BTreeMap::from([(Vec::new(), 1_i64)]);
+    for factor in factors {
+        let mut terms = vec![(Vec::new(), factor.constant_term())];
+        for (atom, coefficient) in factor.terms() {
+            let operators = atom.form().operators();
+            if operators.is_empty() || operators.iter().any(|operator| *operator != Operator::MULTIPLY) {
+                terms.push((vec![atom.clone()], coefficient));
+                continue;
+            }
+            for (atoms, number) in multiplied(&Vec::from_iter(atom.parts().iter().map(expanded)))? {
+                terms.push((atoms, number.checked_mul(coefficient)?));
+            }
+        }
+        if limits::exceeds!(product.len() * terms.len(), MAX_TERMS) {
+            return None;
+        }
+        for (left, left_number) in std::mem::take(&mut product) {
+            for (right, right_number) in &terms {
+                let mut atoms = [&left[..], right].concat();
+                atoms.sort();
+                let number = product.entry(atoms).or_insert(0);
+                *number = number.checked_add(left_number.checked_mul(*right_number)?)?;
+            }
+        }
+        product.retain(|_, number| *number != 0);
+    }
+    Some(product)
 }
 
 /// Returns a form in which `min(i+1,n)-1` equals `min(n-1,i)`, and `modulo(i+n,n)` equals `modulo(i,n)`.

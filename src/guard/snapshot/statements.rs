@@ -17,7 +17,7 @@ pub(crate) struct StatementSnapshot {
     pub hash: u64,
     /// A hash of the directives that select the innermost preprocessor branch around the statement, or 0.
     pub branch: u64,
-    /// The blocks of the IF and SELECT constructs around the statement, if it uses a whole array or a section.
+    /// The conditional blocks around the statement.
     pub blocks: Blocks,
     /// The number of enclosing loops.
     pub depth: u32,
@@ -76,6 +76,15 @@ impl StatementSnapshot {
         self.head.action == Action::PointerAssignment
     }
 
+    /// Returns whether this gives all elements of an array one value, as `a = 0` does.
+    pub(crate) fn is_fill(&self) -> bool {
+        matches!(&self.uses[..], [target] if target.may_take_shape() && !target.operands.has_unknown_extents())
+    }
+
+    pub(crate) fn is_output(&self) -> bool {
+        matches!(self.head.action, Action::Other("print" | "write"))
+    }
+
     pub(crate) fn is_data(&self) -> bool {
         self.head.action == Action::Data
     }
@@ -85,13 +94,18 @@ impl StatementSnapshot {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Blocks(pub(crate) ThinVec<Block>);
 
-/// One block of an IF or SELECT construct, or the action of an IF statement.
+/// One block of an IF, SELECT or WHERE construct, the action of an IF or WHERE statement, or the statements that a
+/// conditional CYCLE, EXIT or GO TO skips.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Block {
     /// The offset of the statement that opens the construct.
     pub construct: u32,
     /// The offset of the statement that opens the block, such as an ELSE.
     pub header: u32,
+    /// A hash of the conditions that select the block. Two constructs with equal conditions give equal hashes.
+    pub condition: u32,
+    /// The number of blocks in the construct, if one of them is always selected.
+    pub alternatives: Option<u16>,
 }
 
 impl PartialEq for Blocks {

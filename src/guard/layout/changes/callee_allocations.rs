@@ -16,6 +16,7 @@ use crate::layout::allocations;
 use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
 use crate::layout::calls::{Procedures, callee_of, find_designated, procedures_by_name};
 use crate::message::{message, quoted};
+use crate::snapshot::affine::SymbolicSum;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, designators_in_list};
 use crate::snapshot::footprints::{ResolvedCall, substituted_subscript};
 use crate::snapshot::{ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind};
@@ -26,11 +27,13 @@ const MAX_DEPTH: usize = 4;
 /// A call that may allocate an array, and that is not treated as an allocation.
 #[derive(Debug)]
 pub(crate) struct IndirectAllocation {
-    array: EntityId,
+    pub(super) array: EntityId,
     unit: UnitPath,
     call: ResolvedCall,
     /// The bounds, unless they cannot be traced.
     bounds: Option<Vec<SymbolicSubscript>>,
+    /// The lower bounds in those ALLOCATE statements of the callee in which they are numbers.
+    pub(super) lower_bounds: Vec<Vec<SymbolicSum>>,
 }
 
 struct ArgumentEdit {
@@ -88,11 +91,10 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
                 continue;
             };
             let mut allocated_arrays = allocated_arrays(callee, call);
-            let mut add = |array: &EntityId, bounds| {
-                let array = array.clone();
-                let unit = unit.path.clone();
-                let call = call.clone();
-                indirect_allocations.push(IndirectAllocation { array, unit, call, bounds });
+            let mut add = |array: &EntityId, in_callee: &EntityId, bounds| {
+                let (array, unit, call) = (array.clone(), unit.path.clone(), call.clone());
+                let lower_bounds = constant_lower_bounds(callee, in_callee);
+                indirect_allocations.push(IndirectAllocation { array, unit, call, bounds, lower_bounds });
             };
 
             for (dummy, location) in &call.arrays {
@@ -106,22 +108,28 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
                 match &bounds[..] {
                     [Some(bounds)] => edits.push(edit(UseKind::Allocate, Some(bounds[..].into()))),
                     [] if !may_allocate(&procedures, callee, &dummy, MAX_DEPTH) => {}
-                    [] => add(&argument.array, None),
+                    [] => add(&argument.array, &dummy, None),
                     _ => {
                         // The dummy argument gets new bounds, so its old ones need not match.
                         edits.push(edit(UseKind::Sequence, None));
-                        add(&argument.array, None);
+                        add(&argument.array, &dummy, None);
                     }
                 }
             }
 
             // The remaining arrays are not passed to the callee as a whole, like `grid%t` in `call create(grid, n)`.
             for (array, bounds) in allocated_arrays {
-                bounds.into_iter().flatten().for_each(|bounds| add(&array, Some(bounds)));
+                bounds.into_iter().flatten().for_each(|bounds| add(&array, &array, Some(bounds)));
             }
         }
     }
     (edits, indirect_allocations)
+}
+
+fn constant_lower_bounds(unit: &UnitSnapshot, array: &EntityId) -> Vec<Vec<SymbolicSum>> {
+    let all_bounds = allocations(unit).filter(|(allocation, _)| allocation.array == *array);
+    let lower_bounds = all_bounds.map(|(_, bounds)| Vec::from_iter(bounds.iter().map(SymbolicSubscript::lower)));
+    lower_bounds.filter(|bounds| bounds.iter().all(|bound| bound.as_constant().is_some())).collect()
 }
 
 /// Returns whether a unit allocates an array, or passes it through at most `depth` procedures to one that does.
@@ -178,7 +186,7 @@ pub(crate) fn report_indirect_allocations(
         old_calls.entry((renamings.current_name(&old.array), &old.unit)).or_default().push(old);
     }
 
-    for IndirectAllocation { array, unit, call, bounds } in new {
+    for IndirectAllocation { array, unit, call, bounds, .. } in new {
         let Some(old_calls) = old_calls.get(&(array.clone(), unit)) else { continue };
         let may_move = |old: &&IndirectAllocation| {
             let layout = old.bounds.as_ref().zip(bounds.as_ref()).map(|(old, new)| deduce_layout(old, new, &|_| 0));

@@ -10,13 +10,15 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::constants::Constants;
 use super::written::SourceVersions;
 use crate::align::dimensions::{self, LayoutChange};
-use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, Doubt, UseClass};
 use crate::layout::repair::{BoundsOrigin, UseEdit};
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
+use crate::snapshot::affine::designators_in_list;
 use crate::snapshot::affine::{
     Atom, SymbolicSubscript, SymbolicSum, is_zero, minus, names_in_list, names_in_sum, replace_references,
 };
+use crate::snapshot::designators::{PartName, last_part};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{ArrayDeclaration, IntegerDefinition, Provenance, Snapshot, UnitSnapshot, subscripts_text};
@@ -32,6 +34,8 @@ pub(super) struct ProgramDeclarations<'s> {
     pub units: Vec<&'s UnitSnapshot>,
     /// The source text of each allocation, or `None` if a callee allocates the array.
     pub written_allocations: Vec<Option<&'s WrittenBounds>>,
+    /// The lower bounds with which callees allocate the array, where the upper ones cannot be traced.
+    pub indirect_lower_bounds: Vec<Vec<SymbolicSum>>,
 }
 
 /// A declaration or an allocation.
@@ -43,6 +47,9 @@ pub(super) struct BoundsPlace<'s> {
     /// Whether the bounds are written there, and are not the arguments of a callee that allocates the array.
     pub is_written: bool,
 }
+
+/// Bounds that were not edited, their place, and the new bounds elsewhere.
+type UnfollowedBounds<'s> = (&'s [SymbolicSubscript], &'s Provenance, &'s [SymbolicSubscript]);
 
 #[derive(Default)]
 pub(super) struct DeclarationPair<'s> {
@@ -108,25 +115,85 @@ impl<'s> DeclarationPair<'s> {
         {
             return Some([old_values, new_values]);
         }
-        Some([self.old.distinctive_bounds(old, &self.new), self.new.distinctive_bounds(new, &self.old)])
+        let bounds = [self.old.distinctive_bounds(old, &self.new), self.new.distinctive_bounds(new, &self.old)];
+        Some(if self.is_further_allocation(bounds[New]) { [bounds[New]; 2] } else { bounds })
+    }
+
+    /// Returns whether some bounds are those of an ALLOCATE statement that was added to the old ones, and numbers the
+    /// elements as one of them does.
+    fn is_further_allocation(&self, bounds: &[SymbolicSubscript]) -> bool {
+        let DeclarationPair { old, new, .. } = self;
+        let lower_bounds = |bounds: &[SymbolicSubscript]| Vec::from_iter(bounds.iter().map(SymbolicSubscript::lower));
+        let known = old.allocations.keys().map(|bounds| lower_bounds(bounds));
+        let is_reordered =
+            |known: &[SymbolicSubscript]| known != bounds && BTreeSet::from_iter(known) == BTreeSet::from_iter(bounds);
+        new.allocations.contains_key(bounds)
+            && new.written_allocations.len() > old.written_allocations.len()
+            && old.allocations.keys().all(|bounds| new.allocations.contains_key(bounds))
+            && !old.allocations.keys().any(|known| is_reordered(known))
+            && known.chain(old.indirect_lower_bounds.iter().cloned()).any(|known| known == lower_bounds(bounds))
+    }
+
+    /// Reports a place that gave an array the same bounds as another, and has not been resized with it: a second
+    /// ALLOCATE statement, or a COMMON declaration whose unit has its own copy of a constant.
+    pub(super) fn unfollowed_bounds(&self, array: &ArrayReport) -> Option<ComparedUse> {
+        let (stale, location, elsewhere) =
+            self.unfollowed_allocation(array).or_else(|| self.unfollowed_constant(array))?;
+        let [here, elsewhere] = [stale, elsewhere].map(|bounds| quoted(&subscripts_text(bounds)));
+        let message = message!(
+            quoted(array.array.name()),
+            " still has the bounds ",
+            here,
+            " here, and ",
+            elsewhere,
+            " elsewhere"
+        );
+        Some(ComparedUse::not_compared(Doubt::Layout, location, None, message))
+    }
+
+    fn unfollowed_allocation(&self, array: &ArrayReport) -> Option<UnfollowedBounds<'s>> {
+        let [old, new] = self.bounds()?;
+        // If indices move, the allocations are compared like other uses.
+        let is_resized = array.layout.is_resized() && !array.layout.moves_indices() && !array.has_unrelated_bounds;
+        let is_replaced = self.old.full_allocation_count() == self.new.full_allocation_count();
+        (is_resized && is_replaced).then_some((old, *self.new.allocations.get(old)?, new))
+    }
+
+    fn unfollowed_constant(&self, array: &ArrayReport) -> Option<UnfollowedBounds<'s>> {
+        let values = |declaration: &&'s ArrayDeclaration| declaration.constant_bounds.as_deref();
+        let old = values(self.old.declarations.first()?)?;
+        if !array.array.is_in_common() || self.old.declarations.iter().any(|other| values(other) != Some(old)) {
+            return None;
+        }
+        let new = self.new.declarations.iter().filter_map(values).find(|&new| new != old)?;
+        Some((old, &self.new.declarations.iter().find(|stale| values(stale) == Some(old))?.provenance, new))
     }
 
     /// Returns whether a name that the bounds have lost, as `is` from `a(is:ie)` to `a(isd:ied)`, was not renamed: it
     /// still exists in a module or in a unit with these bounds, or is visible there from a host or as a global.
     pub(super) fn has_replaced_living_name(&self, program: &Snapshot) -> bool {
         let Some([old, new]) = self.bounds() else { return false };
-        let scopes = self.new.units.iter().copied().chain(program.modules());
+        // The array may have moved from a procedure to its module.
+        let had_bounds = |unit: &&UnitSnapshot| self.old.units.iter().any(|old| old.path == unit.path);
+        let scopes = self.new.units.iter().copied().chain(program.units.iter().filter(had_bounds));
+        let scopes = scopes.chain(program.modules());
         let mut lost_names = names_in_list(old).filter(|&name| names_in_list(new).all(|other| other != name));
-        lost_names.any(|name| {
-            let mut variables =
-                program.units.iter().flat_map(|unit| &unit.definitions).filter_map(IntegerDefinition::variable);
-            let is_visible = |variable: &EntityId| match variable.unit() {
-                Some(owner) => self.new.units.iter().any(|unit| owner.encloses(&unit.path.with_file(None))),
-                None => !variable.is_component(),
-            };
-            scopes.clone().any(|unit| unit.has_local(name) || unit.constants.contains_key(name))
-                || variables.any(|variable| variable.name() == name && is_visible(variable))
-        })
+        let variables = program.units.iter().flat_map(|unit| &unit.definitions).filter_map(IntegerDefinition::variable);
+        let mut lost_parts =
+            designators_in_list(old).filter(|&size| designators_in_list(new).all(|other| other != size));
+        let is_living_component = |size| {
+            last_part(size).is_component()
+                && variables.clone().any(|variable| PartName::from(variable) == last_part(size))
+        };
+        lost_parts.any(is_living_component)
+            || lost_names.any(|name| {
+                let is_visible = |variable: &EntityId| match variable.unit() {
+                    Some(owner) => self.new.units.iter().any(|unit| owner.encloses(&unit.path.with_file(None))),
+                    None => !variable.is_component(),
+                };
+                scopes.clone().any(|unit| unit.has_local(name) || unit.constants.contains_key(name))
+                    || variables.clone().any(|variable| variable.name() == name && is_visible(variable))
+            })
     }
 
     /// Returns the current declarations and allocations of the array with this name.

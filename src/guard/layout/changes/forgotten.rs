@@ -15,7 +15,7 @@ use crate::align::AlignedVersions;
 use crate::align::dimensions::{LayoutChange, candidate_mappings, extent};
 use crate::layout::array_report::{Cause, ComparedUse, Doubt, UseClass};
 use crate::layout::subscripts::loops::UnitLoops;
-use crate::layout::subscripts::ranges::{clearances, range_in_loops};
+use crate::layout::subscripts::ranges::{Misfit, range_in_loops};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, is_zero, minus, names_in_list};
 use crate::snapshot::footprints::range_ends;
@@ -164,7 +164,7 @@ fn layout_of_uses(changes: &ChangedArrays<'_>, array: &EntityId, witnesses: &[Wi
         return is_forgotten.then_some(LayoutOfUses::Forgotten(layout));
     }
 
-    let [old, new] = [Old, New].map(|side| Misfit::new(side, bounds, &followers));
+    let [old, new] = [Old, New].map(|side| misfit(side, bounds, &followers));
     let fits_better = new.outside < old.outside || new.unrelated < old.unrelated;
     // `a(lda,*)` suits either order if the callers pass another `lda`, so its uses must fit worse.
     if fits_better || new == old && layout.moved_bounds(bounds, false).is_none() {
@@ -184,7 +184,7 @@ fn is_one_formula(witnesses: &[&Witness<'_>]) -> bool {
 
 /// Returns whether the bounds are more likely wrong than the uses that follow a shift.
 fn is_shift_confirmed(changes: &ChangedArrays<'_>, bounds: &[SymbolicSubscript], followers: &[&Witness<'_>]) -> bool {
-    let [old, new] = [Old, New].map(|side| Misfit::new(side, bounds, followers));
+    let [old, new] = [Old, New].map(|side| misfit(side, bounds, followers));
     let has_left_bounds = old.outside == 0 && new.outside > 0;
 
     // Where only the header of a loop has moved, that header or the subscripts are as likely to be wrong.
@@ -201,33 +201,8 @@ fn is_shift_confirmed(changes: &ChangedArrays<'_>, bounds: &[SymbolicSubscript],
         && (is_part_of_shift || has_moved_write && !is_one_formula(followers))
 }
 
-/// The numbers of ends of ranges that do not suit the bounds of their array.
-#[derive(Default, PartialEq)]
-struct Misfit {
-    outside: usize,
-    /// The ends of loops and sections that do not follow the bounds. In `a(n)`, `m` is unrelated, but `n-rim` is not.
-    unrelated: usize,
-}
-
-impl Misfit {
-    fn new(side: Side, bounds: &[SymbolicSubscript], witnesses: &[&Witness<'_>]) -> Self {
-        let mut misfit = Misfit::default();
-        for (range, bounds) in witnesses.iter().flat_map(|witness| witness.ranges[side].iter().zip(bounds)) {
-            // A single index, as in `a(2,j)`, is not expected to be near a bound.
-            let is_range = matches!(range, SymbolicSubscript::Section(..));
-            let lower = bounds.lower();
-            for (distance, bound) in clearances(range, bounds, &[]).iter().zip([Some(&lower), bounds.upper()]) {
-                let Some((distance, bound)) = distance.as_ref().zip(bound) else { continue };
-                let has_names_of_bound =
-                    bound.as_constant().is_none() && bound.atoms().all(|name| distance.coefficient(name) == 0);
-                match distance.as_constant() {
-                    Some(number) => misfit.outside += usize::from(number < 0),
-                    None => misfit.unrelated += usize::from(is_range && !has_names_of_bound),
-                }
-            }
-        }
-        misfit
-    }
+fn misfit(side: Side, bounds: &[SymbolicSubscript], witnesses: &[&Witness<'_>]) -> Misfit {
+    Misfit::new(bounds, witnesses.iter().map(|witness| &witness.ranges[side][..]))
 }
 
 pub(super) fn review(changes: &ChangedArrays<'_>, array: &EntityId) -> Option<ComparedUse> {

@@ -2,10 +2,11 @@
 //!
 //! The evidence is weighed in this order: the array's bounds ([`declarations`], [`written`]), its subscripts
 //! ([`votes`]), and the arrays that it meets ([`groups`]). If the subscripts contradict the bounds, the declaration may
-//! be the [`forgotten`] edit.
+//! be the [`forgotten`] edit, and if they suit only the new bounds, the edit [`mends`] a fault.
 //!
-//! [`callee_allocations`], [`constants`] and [`halo_widths`] supply what the text of the bounds does not show.
-//! [`elements`] states the result element by element.
+//! [`callee_allocations`], [`constants`], [`sizes`], [`relations`] and [`halo_widths`] supply what the text of the
+//! bounds does not show. [`elements`] states the result element by element, and [`initial_values`] checks what a new
+//! kind of declaration loses.
 
 pub(crate) mod callee_allocations;
 mod constants;
@@ -14,21 +15,28 @@ pub(crate) mod elements;
 mod forgotten;
 mod groups;
 pub(crate) mod halo_widths;
+mod initial_values;
+mod mends;
+mod relations;
+pub(crate) mod sizes;
 mod votes;
 mod written;
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_project::workspace::Side::{New, Old};
 use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use self::callee_allocations::IndirectAllocation;
 use self::constants::Constants;
 use self::declarations::{BoundNames, DeclarationPair, add_declarations};
 use self::forgotten::LayoutOfUses;
 pub(super) use self::groups::Helper;
 use self::groups::followers::{Follower, Lead};
 use self::groups::links::Links;
+use self::sizes::Sizes;
 use self::votes::{count_votes, withdraw_lone_swaps};
 use self::written::SourceVersions;
 use super::BoundsPair;
@@ -37,7 +45,7 @@ use super::repair::BoundsOrigin;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, MatchedUse, Renamings};
 use crate::snapshot::affine::{Atom, designators_in_list, is_zero, names_in_list};
-use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, Provenance, Snapshot};
 
 /// The maximum number of times that layouts are passed on through all links and bounds.
 const MAX_PASSES: usize = 16;
@@ -57,6 +65,8 @@ pub(crate) struct ChangedArrays<'s> {
     confirmed_dummies: FxHashSet<&'s EntityId>,
     /// The arrays that take their layout from others: from actual arguments, targets or the arrays in their bounds.
     inherited: FxHashMap<&'s EntityId, Lead<'s>>,
+    /// The dummy arrays that have their layout from an actual argument.
+    takers: FxHashSet<&'s EntityId>,
     pub kept: KeptArrays,
     /// The inquiries in bounds such as `w(size(q,1),size(q,2))`, through which an array follows a swap.
     following_inquiries: Vec<&'s Provenance>,
@@ -67,11 +77,15 @@ pub(crate) struct ChangedArrays<'s> {
     /// The new names of the units and arrays that were renamed.
     pub renamings: Renamings,
     pub(super) constants: Constants<'s>,
+    pub(super) programs: [&'s Snapshot; 2],
+    /// The definitions of the integers in each version, which most commits do not need.
+    sizes: [OnceCell<Sizes<'s>>; 2],
 }
 
 impl<'s> ChangedArrays<'s> {
     /// Deduces the layouts and spreads them. An array that is then still unchanged may have forgotten bounds.
-    pub(crate) fn new(versions: &AlignedVersions<'s>, kept: KeptArrays) -> Self {
+    /// `old_calls` are the calls that may allocate an array in the old version.
+    pub(crate) fn new(versions: &AlignedVersions<'s>, kept: KeptArrays, old_calls: &[IndirectAllocation]) -> Self {
         let constants = Constants::new(versions);
         let mut declarations: FxHashMap<EntityId, DeclarationPair<'s>> = FxHashMap::default();
         let old_name = |array: &EntityId| versions.renamings.current_name(array);
@@ -84,20 +98,31 @@ impl<'s> ChangedArrays<'s> {
             pair.is_reconfigured = true;
         }
 
+        for call in old_calls {
+            if let Some(pair) = declarations.get_mut(&old_name(&call.array)) {
+                pair.old.indirect_lower_bounds.extend(call.lower_bounds.clone());
+            }
+        }
+
         let mut changes = ChangedArrays {
-            layouts: deduce_layouts(versions, &declarations, &constants),
+            layouts: FxHashMap::default(),
+            programs: [versions.old, versions.new],
+            sizes: Default::default(),
             constants,
             declarations,
             followers: BTreeMap::new(),
             helpers: FxHashMap::default(),
             confirmed_dummies: FxHashSet::default(),
             inherited: FxHashMap::default(),
+            takers: FxHashSet::default(),
             kept,
             following_inquiries: Vec::new(),
             forgotten: FxHashSet::default(),
             possible_swaps: FxHashSet::default(),
             renamings: versions.renamings.clone(),
         };
+        changes.layouts = deduce_layouts(versions, &changes);
+        changes.withdraw_mended_layouts(versions);
         changes.spread_layouts(versions);
 
         for (array, layout) in forgotten::layouts_of_uses(versions, &changes) {
@@ -130,6 +155,13 @@ impl<'s> ChangedArrays<'s> {
                 return;
             }
         }
+    }
+
+    /// Returns whether a dummy array had explicit bounds, and now takes the extents of its actual argument.
+    pub(crate) fn has_become_assumed_shape(&self, dummy: &ArrayDeclaration) -> bool {
+        let old = || self.declarations.get(&dummy.array)?.replaced_declaration();
+        dummy.kind == DeclarationKind::AssumedShape
+            && old().is_some_and(|old| old.kind == DeclarationKind::ExplicitShape)
     }
 
     /// Returns whether the bounds of an array were forgotten when its uses got a new layout.
@@ -168,6 +200,11 @@ impl<'s> ChangedArrays<'s> {
         self.declarations
             .get(array)
             .is_some_and(|pair| !pair.old.allocations.is_empty() || !pair.new.allocations.is_empty())
+    }
+
+    /// Returns the arrays that either version declares or allocates.
+    pub(crate) fn declared_arrays(&self) -> impl Iterator<Item = &EntityId> {
+        self.declarations.keys()
     }
 
     pub(crate) fn changed_arrays(&self) -> impl Iterator<Item = (&EntityId, &LayoutChange)> {
@@ -216,11 +253,6 @@ impl<'s> ChangedArrays<'s> {
         self.declarations.get(array)?.bounds()
     }
 
-    /// Returns the current units that declare or allocate an array.
-    pub(super) fn units_with_bounds(&self, array: &EntityId) -> impl Iterator<Item = &'s UnitSnapshot> {
-        self.declarations.get(array).into_iter().flat_map(|pair| pair.new.units.iter().copied())
-    }
-
     /// Returns the current declaration of an array, preferably one that the old version lacks.
     pub(super) fn declaration(&self, array: &EntityId) -> Option<&'s ArrayDeclaration> {
         self.declarations.get(array)?.changed_declaration()
@@ -235,6 +267,11 @@ impl<'s> ChangedArrays<'s> {
     /// Returns whether an array is allocatable or a pointer, so that its bounds are passed with it.
     pub(crate) fn has_deferred_shape(&self, array: &EntityId) -> bool {
         self.declaration(array).is_some_and(ArrayDeclaration::has_deferred_shape)
+    }
+
+    /// Returns whether a dummy array with a deferred shape has changed only with one of its actual arguments.
+    pub(super) fn only_takes_bounds(&self, dummy: &EntityId) -> bool {
+        self.has_unknown_bounds(dummy) && self.takers.contains(dummy)
     }
 
     /// Returns whether an allocatable array or a pointer gets its bounds only from other arrays, as in `p => a`.
@@ -269,7 +306,7 @@ impl<'s> ChangedArrays<'s> {
             return true;
         }
         let Some(bounds @ [_, new_bounds]) = self.bounds(array) else { return false };
-        let old_bounds = &self.constants.restated_bounds(bounds, self.declarations[array].units());
+        let old_bounds = &self.restated_bounds(array, bounds);
 
         // No use gets a vote, so a dimension that moves or shifts must be recognisable by its extent or its names.
         let mut layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
@@ -320,9 +357,11 @@ impl<'s> ChangedArrays<'s> {
                     && !self.has_forgotten_bounds(name)
                     && is_confirmed(),
                 has_table: false,
+                has_unrelated_bounds: self.has_unrelated_bounds(name),
                 layout,
             };
             array.uses = declarations.declaration_reports(&array);
+            array.uses.extend(declarations.unfollowed_bounds(&array));
             if self.has_forgotten_bounds(name) {
                 array.uses.extend(forgotten::report(self, name));
             } else if self.possible_swaps.contains(name) && !self.is_changed(name) {
@@ -337,11 +376,8 @@ impl<'s> ChangedArrays<'s> {
 }
 
 /// Deduces the layout of each array whose bounds or subscripts changed, from these alone.
-fn deduce_layouts(
-    versions: &AlignedVersions<'_>,
-    declarations: &FxHashMap<EntityId, DeclarationPair<'_>>,
-    constants: &Constants<'_>,
-) -> FxHashMap<EntityId, LayoutChange> {
+fn deduce_layouts(versions: &AlignedVersions<'_>, changes: &ChangedArrays<'_>) -> FxHashMap<EntityId, LayoutChange> {
+    let declarations = &changes.declarations;
     // `a(n,n)` looks the same after a swap, so an array whose subscripts changed is a candidate too.
     let moved_arrays = versions.arrays_with_changed_subscripts();
     let mut bounds = FxHashMap::default();
@@ -360,7 +396,7 @@ fn deduce_layouts(
         // From `a(n)` to `a(nx)`, the size may only have a new name.
         let is_renaming =
             bound_names.is_renaming(array, [old, new]) && !declarations[array].has_replaced_living_name(versions.new);
-        let restated = constants.restated_bounds([old, new], declarations[array].units());
+        let restated = changes.restated_bounds(array, [old, new]);
         let old = if is_renaming { new } else { &restated };
         let mut layout = dimensions::deduce_layout(old, new, &|layout| count_votes(layout, uses));
         declarations[array].account_for_edited_width(&mut layout);

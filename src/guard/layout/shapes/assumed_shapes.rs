@@ -1,11 +1,10 @@
-//! Shows that a procedure does not depend on an extent of its assumed-shape dummy array, or adapts to it.
+//! Shows that a procedure does not depend on an extent of its assumed-shape dummy array.
 
 use camfort_source::limits;
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
-use rustc_hash::FxHashSet;
 
 use crate::layout::calls::{Dummy, ProceduresByName};
-use crate::snapshot::affine::{SymbolicSubscript, names_in_list, names_in_sum};
+use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::{ArrayUse, DeclarationKind, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of further procedures through which a dummy array is followed.
@@ -18,6 +17,8 @@ pub(crate) struct NewExtent<'a, 's> {
     pub dimension: usize,
     /// Whether all old elements are known to remain.
     pub only_grows: bool,
+    /// Whether the further elements hold values of the caller, which must not be overwritten.
+    pub has_other_values: bool,
 }
 
 impl NewExtent<'_, '_> {
@@ -65,6 +66,7 @@ impl NewExtent<'_, '_> {
         // Dimension 2 of `x` is the first of the value `x(i,:)`.
         let Some(dimension) = array_use.axes().iter().position(|&axis| axis == self.dimension) else { return false };
         match &array_use.role {
+            UseKind::Write if self.has_other_values => false,
             // `x = 2*x` gives each old element the same value as before.
             UseKind::Read | UseKind::Write => {
                 let mut operands = statement.uses.iter().filter(|other| array_use.is_combined_with(other));
@@ -95,49 +97,6 @@ impl NewExtent<'_, '_> {
                         .is_some_and(|dummy| extent.is_ignored_at_depth(dummy, depth + 1))
             }
             _ => false,
-        }
-    }
-}
-
-/// Returns whether the dummy arguments `widths` flow into the bounds of a dummy array, or into each use of its
-/// elements: into its subscripts, or into the integer arguments of the call that gets it.
-pub(crate) fn is_indexed_through(
-    calls: &ProceduresByName<'_, '_>,
-    (callee, dummy): Dummy<'_>,
-    widths: &[&str],
-) -> bool {
-    let Some(units) = calls.units_of(callee) else { return false };
-    let dependents = dependent_names(&units, widths);
-    if names_in_list(&dummy.bounds).any(|name| dependents.contains(name)) {
-        return true;
-    }
-
-    let uses = units.iter().flat_map(|unit| unit.uses());
-    let mut uses = uses.filter(|array_use| array_use.array == dummy.array && !array_use.is_inquiry()).peekable();
-    uses.peek().is_some()
-        && uses.all(|array_use| {
-            let indices = names_in_list(array_use.subscripts.as_deref().unwrap_or_default());
-            indices.chain(array_use.integer_arguments().flat_map(names_in_sum)).any(|name| dependents.contains(name))
-        })
-}
-
-/// Returns some names with the local integers that the units compute from them.
-fn dependent_names<'s>(units: &[&'s UnitSnapshot], names: &[&'s str]) -> FxHashSet<&'s str> {
-    let mut dependents = FxHashSet::from_iter(names.iter().copied());
-    loop {
-        let previous_count = dependents.len();
-        for definition in units.iter().flat_map(|unit| &unit.definitions) {
-            if let Some(target) = definition.variable().filter(|variable| variable.unit().is_some())
-                && definition
-                    .operands
-                    .iter()
-                    .any(|operand| !operand.is_component() && dependents.contains(operand.name()))
-            {
-                dependents.insert(target.name());
-            }
-        }
-        if dependents.len() == previous_count {
-            return dependents;
         }
     }
 }

@@ -47,7 +47,7 @@ impl<'s> IndirectCalls<'s> {
         self.chain(mention).into_iter().any(|link| match &link.kind {
             MentionKind::Binding(_) => has_other_rank && involves_scalar,
             MentionKind::Generic(_) => has_other_rank,
-            MentionKind::UnknownArgument(position) if std::ptr::eq(link, mention) => {
+            MentionKind::UnknownArgument(position, _) if std::ptr::eq(link, mention) => {
                 // A MODULE PROCEDURE statement does not list its dummy arguments.
                 procedure.kind == UnitKind::ModuleProcedure
                     || procedure.dummy_at(position).is_some_and(|dummy| dummy == array.name())

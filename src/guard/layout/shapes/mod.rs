@@ -18,7 +18,7 @@ use super::repair::Replacement;
 use super::subscripts::{LoopChange, UsePair, UseVerdict};
 use crate::align::dimensions::{BoundsChange, Growth, LayoutChange};
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_inquiry, is_zero};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_inquiry, is_status_test, is_zero};
 use crate::snapshot::{ArrayUse, UseKind};
 
 /// The change in one dimension of an array value.
@@ -237,7 +237,7 @@ impl ShapeChange {
         match (function.name, function.shape) {
             ("lbound" | "ubound", _) => !self.is_changed() && !self.is_shifted(),
             ("size", _) => self.has_same_elements(),
-            ("allocated" | "associated" | "present", _) => true,
+            (name, _) if is_status_test(name) => true,
             (_, ResultShape::Reduction) => self.has_same_elements(),
             _ => function.class == IntrinsicClass::TypeInquiry || !self.is_changed(),
         }

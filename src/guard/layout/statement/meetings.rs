@@ -2,7 +2,7 @@
 //!
 //! Their dimensions must correspond, which the layouts show, and their extents must still agree.
 
-use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::Side::New;
 use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
@@ -13,12 +13,10 @@ use crate::layout::calls::Dummy;
 use crate::layout::changes::Helper;
 use crate::layout::shapes::ShapeChange;
 use crate::layout::shapes::agreement::{Agreement, Meeting, Party, Site};
-use crate::layout::shapes::assumed_shapes::{NewExtent, is_indexed_through};
+use crate::layout::shapes::assumed_shapes::NewExtent;
 use crate::layout::subscripts::UseVerdict;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::{
-    Atom, SymbolicSubscript, designators_in_list, is_never_negative, is_zero, minus, names_in_sum, plus_scaled,
-};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, designators_in_list, is_never_negative, is_zero, names_in_sum};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, UseKind, subscripted};
 
@@ -44,7 +42,9 @@ impl<'s> ComparedStatement<'_, 's> {
             // The shape of the first operand may be unknown, so the others are compared with the second too.
             let pairs = (0..operands.len().min(2))
                 .flat_map(|first| operands[first + 1..].iter().map(move |&other| [operands[first], other]));
-            let faults = pairs.filter_map(|pair| Some((pair, self.conformity(pair, context)?)));
+            let faults = pairs.filter_map(|pair| {
+                Some((pair, self.unless_unrelated(self.conformity(pair, context)?, &uses[pair[0].position])))
+            });
             let Some(([first, second], verdict)) = faults.min_by_key(|(_, verdict)| verdict.class) else { continue };
 
             // Blame the operand that changed, unless the subscripts of either already explain the fault.
@@ -98,6 +98,8 @@ impl<'s> ComparedStatement<'_, 's> {
         // `a = b` passes the lower bounds of `b` on, but `a = transpose(b)` does not.
         let is_converted = (shares_bounds || first.old.operands.shares_bounds)
             && (first.old.axis_order != uses[0].axis_order || second.old.axis_order != uses[1].axis_order);
+        // If the old `a = b` reallocated `a`, then with the bounds that it has now.
+        let got_same_bounds = shares_bounds && !takes_section && self.changes.have_same_bounds(arrays);
         let agreement = if takes_shape {
             agreement_by_growth(&first.shape, &second.shape)
         } else {
@@ -122,7 +124,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 )
             }
             // The extents used to differ, so the old assignment may have reallocated the array.
-            Agreement::Kept if may_reallocate && loses_bounds && self.has_caught_up(meeting) => {
+            Agreement::Kept if may_reallocate && loses_bounds && !got_same_bounds && self.has_caught_up(meeting) => {
                 UseVerdict::not_compared(Doubt::SharedBounds, message("may have had other extents"))
             }
             Agreement::Kept if shares_bounds && !have_same_shifts(&first.shape, &second.shape) => {
@@ -168,23 +170,53 @@ impl<'s> ComparedStatement<'_, 's> {
 
         // With sequence association, the shapes never had to match.
         let old_dummy = declaration.and_then(|dummy| self.calls.old_dummy(old, dummy));
-        let verdict = match old_dummy.filter(|(_, dummy)| dummy.bounds.len() == shape.old_rank).zip(new_dummy) {
+        let doubt = || {
+            let procedure = quoted(procedure.text());
+            let message =
+                message!(quoted(&new.text()), " is passed to ", procedure, ", which may depend on the old layout");
+            UseVerdict::not_compared(Doubt::Callee, message)
+        };
+        let mut verdict = match old_dummy.filter(|(_, dummy)| dummy.bounds.len() == shape.old_rank).zip(new_dummy) {
             Some(dummies) => self.dummy_verdict(uses, dummies.into(), shape, context),
             None if let Some(dummies) = old_dummy.zip(new_dummy)
                 && let Some(verdict) = self.sequence_verdict(uses, dummies.into(), shape, context) =>
             {
                 verdict
             }
-            None if selects_other_callee || self.may_affect_callee(new, shape, declaration) => {
-                let procedure = quoted(procedure.text());
-                let message =
-                    message!(quoted(&new.text()), " is passed to ", procedure, ", which may depend on the old layout");
-                UseVerdict::not_compared(Doubt::Callee, message)
-            }
+            None if selects_other_callee || self.may_affect_callee(new, shape, declaration) => doubt(),
             None => UseVerdict::up_to_date(),
         };
+        if !verdict.class.is_fault() && self.may_pass_too_few(new, declaration) {
+            verdict = doubt();
+        }
 
-        self.with_missing_callee(verdict, new)
+        let verdict = self.unless_adapted(self.unless_unrelated(verdict, new), uses, context);
+        let surplus =
+            old_dummy.zip(new_dummy).and_then(|dummies| self.surplus_verdict(uses, dummies.into(), shape, context));
+        self.with_missing_callee(surplus.filter(|surplus| surplus.class < verdict.class).unwrap_or(verdict), new)
+    }
+
+    /// Reports an actual argument of which a dummy array saw only a part, before `x(n)` became `x(:)`.
+    fn surplus_verdict(
+        &self,
+        uses: [&ArrayUse; 2],
+        dummies: [Dummy<'s>; 2],
+        shape: &ShapeChange,
+        context: &UseContext<'s>,
+    ) -> Option<UseVerdict> {
+        let (_, dummy) = dummies[New];
+        let layout = self.changes.layout(&dummy.array, dummy.bounds.len());
+        if !self.changes.has_become_assumed_shape(dummy) || layout.moves_dimensions() {
+            return None;
+        }
+        let meeting = &self.call_meeting(uses, dummies, [shape, &ShapeChange::of_array(&layout)], context);
+        let is_noticed = |dimension| {
+            // `x(n,2)` took the elements as a sequence, so a longer first dimension moves those of the second column.
+            let only_grows = dimension + 1 == layout.rank();
+            let extent = NewExtent { calls: self.calls, dimension, only_grows, has_other_values: true };
+            self.shapes.differs_from_old_dummy(meeting, dimension) && !extent.is_ignored_by(dummies[New])
+        };
+        (0..layout.rank()).any(is_noticed).then(|| ArgumentFault::new(uses[New], dummies[New], None).assumed_extents())
     }
 
     /// Checks an actual argument for a dummy array of another rank, such as `eta(nx,ny)` for `x(nx,ny,1)`. Their common
@@ -253,41 +285,25 @@ impl<'s> ComparedStatement<'_, 's> {
         }
 
         let shares_bounds = dummy.has_deferred_shape();
-        match if shares_bounds { agreement_by_growth(shape, dummy_shape) } else { self.agreement(meeting, arrays) } {
+        let agreement = match shares_bounds {
+            // The dummy array has the extents of another caller's argument only in that call.
+            true if !shape.is_changed() && self.changes.only_takes_bounds(arrays[1]) => Agreement::Kept,
+            true => agreement_by_growth(shape, dummy_shape),
+            false => self.agreement(meeting, arrays),
+        };
+        match agreement {
             Agreement::Broken { dimension, evidence } => {
                 UseVerdict { disagreement: Some(evidence), ..argument.other_extent(dimension) }
             }
-            Agreement::Unknown if self.passes_new_width(uses, dummies, shape) => UseVerdict::up_to_date(),
             Agreement::Unknown => argument.unknown_extents(),
             Agreement::Kept if shares_bounds && !have_same_shifts(shape, dummy_shape) => argument.other_shift(),
-            Agreement::Kept if self.may_notice_extents(dummies[New], [shape, dummy_shape]) => {
+            Agreement::Kept
+                if self.may_notice_extents(dummies[New], [shape, dummy_shape]) && !self.has_caught_up(meeting) =>
+            {
                 argument.assumed_extents()
             }
             Agreement::Kept => UseVerdict::up_to_date(),
         }
-    }
-
-    /// Returns whether a call tells its callee about the new halos of an assumed-shape dummy array, as from `wrap(a,1)`
-    /// to `wrap(a,2)`. In each dimension, an argument that locates elements must grow by the lower halo or both.
-    fn passes_new_width(&self, uses: [&ArrayUse; 2], dummies: [Dummy<'s>; 2], shape: &ShapeChange) -> bool {
-        let (callee, dummy) = dummies[New];
-        if dummy.kind != DeclarationKind::AssumedShape || !shape.is_changed() {
-            return false;
-        }
-
-        let value = |side: Side, name: &str| uses[side].actual_argument(dummies[side].0, name);
-        let increase = |name: &str| Some(minus(value(New, name)?, value(Old, name)?)).filter(|sum| !is_zero(sum));
-        let mut widths = Vec::new();
-        for axis in shape.axes.iter().filter(|axis| axis.is_resized()) {
-            let Some([below, above]) = &axis.growth else { return false };
-            let amounts = [Some(below.clone()), Some(plus_scaled(below, 1, above))];
-            let names = Vec::from_iter(callee.dummies.iter().filter(|name| amounts.contains(&increase(name))));
-            if names.is_empty() {
-                return false;
-            }
-            widths.extend(names.into_iter().map(String::as_str));
-        }
-        widths.is_empty() || is_indexed_through(self.calls, dummies[New], &widths)
     }
 
     /// Returns whether an assumed-shape dummy array gets other extents, and its procedure may depend on them. If it has
@@ -297,7 +313,7 @@ impl<'s> ComparedStatement<'_, 's> {
         dummy.1.kind == DeclarationKind::AssumedShape
             && axes.any(|(dimension, (axis, dummy_axis))| {
                 let only_grows = axis.growth.as_ref().is_some_and(|[_, above]| is_never_negative(above));
-                let extent = NewExtent { calls: self.calls, dimension, only_grows };
+                let extent = NewExtent { calls: self.calls, dimension, only_grows, has_other_values: false };
                 axis.is_resized() && !axis.grows_like(dummy_axis) && !extent.is_ignored_by(dummy)
             })
     }

@@ -1,6 +1,7 @@
 //! Classifies the array uses in a statement after the dimensions of its arrays changed. The subscripts are compared
 //! first, then the shapes that the uses have for their consumers, and finally the operands with each other.
 
+mod assumptions;
 mod conversions;
 mod edited_indices;
 mod equivalent_subscripts;
@@ -11,7 +12,7 @@ mod reach;
 mod repairs;
 mod strides;
 
-use std::cmp::Reverse;
+use std::cmp::{Reverse, min_by_key};
 use std::sync::Arc;
 
 use camfort_project::workspace::Side::New;
@@ -23,12 +24,14 @@ use self::meetings::Operand;
 use super::ChangedArrays;
 use super::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use super::calls::ProceduresByName;
+use super::changes::sizes::SizeContext;
 use super::repair::UseRepair;
 use super::shapes::ShapeChange;
-use super::shapes::agreement::{ShapeComparer, SizeContext};
+use super::shapes::agreement::{ShapeComparer, Site};
 use super::storage::contiguity::Contiguity;
 use super::subscripts::loops::UnitLoops;
 use super::subscripts::new_dimensions::NewDimensions;
+use super::subscripts::ranges::{Misfit, ranges_of};
 use super::subscripts::removed_uses::RemovedUses;
 use super::subscripts::sections::ConvertedUse;
 use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
@@ -54,6 +57,8 @@ pub(crate) struct ComparedStatement<'a, 's> {
     pub loops: &'a UnitLoops<'a, 's>,
     pub new_dimensions: &'a NewDimensions<'s>,
     pub removed_uses: &'a RemovedUses<'s>,
+    /// Whether an adapted call needs no review. A repair must not trust its own edits.
+    pub trusts_calls: bool,
     /// The index of the statement in its unit.
     pub index: usize,
     /// The statement, or a copy in which a repair is tried.
@@ -259,7 +264,11 @@ impl<'s> ComparedStatement<'_, 's> {
             };
             let converted = if context.moves_indices { ConvertedUse::new(pair, &all_pairs) } else { None };
             let old = converted.as_ref().map_or(pair.old, |converted| &converted.old);
-            let (verdict, shape) = self.verdict(UsePair { old, ..pair }, context);
+            let (mut verdict, shape) = self.verdict(UsePair { old, ..pair }, context);
+            // The conversion hides that `call f(a)` was rewritten as `call f(a(:,k))` in a new loop.
+            if converted.is_some() {
+                verdict = self.unless_adapted(verdict, [pair.old, new], context);
+            }
             let verdict = self.with_strides(verdict, Some(pair.old), new);
             if shape.old_rank > 0 {
                 operands.push(Operand { position, old: old.clone(), shape });
@@ -297,10 +306,13 @@ impl<'s> ComparedStatement<'_, 's> {
         } else if let Some(verdict) = self.merged_section_verdict(pair, context) {
             return (verdict, shape);
         }
+        let mut by_subscripts = UseVerdict::up_to_date();
         // Forgotten bounds have a report of their own.
         if context.moves_indices && !(new.has_bounds() && self.changes.has_forgotten_bounds(&new.array)) {
-            let verdict = self.subscript_verdict(pair, context);
-            if verdict.class != UseClass::UpToDate {
+            let verdict = self.unless_adapted(self.subscript_verdict(pair, context), [old, new], context);
+            if !verdict.class.is_fault() {
+                by_subscripts = verdict;
+            } else if !self.is_mended(pair, context) {
                 return (verdict, shape);
             }
         }
@@ -318,12 +330,29 @@ impl<'s> ComparedStatement<'_, 's> {
             }
             // Unlike an initial value, a DATA statement has no rank.
             Some(_) if self.statement.is_data() && shape.keeps_sequence() => UseVerdict::up_to_date(),
-            Some(verdict) => verdict,
+            Some(_) if self.fits_constructor(new, &shape) => UseVerdict::up_to_date(),
+            Some(verdict) => self.unless_unrelated(verdict, new),
             None => self.argument_verdict([old, new], &shape, context),
         };
         // The classes are ordered with the most suspicious first, so the worse verdict wins.
         let doubt = self.range_verdict(new, layout).or_else(|| resized_loop_verdict(pair));
+        let verdict = min_by_key(verdict, by_subscripts, |verdict| verdict.class);
         (doubt.filter(|doubt| doubt.class <= verdict.class).unwrap_or(verdict), shape)
+    }
+
+    /// Returns whether the edited subscripts of an unchanged array fit its bounds, and the old ones did not.
+    fn is_mended(&self, UsePair { old, new, layout, bounds, .. }: UsePair<'_>, context: &UseContext<'_>) -> bool {
+        let (Some([_, bounds]), true) = (bounds, layout.is_identity()) else { return false };
+        let misfit = |array_use, loops| Misfit::new(bounds, [&ranges_of(array_use, loops)[..]]);
+        misfit(new, &context.new_loops).mends(&misfit(old, &context.old_loops))
+    }
+
+    /// Returns whether a use gets or meets an array constructor with as many values as it has elements.
+    fn fits_constructor(&self, array_use: &ArrayUse, shape: &ShapeChange) -> bool {
+        let is_elementwise = matches!(array_use.role, UseKind::Read | UseKind::Write | UseKind::Data);
+        let site = Site { unit: self.unit, index: self.index, array_use };
+        let fits = |length: u16| self.shapes.has_length(site, length.into());
+        is_elementwise && shape.is_changed() && array_use.operands.constructor_length.is_some_and(fits)
     }
 
     /// Returns whether the statement was edited outside its subscripts and loop bounds.
@@ -396,10 +425,10 @@ impl<'s> ComparedStatement<'_, 's> {
     fn may_need_no_shift(&self, pair: UsePair<'_>, by_value: &UseVerdict, context: &UseContext<'_>) -> bool {
         let mut edited_loops = context.new_loops.iter().filter(|around| !context.old_loops.contains(around));
         let is_in_edited_loop = edited_loops.any(|around| pair.new.is_indexed_by(&around.variable));
-        let units = SizeContext { units: vec![self.unit], ..SizeContext::default() };
+        let units = SizeContext::of_units([self.unit]);
         let shifts = by_value.wrong_subscripts.iter().map(|&(dimension, _)| &pair.layout.bounds[dimension].shift);
         let mut variable_shifts = shifts.filter(|shift| shift.as_constant().is_none());
-        variable_shifts.any(|shift| is_in_edited_loop || self.shapes.sizes(New).may_always_be_zero(shift, &units))
+        variable_shifts.any(|shift| is_in_edited_loop || self.changes.sizes(New).may_always_be_zero(shift, &units))
     }
 
     /// Returns whether statements came or went, and another old one with the same text has this use.
@@ -423,7 +452,7 @@ impl<'s> ComparedStatement<'_, 's> {
             _ if self.removed_uses.has_stale_copy(array_use, &layout) => {
                 let reason = " seems to come from another statement, and may still assume the old layout";
                 let verdict = UseVerdict::not_compared(Doubt::MovedUse, message!(quoted(&array_use.text()), reason));
-                self.with_missing_callee(verdict, array_use)
+                self.with_missing_callee(self.unless_unrelated(verdict, array_use), array_use)
             }
             _ => {
                 let verdict = self.range_verdict(array_use, &layout).unwrap_or_else(UseVerdict::up_to_date);

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use camfort_project::workspace::Side::New;
 use camfort_semantics::identity::EntityId;
 use camfort_syntax::UnitKind;
 
@@ -141,7 +142,9 @@ impl ComparedStatement<'_, '_> {
         let is_procedure = |unit: &&UnitSnapshot| {
             !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule) && array.unit() == Some(&unit.path)
         };
-        let Some(owner) = self.changes.units_with_bounds(array).find(is_procedure) else { return false };
+        let Some(owner) = self.changes.size_context(array, New, None).units.into_iter().find(is_procedure) else {
+            return false;
+        };
         let takes_bounds = |unit: &UnitSnapshot, uses: &[ArrayUse], whole: &ArrayUse| {
             let is_passed = self.calls.dummy(unit, whole).is_some_and(|(_, dummy)| dummy.has_deferred_shape());
             let has_operand = uses.iter().any(|other| whole.is_combined_with(other));

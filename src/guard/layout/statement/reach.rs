@@ -4,13 +4,13 @@ use camfort_project::workspace::Side::{New, Old};
 
 use super::ComparedStatement;
 use crate::align::dimensions::LayoutChange;
-use crate::layout::array_report::{Cause, Doubt, UseClass};
-use crate::layout::shapes::agreement::SizeContext;
+use crate::layout::array_report::{Assumption, Cause, Doubt, UseClass};
 use crate::layout::subscripts::UseVerdict;
 use crate::layout::subscripts::ranges::{clearances, range_in_loops};
 use crate::message::{Message, fortran, message, quoted};
 use crate::snapshot::ArrayUse;
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero, names_in_sum};
+use crate::snapshot::footprints::range_ends;
 
 /// The ways in which a subscript may leave new bounds, the most certain first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -20,6 +20,8 @@ enum Overrun {
     /// The subscript is outside by a number, but a condition may exclude these values.
     Constant,
     Possible,
+    /// Nothing shows how the new bounds relate to the old ones.
+    Unrelated,
 }
 
 impl ComparedStatement<'_, '_> {
@@ -55,10 +57,11 @@ impl ComparedStatement<'_, '_> {
             ") of dimension ",
             dimension + 1
         );
-        Some(UseVerdict {
+        let verdict = UseVerdict {
             wrong_subscripts: vec![(dimension, Message::default())],
             ..UseVerdict::not_compared(Doubt::Reach, message)
-        })
+        };
+        Some(if overrun == Overrun::Unrelated { verdict.assuming(Assumption::UnrelatedBounds) } else { verdict })
     }
 
     /// Returns how a subscript may leave one end of a dimension, or `None` if it is safe. 0 is the lower end.
@@ -71,9 +74,8 @@ impl ComparedStatement<'_, '_> {
         if old_bounds.map_or(bounds.upper().is_none(), |_| is_zero(growth)) {
             return None;
         }
-        let sizes = self.shapes.sizes(New);
-        let units = [self.unit].into_iter().chain(self.changes.units_with_bounds(&array_use.array)).collect();
-        let context = SizeContext { units, ..SizeContext::default() };
+        let sizes = self.changes.sizes(New);
+        let context = self.changes.size_context(&array_use.array, New, Some(self.unit));
         if old_bounds.is_some() && sizes.is_never_negative(growth, &context) {
             return None;
         }
@@ -100,16 +102,27 @@ impl ComparedStatement<'_, '_> {
             return None;
         }
 
+        let is_unrelated = self.changes.is_unrelated_dimension(&array_use.array, dimension);
+        if is_unrelated && !layout.moves_indices() {
+            // `a(16)` and `a(1:24)` were inside `a(24)` in every run, but need not be inside `a(slots)` or
+            // `a(first:last)`.
+            let old_context = self.changes.size_context(&array_use.array, Old, None);
+            let was_constant = |bound: &SymbolicSum| self.changes.sizes(Old).constant(bound, &old_context).is_some();
+            let range = range_in_loops(index, &loops);
+            let is_literal = range_ends(&range).is_some_and(|ends| <[_; 2]>::from(ends)[end].as_constant().is_some());
+            let old_start = old_bounds.lower();
+            let may_be_outside = is_literal && [Some(&old_start), old_bounds.upper()][end].is_some_and(was_constant);
+            return Some(if may_be_outside { Overrun::Possible } else { Overrun::Unrelated });
+        }
+
         // `a(i)` in `do i = 1, n+h` is stale after `a(n+h)` has become `a(n)`.
         let has_lost_name = names_in_sum(growth).any(|name| bounds.names().all(|other| other != name));
         let runs_to_old_bound = || {
             distances(old_bounds).iter().any(|distance| sizes.recorded_value(distance, &context).is_some())
                 && matches!(range_in_loops(index, &loops), SymbolicSubscript::Section(..))
         };
-        // From `a(is:ie)` to `a(isd:ied)`, nothing says which range is the wider one.
-        let has_named_start = |bounds: &SymbolicSubscript| bounds.lower().terms().any(|(_, factor)| factor > 0);
         let is_known_narrower = has_lost_name
-            && !(has_named_start(old_bounds) && has_named_start(bounds))
+            && !is_unrelated
             && bounds.upper().is_some()
             && self.changes.has_unique_bounds(&array_use.array);
         // `if (i < 1) cycle` or `if (h == 0)` may keep the use inside.

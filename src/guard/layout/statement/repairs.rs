@@ -20,7 +20,7 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Returns for each use its repair, its obstacle, or `None` if no text is known. Without faults, the list is empty.
     pub(super) fn repairs(&self, verdicts: &[UseVerdict], context: &UseContext<'s>) -> Vec<Option<UseRepair>> {
         let uses = &self.statement.uses;
-        if verdicts.iter().all(|verdict| verdict.class == UseClass::UpToDate) {
+        if !verdicts.iter().any(|verdict| verdict.class.is_fault()) {
             return Vec::new();
         }
         let moved = |(array_use, verdict)| self.moved_subscripts(array_use, verdict, context).unwrap_or_default();
@@ -34,7 +34,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let repair = |(position, array_use): (usize, &ArrayUse)| {
             let replacement = &moves[position];
             match conversions.get(&array_use.operands.number) {
-                _ if verdicts[position].class == UseClass::UpToDate => None,
+                _ if !verdicts[position].class.is_fault() => None,
                 Some(Ok(replacements)) => Some(self.edits_at_border(array_use.operands.number, replacements, context)),
                 // No conversion exists. A stale argument still gets its subscripts below, and is reported afterwards.
                 Some(&Err(Some(obstacle)))
@@ -89,7 +89,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let (statement, verdicts) = self.after(moves, context);
         let mut sets = Vec::new();
         for ((array_use, verdict), replacement) in statement.uses.iter().zip(&verdicts).zip(moves) {
-            let is_about_shape = verdict.class != UseClass::UpToDate
+            let is_about_shape = verdict.class.is_fault()
                 && verdict.wrong_subscripts.is_empty()
                 && verdict.cause != Some(Cause::Doubt(Doubt::Subscripts));
             // The comparison accepts a sum in another order, but a repair must not change its rounding.
@@ -115,7 +115,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let uses =
             self.statement.uses.iter().zip(replacements).map(|(stale, replacement)| replacement.applied_to(stale));
         let statement = StatementSnapshot { uses: uses.collect(), ..self.statement.clone() };
-        let verdicts = ComparedStatement { statement: &statement, ..*self }.verdicts(context);
+        let verdicts = ComparedStatement { statement: &statement, trusts_calls: false, ..*self }.verdicts(context);
         (statement, verdicts)
     }
 
@@ -161,7 +161,8 @@ impl<'s> ComparedStatement<'_, 's> {
     /// that value, or the unit declares the array and the name is an argument that nothing assigns.
     pub(super) fn keeps_value_of_bound(&self, array: &EntityId, name: &str) -> bool {
         if self.unit.declares(array) {
-            return self.unit.constants.contains_key(name) || self.shapes.sizes(New).is_fixed_argument(self.unit, name);
+            return self.unit.constants.contains_key(name)
+                || self.changes.sizes(New).is_fixed_argument(self.unit, name);
         }
         let declared_value =
             self.changes.declaration(array).and_then(|declaration| declaration.written_bounds.value(name));

@@ -14,7 +14,10 @@ impl ComparedStatement<'_, '_> {
         if verdict.class < UseClass::NotCompared {
             return verdict;
         }
-        self.stride_verdict(old, new).filter(|fault| fault.class < verdict.class).unwrap_or(verdict)
+        self.stride_verdict(old, new)
+            .map(|fault| self.unless_unrelated(fault, new))
+            .filter(|fault| fault.class < verdict.class)
+            .unwrap_or(verdict)
     }
 
     /// Returns whether other subscripts would make an unedited use strided where that may do harm, or break a remap.

@@ -13,7 +13,7 @@ use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::shared_identity;
 use crate::align::namesakes::NamesakeIndex;
 use crate::layout::ChangedArrays;
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
+use crate::layout::array_report::{ArrayReport, Assumption, ComparedUse, Doubt};
 use crate::layout::shapes::callers::IndirectCalls;
 use crate::layout::shapes::scalars::FormerScalars;
 use crate::layout::subscripts::directives::compare_directive;
@@ -22,11 +22,13 @@ use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArrayUse, Mention, MentionKind, UnitSnapshot};
 
 /// Reports each mention that may concern a changed array, unless its file is built only with a namesake of the owner.
+/// `trusts_calls` says whether a rewritten argument needs no review.
 pub(crate) fn report_mentions(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
     scalars: &FormerScalars<'_>,
     namesakes: &mut NamesakeIndex<'_>,
+    trusts_calls: bool,
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) {
     let program = versions.new;
@@ -59,13 +61,24 @@ pub(crate) fn report_mentions(
                     let report = compared.unwrap_or_else(|| {
                         ComparedUse::not_compared(Doubt::Mention, &mention.provenance, &unit.path, message)
                     });
-                    let uses = &mut ArrayReport::entry(arrays, changed_array.array).uses;
+                    let array = ArrayReport::entry(arrays, array);
                     // Shifted subscripts would be wrong whenever the array gets its bounds here, so no use is repaired.
                     if changed_array.may_lose_shift(mention, changes) {
-                        let repairs = uses.iter_mut().filter_map(|array_use| array_use.repair.as_mut());
+                        let repairs = array.uses.iter_mut().filter_map(|array_use| array_use.repair.as_mut());
                         repairs.for_each(|repair| *repair = Err("the array may also be allocated with the old bounds"));
                     }
-                    uses.push(report);
+                    // A structure, a namelist or a COMMON block has all elements, so unrelated bounds are no excuse.
+                    let is_by_elements =
+                        matches!(mention.kind, MentionKind::Directive(..) | MentionKind::FunctionResult(_));
+                    let is_rewritten = matches!(mention.kind, MentionKind::UnknownArgument(..))
+                        && pairs.as_ref().is_none_or(|(old, _)| !old.mentions.contains(mention));
+                    if is_rewritten && trusts_calls {
+                        array.uses.push(report.assuming(Assumption::AdaptedArgument));
+                    } else if is_by_elements || mention.kind.is_indirect_call() {
+                        array.add_mention(report);
+                    } else {
+                        array.uses.push(report);
+                    }
                 }
             }
         }

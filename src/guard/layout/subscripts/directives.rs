@@ -11,7 +11,8 @@ use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::{Mention, MentionKind, UnitSnapshot, subscripted};
 
 /// Classifies a mention in the new version of a unit. Returns `None` unless it is in a directive, has an old version,
-/// and is stale or up to date. A new halo is not compared, because a section may no longer be contiguous.
+/// and is stale or up to date. Only `:` is compared in a dimension with a new halo, because another section may no
+/// longer be contiguous.
 pub(crate) fn compare_directive(
     units @ [_, unit]: [&UnitSnapshot; 2],
     mention: &Mention,
@@ -21,12 +22,16 @@ pub(crate) fn compare_directive(
 ) -> Option<ComparedUse> {
     let name = array.name();
     let [old_sections, new_sections] = units.map(|unit| sections_with_name(unit, mention));
-    if layout.is_resized() || old_sections.len() != new_sections.len() {
+    if old_sections.len() != new_sections.len() {
         return None;
     }
     let position = new_sections.iter().position(|&(other, _)| std::ptr::eq(other, mention))?;
     let [(_, old), (_, new)] = [old_sections[position], new_sections[position]];
     let expected = &layout.moved_subscripts(old)?[..];
+    let mut dimensions = layout.bounds.iter().zip(expected);
+    if dimensions.any(|(change, subscript)| change.is_resized() && *subscript != SymbolicSubscript::WHOLE) {
+        return None;
+    }
 
     let report = |class, message| ComparedUse::new(class, &mention.provenance, &unit.path, message);
     if new == expected {

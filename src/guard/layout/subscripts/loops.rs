@@ -105,6 +105,12 @@ impl<'a, 's> UnitLoops<'a, 's> {
         renamings.matched_uses([&old_unit.statements[old_index], &self.unit().statements[index]])
     }
 
+    /// Returns the old version of a use in a statement.
+    pub(crate) fn old_use(&self, index: usize, array_use: &ArrayUse, renamings: &Renamings) -> Option<&'s ArrayUse> {
+        let mut pairs = self.matched_uses(index, renamings).into_iter();
+        pairs.find(|[_, new]| std::ptr::eq(*new, array_use)).map(|[old, _]| old)
+    }
+
     /// Returns the loops around a statement, innermost first, each with the index of its header.
     pub(crate) fn with_headers(&self, index: usize) -> impl Iterator<Item = (usize, &'s LoopBounds)> {
         let statements = &self.unit().statements;

@@ -1,12 +1,13 @@
 //! Decides whether the subscripts of one use of an array were updated correctly for the array's new dimensions.
 //!
 //! [`loops`], [`sections`] and [`ranges`] cover the edits of loops that go with a new layout. [`new_dimensions`],
-//! [`removed_dimensions`] and [`removed_uses`] check what only one version has, and [`directives`] the subscripts
-//! outside statements.
+//! [`new_elements`], [`removed_dimensions`] and [`removed_uses`] check what only one version has, and [`directives`]
+//! the subscripts outside statements.
 
 pub(crate) mod directives;
 pub(crate) mod loops;
 pub(crate) mod new_dimensions;
+pub(crate) mod new_elements;
 pub(crate) mod ranges;
 pub(crate) mod removed_dimensions;
 pub(crate) mod removed_uses;
@@ -20,7 +21,7 @@ use camfort_semantics::code::Code;
 use rustc_hash::FxHashMap;
 
 use super::BoundsPair;
-use super::array_report::{Cause, Doubt, UseClass};
+use super::array_report::{Assumption, Cause, Doubt, UseClass};
 use super::repair::{NewSubscript, Replacement};
 use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
 use crate::message::{Message, message, quoted};
@@ -84,6 +85,11 @@ impl UseVerdict {
 
     pub(super) fn not_compared(doubt: Doubt, message: Message) -> Self {
         UseVerdict { cause: Some(Cause::Doubt(doubt)), ..UseVerdict::new(UseClass::NotCompared, message) }
+    }
+
+    /// Turns a review into a note.
+    pub(super) fn assuming(self, assumption: Assumption) -> Self {
+        UseVerdict { class: UseClass::Assumed, cause: Some(Cause::Assumption(assumption)), ..self }
     }
 
     pub(super) fn up_to_date() -> Self {

@@ -66,8 +66,7 @@ impl<'s> NewDimensions<'s> {
         verdicts: &mut [UseVerdict],
     ) {
         let offsets = StatementOffsets::new(uses, loops);
-        for (array_use, verdict) in uses.iter().zip(verdicts).filter(|(_, verdict)| verdict.class == UseClass::UpToDate)
-        {
+        for (array_use, verdict) in uses.iter().zip(verdicts).filter(|(_, verdict)| !verdict.class.is_fault()) {
             let added_dimensions = changes.layout(&array_use.array, 0).added_dimensions();
             for &dimension in &added_dimensions {
                 let text = array_use.text();

@@ -1,32 +1,65 @@
 //! Checks that a removed dimension held no values for a later iteration or a later loop.
 //!
 //! After `f(i,j)` has become `f(i)`, each iteration over `j` overwrites the slice of the previous one. A read then has
-//! its old value only if the same iteration has defined the same slice before.
+//! its old value only if the same iteration has defined the same elements of the same slice before, whichever
+//! branches it has taken. `if (c(i) > 0) f(i) = 1` leaves the value of the previous iteration in the other elements.
+
+use std::collections::VecDeque;
 
 use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use super::loops::UnitLoops;
-use crate::layout::ChangedArrays;
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
+use super::ranges::{has_tested_index, may_contain, ranges_of, reads_values};
+use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
+use crate::layout::calls::ProceduresByName;
 use crate::message::{message, quoted};
-use crate::snapshot::affine::SymbolicSubscript;
-use crate::snapshot::{ArrayUse, UseKind};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
+use crate::snapshot::footprints::range_ends;
+use crate::snapshot::{ArrayUse, Block, UseKind};
 
 /// A use of an array that has lost a dimension.
 struct SliceUse<'s> {
     statement: usize,
     array_use: &'s ArrayUse,
+    is_read: bool,
     /// The subscript that the use had in that dimension, if it is known.
     slice: Option<&'s SymbolicSubscript>,
+    /// The indices that its present subscripts run through.
+    ranges: Vec<SymbolicSubscript>,
 }
 
 impl SliceUse<'_> {
+    fn is_write(&self) -> bool {
+        self.array_use.may_define() && !self.is_read
+    }
+
     /// Returns the header of the innermost loop that selected the slice.
     fn selecting_loop(&self, loops: &UnitLoops<'_, '_>) -> Option<usize> {
         let slice = self.slice?;
         let mut headers = loops.with_headers(self.statement);
         headers.find(|(_, around)| slice.names().any(|name| *name == *around.variable)).map(|(header, _)| header)
+    }
+
+    /// Returns false if the use is shown to miss an index in a dimension.
+    fn may_reach(&self, (dimension, index): (usize, &SymbolicSum)) -> bool {
+        self.ranges.get(dimension).is_none_or(|range| may_contain(range, index))
+    }
+
+    /// Returns whether the use now overwrites the neighbours that its own statement reads in other iterations, as after
+    /// `c(i,2) = c(i-1,1)` has become `c(i) = c(i-1)`.
+    fn updates_in_place(&self, read: &Self) -> bool {
+        let mut dimensions =
+            self.array_use.values.iter().zip(&read.array_use.values).flat_map(|(to, from)| to.iter().zip(&**from));
+        let is_neighbour = |indices: (&SymbolicSubscript, &SymbolicSubscript)| match indices {
+            (SymbolicSubscript::Index(to), SymbolicSubscript::Index(from)) => {
+                to.as_constant().is_none() && to.distance_from(from).is_some_and(|offset| offset != 0)
+            }
+            _ => false,
+        };
+        (self.array_use.role == UseKind::Write && self.statement == read.statement)
+            && self.slice.is_some_and(|slice| Some(slice) != read.slice)
+            && dimensions.any(is_neighbour)
     }
 
     /// Returns whether the use may define the slice of a later read in its loop.
@@ -38,24 +71,23 @@ impl SliceUse<'_> {
             }
             _ => true,
         };
-        self.array_use.may_define() && self.statement < read.statement && has_same_offset
+        self.is_write() && self.statement < read.statement && has_same_offset
     }
 }
 
 /// Withdraws the verdict on each up-to-date read in a unit whose slice may have been overwritten.
 pub(crate) fn report_overwritten_slices(
     loops: &UnitLoops<'_, '_>,
-    changes: &ChangedArrays<'_>,
+    calls: &ProceduresByName<'_, '_>,
     arrays: &mut FxHashMap<EntityId, ArrayReport>,
 ) {
-    for (array, layout) in changes.changed_arrays().filter(|(_, layout)| layout.is_known && layout.loses_slices) {
+    for (array, layout) in calls.changes.changed_arrays().filter(|(_, layout)| layout.is_known && layout.loses_slices) {
         for dimension in layout.dropped_dimensions() {
-            for read in overwritten_reads(&slice_uses(loops, changes, array, dimension), loops) {
+            for read in overwritten_reads(&slice_uses(loops, calls, array, dimension), loops) {
                 let location = read.provenance.location();
                 let mut reports = ArrayReport::entry(arrays, array).uses.iter_mut();
-                let is_read = |report: &&mut ComparedUse| {
-                    report.class == UseClass::UpToDate && report.location.location() == location
-                };
+                let is_read =
+                    |report: &&mut ComparedUse| !report.class.is_fault() && report.location.location() == location;
                 let Some(report) = reports.find(is_read) else { continue };
                 let reason = " may now get the value of another iteration, because it has lost dimension ";
                 let message = message!(quoted(&read.text()), reason, dimension + 1);
@@ -67,17 +99,19 @@ pub(crate) fn report_overwritten_slices(
 
 fn slice_uses<'s>(
     loops: &UnitLoops<'_, 's>,
-    changes: &ChangedArrays<'_>,
+    calls: &ProceduresByName<'_, '_>,
     array: &EntityId,
     dimension: usize,
 ) -> Vec<SliceUse<'s>> {
     let mut uses = Vec::new();
     for (index, statement) in loops.unit().statements.iter().enumerate() {
         for array_use in statement.uses.iter().filter(|array_use| array_use.array == *array) {
-            let mut pairs = loops.matched_uses(index, &changes.renamings).into_iter();
-            let pair = pairs.find(|[_, new]| std::ptr::eq(*new, array_use));
-            let slice = pair.and_then(|[old, _]| old.values.as_deref()?.get(dimension));
-            uses.push(SliceUse { statement: index, array_use, slice });
+            let old = loops.old_use(index, array_use, &calls.changes.renamings);
+            let slice = old.and_then(|old| old.values.as_deref()?.get(dimension));
+            let is_read = reads_values(array_use, statement)
+                || calls.dummy(loops.unit(), array_use).is_some_and(|(_, dummy)| dummy.is_intent_in);
+            let ranges = ranges_of(array_use, &loops.around(index));
+            uses.push(SliceUse { statement: index, array_use, is_read, slice, ranges });
         }
     }
     uses
@@ -87,21 +121,59 @@ fn slice_uses<'s>(
 fn overwritten_reads<'s>(uses: &[SliceUse<'s>], loops: &UnitLoops<'_, 's>) -> Vec<&'s ArrayUse> {
     let writes = uses.iter().filter(|write| write.array_use.role == UseKind::Write);
     let overwriting_loops = Vec::from_iter(writes.filter_map(|write| write.selecting_loop(loops)));
-    // All slices may have been equal, and are now computed once.
-    if overwriting_loops.is_empty() {
-        return Vec::new();
-    }
-
     let mut reads = Vec::new();
-    for read in uses.iter().filter(|read| read.array_use.role == UseKind::Read && read.slice.is_some()) {
+    for read in uses.iter().filter(|read| read.is_read && read.slice.is_some()) {
         // A read without a loop that selects its slice may have been moved into the loop that writes.
         let fused_loop = || overwriting_loops.iter().copied().find(|&header| loops.is_in_loop(read.statement, header));
-        let is_defined = read.selecting_loop(loops).or_else(fused_loop).is_some_and(|header| {
-            uses.iter().any(|other| other.may_define(read) && loops.is_in_loop(other.statement, header))
-        });
-        if !is_defined {
+        let header = read.selecting_loop(loops).or_else(fused_loop);
+        // Without such loops, all slices may have been equal, and are now computed once.
+        let is_defined =
+            overwriting_loops.is_empty() || header.is_some_and(|header| is_defined_in_loop(read, uses, header, loops));
+        if !is_defined || uses.iter().any(|write| write.updates_in_place(read)) {
             reads.push(read.array_use);
         }
     }
     reads
+}
+
+/// Returns whether each iteration of a loop defines the elements of a read before it. Only the first and the last
+/// element in each dimension are examined.
+fn is_defined_in_loop(read: &SliceUse<'_>, uses: &[SliceUse<'_>], header: usize, loops: &UnitLoops<'_, '_>) -> bool {
+    let blocks = |slice_use: &SliceUse<'_>| &loops.unit().statements[slice_use.statement].blocks.0;
+    let writes =
+        Vec::from_iter(uses.iter().filter(|write| write.may_define(read) && loops.is_in_loop(write.statement, header)));
+    let is_certain = |is_wanted: &dyn Fn(&SliceUse<'_>) -> bool| {
+        // A condition that also holds at the read does not count.
+        let is_further = |block: &&Block| blocks(read).iter().all(|other| other.condition != block.condition);
+        let wanted = writes.iter().filter(|write| is_wanted(write));
+        cover_all_paths(wanted.map(|write| blocks(write).iter().filter(is_further).collect()).collect())
+    };
+
+    // `if (i > 1)` may keep `f(i-1)` from the first element of its range.
+    let is_tested = has_tested_index(read.array_use, loops.unit());
+    let ends = read.ranges.iter().enumerate().filter_map(|(dimension, range)| Some((dimension, range_ends(range)?)));
+    let mut ends = ends.flat_map(|(dimension, (first, last))| [(dimension, first), (dimension, last)]);
+    // A boundary value `f(0)` that is set once for all slices is not overwritten.
+    let is_overwritten = |end| {
+        uses.iter().any(|write| write.is_write() && write.selecting_loop(loops).is_some() && write.may_reach(end))
+    };
+    is_certain(&|_| true)
+        && (is_tested || ends.all(|end| !is_overwritten(end) || is_certain(&|write| write.may_reach(end))))
+}
+
+/// Returns whether one of some statements is executed on each path, given the blocks around each.
+fn cover_all_paths(statements: Vec<VecDeque<&Block>>) -> bool {
+    let mut constructs: FxHashMap<_, FxHashMap<_, Vec<_>>> = FxHashMap::default();
+    for mut blocks in statements {
+        let Some(block) = blocks.pop_front() else { return true };
+        constructs
+            .entry((block.construct, block.alternatives))
+            .or_default()
+            .entry(block.header)
+            .or_default()
+            .push(blocks);
+    }
+    constructs.into_iter().any(|((_, alternatives), blocks)| {
+        alternatives.map(usize::from) == Some(blocks.len()) && blocks.into_values().all(cover_all_paths)
+    })
 }

@@ -50,5 +50,5 @@ impl<'s> RemovedUses<'s> {
 /// Returns whether a use depends on the order of its elements, as `write(u) a` and `call f(a)` do, but not `a = 0`.
 fn needs_sequence(array_use: &ArrayUse) -> bool {
     let is_elementwise = matches!(array_use.role, UseKind::Read | UseKind::Write | UseKind::Allocate);
-    array_use.spanned_dimensions != 0 && !is_elementwise && !array_use.is_inquiry()
+    array_use.spanned_dimensions != 0 && !is_elementwise && !array_use.is_inquiry() && !array_use.is_status_test()
 }

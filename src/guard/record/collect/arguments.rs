@@ -69,7 +69,8 @@ impl<'t> UseCollector<'_, 't> {
                 // In `call f([a, b])`, the dummy gets an array that is not a use and so cannot be compared.
                 if collector.operands().has_unknown_shape && !is_scalar {
                     let (procedure, position) = target.destination(procedure, position);
-                    collector.mention(MentionKind::UnknownArgument(position), &procedure, argument.span);
+                    let length = collector.operands().constructor_length;
+                    collector.mention(MentionKind::UnknownArgument(position, length), &procedure, argument.span);
                 }
             });
         }
@@ -159,9 +160,7 @@ impl<'t> UseCollector<'_, 't> {
         let arguments = Arc::from(arguments);
         for array_use in arrays {
             array_use.callee.clone_from(&callee);
-            if array_use.spanned_dimensions != 0 {
-                array_use.call_arguments = Some(Arc::clone(&arguments));
-            }
+            array_use.call_arguments = Some(Arc::clone(&arguments));
             if let UseKind::Argument(procedure, Some(position)) = &mut array_use.role {
                 (*procedure, *position) = target.destination(procedure, position.clone());
             }

@@ -1,15 +1,25 @@
 //! Collects the values of a structure constructor, and the components that get them.
 
+use camfort_project::program::calls::constructor_function;
 use camfort_semantics::names::{SymbolType, TypeId};
 use camfort_syntax::visit::{Access, walk_argument};
-use camfort_syntax::{Argument, Part};
+use camfort_syntax::{Argument, Part, Reference};
 
 use super::UseCollector;
+use crate::snapshot::designators::PartName;
 use crate::snapshot::{MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
-    /// Visits a structure constructor, or a generic of that name. A deferred-shape component takes its value's bounds.
-    pub(super) fn collect_constructor(&mut self, part: &'t Part, type_: Option<SymbolType>) {
+    /// Visits a structure constructor, or a generic function with the name of a type. An allocatable or pointer
+    /// component takes the bounds of its value.
+    pub(super) fn collect_constructor(&mut self, reference: &'t Reference, type_: Option<SymbolType>) {
+        let table = type_.and_then(|type_| self.recorder.resolved.derived_type(type_.derived()?));
+        if let Some(function) =
+            table.and_then(|table| constructor_function(self.recorder.context(self.id), reference, table))
+        {
+            return self.collect_call(&PartName::Plain(self.recorder.texts.intern(function)), None, reference);
+        }
+        let part = &reference.parts[0];
         let arguments = part.lists.first().map_or(&[][..], |list| &list.items);
         if let Some(type_) = type_.and_then(|type_| type_.derived()) {
             self.mention_components(part, type_, arguments);

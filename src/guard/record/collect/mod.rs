@@ -17,7 +17,7 @@ use std::cell::Cell;
 
 use camfort_semantics::flow::{canonical_symbol, names_in_text, selector_of};
 use camfort_semantics::identity::{DerivedTypeId, EntityId, Owner};
-use camfort_semantics::names::{PartClass, SymbolId, SymbolType};
+use camfort_semantics::names::{PartClass, SymbolId, SymbolType, element_count};
 use camfort_source::Span;
 use camfort_syntax::intrinsics;
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_list};
@@ -149,6 +149,7 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
             }
             (ExpressionKind::ArrayConstructor { values, .. }, _) => {
                 self.operands().has_unknown_shape = true;
+                self.operands().constructor_length = self.length_of(expression);
                 values.iter().for_each(|value| self.consume_value(UseKind::Sequence, value));
             }
             // `consume` resets `is_operand`. `print *, a + 1` has an operand, but `(a(i), i=1,n)` lists variables.
@@ -222,6 +223,10 @@ impl<'r, 't> UseCollector<'r, 't> {
 
     fn operands(&mut self) -> &mut OperandSet {
         &mut self.operand_sets[self.consumer.operands as usize]
+    }
+
+    fn length_of(&self, constructor: &Expression) -> Option<u16> {
+        element_count(self.recorder.context(self.id), constructor)?.try_into().ok()
     }
 
     /// Visits the operands of a new consumer.
@@ -362,7 +367,7 @@ impl<'r, 't> UseCollector<'r, 't> {
                     None => self.collect_intrinsic(function, reference),
                 }
             } else if *class == PartClass::StructureConstructor {
-                self.collect_constructor(part, type_);
+                self.collect_constructor(reference, type_);
             } else {
                 self.collect_indices(part);
             }

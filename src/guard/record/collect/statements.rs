@@ -25,7 +25,8 @@ impl<'t> UseCollector<'_, 't> {
             StatementKind::Allocate { type_spec, objects, options } => {
                 let is_source =
                     |(keyword, _): &&(Identifier, _)| matches!(self.recorder.text(keyword.name), "source" | "mold");
-                if let Some((_, source)) = options.iter().find(is_source) {
+                if let Some((keyword, source)) = options.iter().find(is_source) {
+                    self.operands().has_source = self.recorder.text(keyword.name) == "source";
                     // `allocate(a, source=b)` gives `a` the bounds of `b`. The bounds of an expression start at 1.
                     for object in objects.iter().filter(|object| last_list(object).is_none()) {
                         self.operands().shares_bounds = true;
@@ -75,7 +76,17 @@ impl<'t> UseCollector<'_, 't> {
         match entity.initial.as_deref() {
             // `real :: a(n) = 0` is right for any layout.
             Some(Initializer::Value(value)) if is_scalar(value) => {}
-            Some(Initializer::Value(_) | Initializer::Slashes(_)) => self.record_whole_use(entity.name, UseKind::Data),
+            Some(Initializer::Value(value)) => {
+                let set = self.operand_sets.len();
+                self.record_whole_use(entity.name, UseKind::Data);
+                if let ExpressionKind::ArrayConstructor { .. } = value.kind
+                    && let length @ Some(_) = self.length_of(value)
+                    && let Some(operands) = self.operand_sets.get_mut(set)
+                {
+                    operands.constructor_length = length;
+                }
+            }
+            Some(Initializer::Slashes(_)) => self.record_whole_use(entity.name, UseKind::Data),
             Some(Initializer::Pointer(_)) | None => {}
         }
     }

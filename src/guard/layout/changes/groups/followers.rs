@@ -51,7 +51,7 @@ impl ChangedArrays<'_> {
     /// Reports the declarations and allocations of the followers. Only a fault at a link shows that they are stale,
     /// because a call may have been adapted instead, or the old bounds may have the same values.
     pub(crate) fn report_followers(&self, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
-        let uses = arrays.values().flat_map(|array| &array.uses).filter(|report| report.class != UseClass::UpToDate);
+        let uses = arrays.values().flat_map(|array| &array.uses).filter(|report| report.class.is_fault());
         let faults = FxHashMap::from_iter(uses.map(|report| (report.location.location(), report.class)));
         let mut reports = Vec::new();
         let mut causes = FxHashMap::default();

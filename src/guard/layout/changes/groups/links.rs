@@ -241,10 +241,10 @@ impl<'s> Links<'s> {
     /// Returns whether a procedure only allocates, tests or frees its dummy array, or fills it as in `x = 0`.
     pub(super) fn only_manages_storage(&self, dummy: &ArrayDeclaration) -> bool {
         let is_managed = |&(statement, array_use): &(&StatementSnapshot, &ArrayUse)| {
-            let is_filled =
-                array_use.may_take_shape() && statement.uses.len() == 1 && !array_use.operands.has_unknown_shape;
-            let is_tested = matches!(&array_use.role, UseKind::Argument(name, None) if ["allocated", "associated"].contains(&name.text()));
-            statement.is_deallocation() || array_use.role == UseKind::Allocate || is_filled || is_tested
+            statement.is_deallocation()
+                || statement.is_fill()
+                || array_use.role == UseKind::Allocate
+                || array_use.is_status_test()
         };
         dummy.has_deferred_shape() && self.dummy_uses.get(&dummy.array).is_some_and(|uses| uses.iter().all(is_managed))
     }

@@ -142,7 +142,7 @@ impl<'s> ChangedArrays<'s> {
         &mut self,
         versions: &AlignedVersions<'s>,
         link: Option<Link<'s>>,
-        ends @ [_, end]: [End<'s>; 2],
+        ends @ [leader, end]: [End<'s>; 2],
         layout: LayoutChange,
     ) -> bool {
         let array = end.array();
@@ -160,10 +160,20 @@ impl<'s> ChangedArrays<'s> {
         if are_same_bounds(&required, new) {
             return self.inherit(versions, link, ends, layout);
         }
-        if old == new {
+        // The leader may have been mended, and have got the bounds that this array always had.
+        let is_mended = !layout.moves_indices()
+            && self.bounds(leader.array()).is_some_and(|[old, new]| old != new)
+            && self.have_same_bounds([leader.array(), array]);
+        if old == new && !is_mended {
             self.add_follower(link, ends, layout);
         }
         false
+    }
+
+    /// Returns whether the new bounds of two arrays are known, and are written alike.
+    pub(crate) fn have_same_bounds(&self, arrays: [&EntityId; 2]) -> bool {
+        let [Some([_, first]), Some([_, second])] = arrays.map(|array| self.bounds(array)) else { return false };
+        has_explicit_extents_of(first, second) && are_same_bounds(first, second)
     }
 
     /// Gives the second end a layout that fits its bounds, unless its own is more likely. Returns whether it did.
@@ -186,6 +196,9 @@ impl<'s> ChangedArrays<'s> {
         // An inherited layout counts as certain, which a guess must not become by being passed on.
         if self.has_certain_layout(leader.array()) {
             self.inherited.insert(array, Lead::new(link, ends));
+        }
+        if let [End::Use(_), End::Dummy(_)] = ends {
+            self.takers.insert(array);
         }
         self.layouts.insert(array.clone(), layout);
         true
@@ -252,8 +265,8 @@ impl<'s> ChangedArrays<'s> {
                     return None;
                 }
             }
-            // No section of `a(n)` fills `x(0:n+1)`.
-            [End::Dummy(_), End::Use(_)] => takes_extents = true,
+            // No section of `a(n)` fills `x(0:n+1)`, but an allocatable `x(:)` suits the extents of each caller.
+            [End::Dummy(_), End::Use(_)] => takes_extents = !self.only_takes_bounds(leader.array()),
             [End::Use(_), End::Use([_, new])] => {
                 // `b = a` may resize `b`. But a halo below would shift it too, and a layout cannot describe both.
                 let keeps_start = layout.bounds.iter().all(|change| is_zero(&change.growth[0]));

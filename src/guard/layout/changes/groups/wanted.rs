@@ -3,13 +3,18 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
+use camfort_project::workspace::Side::New;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use rustc_hash::FxHashSet;
 
 use crate::align::AlignedVersions;
+use crate::influence::Influence;
+use crate::layout::allocations;
+use crate::layout::array_report::ArrayReport;
 use crate::layout::calls::{dummy_declaration, procedures_by_name};
 use crate::layout::changes::ChangedArrays;
 use crate::layout::shapes::callers::IndirectCalls;
+use crate::snapshot::affine::{designators_in_list, designators_in_sum};
 use crate::snapshot::{StatementSnapshot, UseKind};
 
 impl ChangedArrays<'_> {
@@ -18,7 +23,7 @@ impl ChangedArrays<'_> {
     pub(crate) fn wanted_words<'a>(
         &'a self,
         versions: &AlignedVersions<'_>,
-        former_scalars: impl Iterator<Item = &'a EntityId>,
+        further_arrays: impl Iterator<Item = &'a EntityId>,
     ) -> BTreeSet<String> {
         let mut words = self.partners_without_bounds(versions);
         for array_use in versions.new.units.iter().flat_map(|unit| unit.uses()) {
@@ -35,7 +40,7 @@ impl ChangedArrays<'_> {
         let indirect_calls = LazyCell::new(|| IndirectCalls::new(versions.new));
         let modules = FxHashSet::from_iter(versions.new.modules().map(|module| &module.path));
         for array in
-            self.changed_arrays().map(|(array, _)| array).chain(self.followers.keys().copied()).chain(former_scalars)
+            self.changed_arrays().map(|(array, _)| array).chain(self.followers.keys().copied()).chain(further_arrays)
         {
             // Other files reach the array of a procedure only by calling that, perhaps by a binding or a generic name.
             let procedure = array.unit().filter(|owner| !modules.contains(owner));
@@ -44,6 +49,24 @@ impl ChangedArrays<'_> {
             words.extend(other_names.map(str::to_owned));
         }
         words
+    }
+
+    /// Returns the names whose files may show how bounds have changed: the sizes in the unrelated bounds of an array
+    /// that has a fault, and the arrays of other files that are allocated with a redefined size.
+    pub(crate) fn wanted_for_bounds(&self, edits: &Influence, arrays: &[ArrayReport]) -> Vec<String> {
+        let doubtful = arrays.iter().filter(|array| array.has_unrelated_bounds && array.has_fault());
+        let growths = doubtful.flat_map(|array| &array.layout.bounds).flat_map(|change| &change.growth);
+        let mut names = Vec::from_iter(growths.flat_map(designators_in_sum).map(|size| size.last_name().to_owned()));
+        for unit in &self.programs[New].units {
+            for (allocation, bounds) in allocations(unit) {
+                if self.declaration(&allocation.array).is_none()
+                    && edits.redefined_name(unit, designators_in_list(bounds)).is_some()
+                {
+                    names.push(allocation.public_name().to_owned());
+                }
+            }
+        }
+        names
     }
 
     /// Returns the arrays of other units that meet a changed operand or dummy array, and lack recorded bounds.

@@ -4,9 +4,9 @@ use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::identity::EntityId;
 
 use super::shapes::{Origin, Shape};
-use super::sizes::{Relation, SizeContext};
 use super::{Meeting, ShapeComparer};
 use crate::layout::allocations;
+use crate::layout::changes::sizes::{Relation, SizeContext};
 use crate::layout::shapes::AxisChange;
 use crate::message::{Message, fortran, message, quoted};
 use crate::snapshot::affine::{
@@ -60,12 +60,11 @@ impl<'s> Case<'_, 's> {
 
         // `x(:)` and `x(*)` adapt to any extent, so only the first element can be wrong.
         let Some(new) = self.extent_difference(New, dimension) else {
-            // Two lower bounds that have become equal may be a correction.
-            let has_same_start = self.start_difference(New, dimension).as_ref().is_some_and(is_zero);
-            return if start.is_different() && !has_same_start && self.expects_old_start(dimension) {
-                broken
-            } else {
-                by_start
+            return match [Old, New].map(|side| self.has_same_start(side, dimension)) {
+                // The argument has got the lower bound that `x(1-h:)` always had, or the reverse.
+                [false, true] if self.shapes(New)[1].has_own_start(dimension) => Outcome::Kept,
+                [_, false] if start.is_different() && self.expects_old_start(dimension) => broken,
+                _ => by_start,
             };
         };
         // Arrays that agreed must agree in a new dimension too.
@@ -85,6 +84,9 @@ impl<'s> Case<'_, 's> {
         match self.new_extents([&old, &new]) {
             // The arrays differed, and one has caught up with the other.
             Relation::Equal if self.relation(Old, &old).is_different() => Outcome::Kept,
+            Relation::Equal if self.relation(Old, &old) == Relation::Unknown && self.has_same_start(New, dimension) => {
+                Outcome::Kept
+            }
             Relation::Equal => by_start,
             Relation::Unknown if self.change_of([&old, &new]).as_ref().is_some_and(is_zero) => {
                 by_start.max(Outcome::AsBefore)
@@ -144,7 +146,8 @@ impl<'s> Case<'_, 's> {
         let [Some(old), Some(new)] = [Old, New].map(|side| self.start_difference(side, dimensions[side])) else {
             return Relation::Unknown;
         };
-        let old_number = old.as_constant().or_else(|| self.comparer.sizes(Old).constant(&old, &self.context(Old)));
+        let old_number =
+            old.as_constant().or_else(|| self.comparer.changes.sizes(Old).constant(&old, &self.context(Old)));
         if old_number == Some(0) && self.relation(New, &new) == Relation::Equal {
             return Relation::Equal;
         }
@@ -222,7 +225,8 @@ impl<'s> Case<'_, 's> {
         let width =
             difference.single_term().filter(|&(atom, factor)| factor.abs() == 2 && self.context(New).is_width(atom));
         let is_reassigned = |size: &Atom, unit| {
-            width.is_none_or(|(width, _)| width != size) && self.comparer.sizes(New).is_reassigned(size, &[unit])
+            width.is_none_or(|(width, _)| width != size)
+                && self.comparer.changes.sizes(New).is_reassigned(size, &[unit])
         };
         // A dummy array gets its bounds at the call, so only the other arrays can have outdated ones.
         let arrays = self.meeting.parties.iter().zip(self.shapes(New)).filter(|(party, _)| party.dummy.is_none());
@@ -255,13 +259,29 @@ impl<'s> Case<'_, 's> {
         party.shapes[Old].len() == party.shapes[New].len() && (new.leads_to_use || is_left_behind([old, new]))
     }
 
-    /// Counts the dimensions whose extents are not known to be equal.
+    /// Counts the dimensions whose extents are not known to be equal. For `x(0:)`, only the lower bound can be.
     pub(super) fn unequal_extents(&self, side: Side) -> usize {
         let [rank, other_rank] = self.shapes(side).map(|shape| shape.dimensions.len());
-        let is_equal = |difference: SymbolicSum| self.relation(side, &difference) == Relation::Equal;
-        (0..rank.max(other_rank))
-            .filter(|&dimension| !self.extent_difference(side, dimension).is_some_and(is_equal))
-            .count()
+        let is_equal = |dimension: &usize| match self.extent_difference(side, *dimension) {
+            Some(difference) => self.relation(side, &difference) == Relation::Equal,
+            None => self.has_same_start(side, *dimension) && self.shapes(side)[1].has_own_start(*dimension),
+        };
+        (0..rank.max(other_rank)).filter(|dimension| !is_equal(dimension)).count()
+    }
+
+    /// Returns whether the first array has another extent than the second used to have, as `g(10)` has for `w(6)`.
+    pub(super) fn differs_from_old_dummy(&self, dimension: usize) -> bool {
+        let extent = |party: usize, side| self.shapes(side)[party].dimensions.get(dimension)?.extent.as_ref();
+        let Some((actual, dummy)) = extent(0, New).zip(extent(1, Old)) else { return false };
+        // A buffer `g(capacity)` of constant size is longer than a count that varies.
+        let is_constant =
+            |extent, side| self.comparer.changes.sizes(side).constant(extent, &self.context(side)).is_some();
+        let relation = self.relation(New, &self.difference(New, actual, dummy));
+        relation.is_different() || relation == Relation::Unknown && is_constant(actual, New) && !is_constant(dummy, Old)
+    }
+
+    fn has_same_start(&self, side: Side, dimension: usize) -> bool {
+        self.start_difference(side, dimension).as_ref().is_some_and(is_zero)
     }
 
     /// Returns whether an old dimension of each array is known to have had the same extent.
@@ -308,7 +328,7 @@ impl<'s> Case<'_, 's> {
         if is_zero(difference) {
             return Relation::Equal;
         }
-        self.comparer.sizes(side).relation(difference, &self.context(side))
+        self.comparer.changes.sizes(side).relation(difference, &self.context(side))
     }
 
     fn context(&self, side: Side) -> SizeContext<'s> {

@@ -2,14 +2,13 @@
 //!
 //! Two arrays *meet* as operands, or as an actual and a dummy argument. Their extents are subtracted within each
 //! version, so that it does not matter which edit changed them: a declaration, a section or an argument. [`shapes`]
-//! finds the extents that each array may have, [`case`] compares one choice of them, and [`sizes`] decides whether a
-//! difference is 0.
+//! finds the extents that each array may have, [`case`] compares one choice of them, and `changes::sizes` decides
+//! whether a difference is 0.
 //!
 //! Entry point: [`ShapeComparer::compare`]; result: [`Agreement`].
 
 mod case;
 mod shapes;
-mod sizes;
 
 use std::cell::OnceCell;
 use std::cmp::Ordering;
@@ -18,16 +17,16 @@ use camfort_project::workspace::Side::{self, New, Old};
 
 use self::case::{Case, Outcome};
 pub(crate) use self::shapes::Site;
-use self::shapes::{Shape, Shapes, in_terms_of_caller};
-pub(crate) use self::sizes::SizeContext;
-use self::sizes::Sizes;
+use self::shapes::{Dimension, Shape, Shapes, in_terms_of_caller};
 use super::{AxisChange, ShapeChange};
 use crate::influence::Influence;
+use crate::layout::ChangedArrays;
 use crate::layout::calls::Dummy;
+use crate::layout::changes::sizes::SizeContext;
 use crate::layout::subscripts::LoopChange;
 use crate::message::Message;
+use crate::snapshot::Provenance;
 use crate::snapshot::footprints::substituted;
-use crate::snapshot::{Provenance, Snapshot};
 
 pub(crate) enum Agreement {
     Kept,
@@ -90,24 +89,38 @@ pub(crate) struct Meeting<'m, 's> {
 
 /// Compares shapes in two versions. Most commits need no comparison, so the tables are built on first use.
 pub(crate) struct ShapeComparer<'a, 's> {
-    programs: [&'s Snapshot; 2],
+    changes: &'a ChangedArrays<'s>,
     edits: &'a Influence,
     shapes: [OnceCell<Shapes<'s>>; 2],
-    sizes: [OnceCell<Sizes<'s>>; 2],
 }
 
 impl<'a, 's> ShapeComparer<'a, 's> {
-    pub(crate) fn new(programs: [&'s Snapshot; 2], edits: &'a Influence) -> Self {
-        ShapeComparer { programs, edits, shapes: Default::default(), sizes: Default::default() }
+    pub(crate) fn new(changes: &'a ChangedArrays<'s>, edits: &'a Influence) -> Self {
+        ShapeComparer { changes, edits, shapes: Default::default() }
     }
 
-    pub(crate) fn sizes(&self, side: Side) -> &Sizes<'s> {
-        self.sizes[side].get_or_init(|| Sizes::new(self.programs[side]))
+    fn shapes_at(&self, side: Side, site: Site<'s, '_>) -> Vec<Shape<'s>> {
+        self.shapes[side].get_or_init(|| Shapes::new(self.changes.programs[side])).at(site)
+    }
+
+    /// Returns whether a use of the new version certainly has some number of elements in its first dimension.
+    pub(crate) fn has_length(&self, site: Site<'s, '_>, length: i64) -> bool {
+        self.shapes_at(New, site).iter().all(|shape| {
+            let units = [site.unit].into_iter().chain(shape.origin.iter().map(|origin| origin.unit));
+            let Some(Dimension { extent: Some(extent), .. }) = shape.dimensions.first() else { return false };
+            self.changes.sizes(New).constant(extent, &SizeContext::of_units(units)) == Some(length)
+        })
+    }
+
+    /// Returns whether an actual argument is known to have another extent than the one that its dummy array used to
+    /// declare in a dimension.
+    pub(crate) fn differs_from_old_dummy(&self, meeting: &Meeting<'_, 's>, dimension: usize) -> bool {
+        self.cases(meeting).iter().any(|case| case.differs_from_old_dummy(dimension))
     }
 
     /// Describes an operand or an actual argument, given its old and its new version.
     pub(crate) fn party(&self, sites: [Site<'s, '_>; 2], change: &ShapeChange) -> Party<'s> {
-        let shapes = |side: Side| self.shapes[side].get_or_init(|| Shapes::new(self.programs[side])).at(sites[side]);
+        let shapes = |side: Side| self.shapes_at(side, sites[side]);
         let name = sites[New].array_use.name.to_string();
         Party { name, shapes: [Old, New].map(shapes), axes: change.axes.clone(), dummy: None }
     }

@@ -93,6 +93,11 @@ impl<'s> Shape<'s> {
         Shape { dimensions: array_use.in_value_order(dimensions), origin, inquiries }
     }
 
+    /// Returns whether a dimension starts at another index than 1.
+    pub(super) fn has_own_start(&self, dimension: usize) -> bool {
+        self.dimensions.get(dimension).is_some_and(|dimension| dimension.first.as_constant() != Some(1))
+    }
+
     /// Returns the shape that a dummy array gets in a call, in terms of the actual arguments.
     pub(super) fn of_dummy(callee: &'s UnitSnapshot, dummy: &'s ArrayDeclaration, call: Site<'_, '_>) -> Self {
         let value = |name: &Atom| in_terms_of_caller(name, callee, call);

@@ -24,8 +24,10 @@ use crate::layout::ChangedArrays;
 use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
 use crate::layout::calls::ProceduresByName;
 use crate::message::{message, quoted};
+use crate::snapshot::affine::is_status_test;
 use crate::snapshot::outline::UnitOutline;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
+use crate::snapshot::{Mention, MentionKind};
 
 pub(crate) struct FormerScalars<'s> {
     arrays: FxHashMap<&'s EntityId, FormerScalar<'s>>,
@@ -132,7 +134,16 @@ fn passes_array(caller: &UnitSnapshot, call: &Provenance, dummy: &EntityId, call
     let is_call = |place: &Provenance| place.start == call.start && place.path == call.path;
     let statements = caller.statements.iter().filter(|statement| is_call(&statement.provenance));
     let arrays = statements.flat_map(|statement| &statement.uses).filter(|actual| actual.spanned_dimensions != 0);
+    // An array constructor is no use, and has a report of its own.
+    let is_constructor = |mention: &Mention| {
+        let MentionKind::UnknownArgument(position, _) = &mention.kind else { return false };
+        let callee = calls.callee(New, caller, mention.name.borrowed());
+        call.location().encloses(&mention.provenance.location())
+            && callee
+                .is_some_and(|callee| callee.dummy_at(position).is_some_and(|name| callee.path.entity(name) == *dummy))
+    };
     arrays.filter_map(|actual| calls.dummy(caller, actual)).any(|(_, declaration)| declaration.array == *dummy)
+        || caller.mentions.iter().any(is_constructor)
 }
 
 /// Returns the current identity of each old scalar. A pair with a `scope` holds in only one procedure, and is skipped.
@@ -151,6 +162,6 @@ fn current_identities<'s>(versions: &AlignedVersions<'s>) -> FxHashMap<&'s Entit
 
 /// Returns whether an intrinsic function gives the same result for any rank of its argument.
 fn ignores_rank(name: &str) -> bool {
-    matches!(name, "allocated" | "associated" | "present")
+    is_status_test(name)
         || intrinsics::function(name).is_some_and(|function| function.class == IntrinsicClass::TypeInquiry)
 }

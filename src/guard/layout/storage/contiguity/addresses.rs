@@ -23,9 +23,9 @@ enum Memory {
     Temporary,
 }
 
-pub(super) struct AddressSearch<'s> {
+pub(super) struct AddressSearch<'s, 'p> {
     index: &'s AddressIndex<'s>,
-    calls: &'s ProceduresByName<'s, 's>,
+    calls: &'s ProceduresByName<'s, 'p>,
     pending: Vec<(LocatedUse<'s>, Memory)>,
     visited: FxHashSet<(&'s EntityId, Memory)>,
     /// The actual arguments that are strided.
@@ -37,8 +37,8 @@ pub(super) struct AddressSearch<'s> {
     pub hazard: Option<Hazard>,
 }
 
-impl<'s> AddressSearch<'s> {
-    pub(super) fn new(index: &'s AddressIndex<'s>, calls: &'s ProceduresByName<'s, 's>) -> Self {
+impl<'s, 'p> AddressSearch<'s, 'p> {
+    pub(super) fn new(index: &'s AddressIndex<'s>, calls: &'s ProceduresByName<'s, 'p>) -> Self {
         AddressSearch {
             index,
             calls,

@@ -14,14 +14,14 @@ use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, minus};
 use crate::snapshot::{ArrayUse, StorageUse, UseKind};
 
 /// The arrays that may share the storage of one array, which is among them.
-pub(super) struct Aliases<'s> {
+pub(super) struct Aliases<'s, 'p> {
     index: &'s AddressIndex<'s>,
-    calls: &'s ProceduresByName<'s, 's>,
+    calls: &'s ProceduresByName<'s, 'p>,
     arrays: BTreeSet<&'s EntityId>,
 }
 
-impl<'s> Aliases<'s> {
-    pub(super) fn new(index: &'s AddressIndex<'s>, calls: &'s ProceduresByName<'s, 's>, array: &'s EntityId) -> Self {
+impl<'s, 'p> Aliases<'s, 'p> {
+    pub(super) fn new(index: &'s AddressIndex<'s>, calls: &'s ProceduresByName<'s, 'p>, array: &'s EntityId) -> Self {
         let mut arrays = BTreeSet::new();
         let mut pending = vec![array];
         while let Some(array) = pending.pop() {

@@ -11,8 +11,11 @@ use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::layout::calls::{find_callee, procedures_by_name};
-use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_never_negative, is_zero};
+use crate::snapshot::affine::{
+    Atom, SymbolicSubscript, SymbolicSum, designators_in_sum, is_never_negative, is_zero, minus,
+};
 use crate::snapshot::designators::{PartName, last_part};
+use crate::snapshot::footprints::substituted;
 use crate::snapshot::{IntegerDefinition, Snapshot, Target, UnitSnapshot};
 
 /// The maximum number of definitions and calls through which a value is followed.
@@ -20,7 +23,7 @@ const MAX_DEPTH: usize = 24;
 
 /// How one size compares with another. Sizes that are equal only for a special width or input count as different.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Relation {
+pub(crate) enum Relation {
     Equal,
     Greater,
     Less,
@@ -30,7 +33,7 @@ pub(super) enum Relation {
 }
 
 impl Relation {
-    pub(super) fn is_different(self) -> bool {
+    pub(crate) fn is_different(self) -> bool {
         !matches!(self, Relation::Equal | Relation::Unknown)
     }
 
@@ -55,14 +58,14 @@ pub(crate) struct SizeContext<'s> {
     pub bounds: Vec<Vec<SymbolicSubscript>>,
 }
 
-impl SizeContext<'_> {
+impl<'s> SizeContext<'s> {
+    pub(crate) fn of_units(units: impl IntoIterator<Item = &'s UnitSnapshot>) -> Self {
+        SizeContext { units: Vec::from_iter(units), bounds: Vec::new() }
+    }
+
     /// Returns whether an atom is the width of a halo, as `h` is in `a(1-h:n)` and in `a(n+2*h)`.
-    pub(super) fn is_width(&self, atom: &Atom) -> bool {
-        let pads = |upper: &SymbolicSum| upper.coefficient(atom) == 2 && upper.terms().any(|(_, factor)| factor == 1);
-        self.bounds
-            .iter()
-            .flatten()
-            .any(|bounds| bounds.lower().coefficient(atom) < 0 || bounds.upper().is_some_and(pads))
+    pub(crate) fn is_width(&self, atom: &Atom) -> bool {
+        self.bounds.iter().flatten().any(|bounds| bounds.lower().coefficient(atom) < 0 || is_padded_by(bounds, atom))
     }
 
     /// Returns whether a difference is between the sizes of two dimensions of one array, as `n-m` is for `a(n,m)`.
@@ -75,6 +78,11 @@ impl SizeContext<'_> {
             is_alone(first, second) && is_alone(second, first)
         })
     }
+}
+
+/// Returns whether an upper bound counts a width twice, as in `a(n+2*h)`.
+pub(crate) fn is_padded_by(bounds: &SymbolicSubscript, width: &Atom) -> bool {
+    bounds.upper().is_some_and(|upper| upper.coefficient(width) == 2 && upper.terms().any(|(_, factor)| factor == 1))
 }
 
 /// A value that cannot be replaced by a sum of others.
@@ -94,24 +102,33 @@ enum Source {
     Unknown,
 }
 
-#[derive(Clone, PartialEq)]
+#[derive(Clone)]
 struct Value {
     sum: Affine<(Source, SizeAtom)>,
-    /// Whether the sum rests on a default such as `integer :: nx = 0`, which code that was not recorded may replace.
-    is_default: bool,
+    /// The same with the variables in place of their defaults. Code that was not recorded may replace a default such as
+    /// `integer :: nx = 0`.
+    certain: Affine<(Source, SizeAtom)>,
 }
 
 impl Value {
+    fn new(sum: Affine<(Source, SizeAtom)>) -> Self {
+        Value { certain: sum.clone(), sum }
+    }
+
     fn constant(number: i64) -> Self {
-        Value { sum: Affine::constant(number), is_default: false }
+        Value::new(Affine::constant(number))
     }
 
     fn variable(source: Source, variable: EntityId) -> Self {
-        Value { sum: Affine::atom((source, SizeAtom::Variable(variable))), is_default: false }
+        Value::new(Affine::atom((source, SizeAtom::Variable(variable))))
     }
 
     fn expression(source: Source, expression: &Atom) -> Self {
-        Value { sum: Affine::atom((source, SizeAtom::Expression(expression.clone()))), is_default: false }
+        Value::new(Affine::atom((source, SizeAtom::Expression(expression.clone()))))
+    }
+
+    fn is_default(&self) -> bool {
+        self.sum != self.certain
     }
 }
 
@@ -129,7 +146,7 @@ pub(crate) struct Sizes<'s> {
 }
 
 impl<'s> Sizes<'s> {
-    pub(super) fn new(program: &'s Snapshot) -> Self {
+    pub(crate) fn new(program: &'s Snapshot) -> Self {
         let mut sizes = Sizes::default();
         let procedures = procedures_by_name(program);
         for unit in &program.units {
@@ -157,11 +174,9 @@ impl<'s> Sizes<'s> {
     }
 
     /// Returns the relation of two sizes, given their difference.
-    pub(super) fn relation(&self, difference: &SymbolicSum, context: &SizeContext<'s>) -> Relation {
-        let Some(Value { sum, is_default }) = self.evaluate(difference, &context.units, 0) else {
-            return Relation::Unknown;
-        };
-        // A default such as `integer :: nx = 0` may be replaced elsewhere, so it does not prove a difference.
+    pub(crate) fn relation(&self, difference: &SymbolicSum, context: &SizeContext<'s>) -> Relation {
+        let Some(value) = self.evaluate(difference, &context.units, 0) else { return Relation::Unknown };
+        let (is_default, sum) = (value.is_default(), value.sum);
         if let Some(number) = sum.as_constant()
             && (number == 0 || !is_default)
         {
@@ -201,6 +216,42 @@ impl<'s> Sizes<'s> {
         }
     }
 
+    /// Returns whether a difference is 0 by the set-up, as `nzp-(nz+1)` is if `nzp = nz + 1` and `nz` is set once.
+    pub(crate) fn is_zero_by_definition(&self, difference: &SymbolicSum, context: &SizeContext<'s>) -> bool {
+        let is_set_once = |size: &Atom| {
+            // An input may also have a default.
+            let is_input =
+                |variable| self.value_of(variable, 0).sum.atoms().any(|(source, _)| *source == Source::Input);
+            let variable = self.find(last_part(size), &context.units);
+            variable.is_none_or(|variable| {
+                self.assignments(&variable).count() <= 1
+                    || self.assignments(&variable).any(|assignment| assignment.is_opaque) && is_input(variable)
+            })
+        };
+        self.evaluate(difference, &context.units, 0).is_some_and(|value| value.certain.as_constant() == Some(0))
+            && designators_in_sum(difference).all(is_set_once)
+    }
+
+    /// Returns the value of the only assignment to a variable, as it is written there.
+    pub(crate) fn definition(&self, size: &Atom, context: &SizeContext<'s>) -> Option<&'s SymbolicSum> {
+        size.as_variable()?;
+        let variable = self.find(last_part(size), &context.units)?;
+        let [assignment] = Vec::from_iter(self.assignments(&variable))[..] else { return None };
+        assignment.value.as_deref()
+    }
+
+    /// Returns whether the sign of a sum of sizes and widths is known.
+    pub(crate) fn has_known_sign(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> bool {
+        self.is_never_negative(sum, context) || self.is_never_negative(&minus(&SymbolicSum::default(), sum), context)
+    }
+
+    /// Returns a sum with the [recorded values](Self::recorded_value) of its atoms.
+    pub(crate) fn folded(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> SymbolicSum {
+        substituted(sum, &|atom| {
+            self.recorded_value(&SymbolicSum::atom(atom.clone()), context).map(SymbolicSum::constant)
+        })
+    }
+
     /// Returns whether a sum is 0, or depends on a constant whose value is unknown.
     pub(crate) fn may_always_be_zero(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> bool {
         let Some(Value { sum, .. }) = self.evaluate(sum, &context.units, 0) else { return true };
@@ -209,7 +260,7 @@ impl<'s> Sizes<'s> {
 
     /// Returns whether a sum of sizes and widths is known to be at least 0.
     pub(crate) fn is_never_negative(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> bool {
-        let value = self.evaluate(sum, &context.units, 0).filter(|value| !value.is_default);
+        let value = self.evaluate(sum, &context.units, 0).filter(|value| !value.is_default());
         match value.as_ref().and_then(|value| value.sum.as_constant()) {
             Some(number) => number >= 0,
             None => is_never_negative(sum) || value.is_some_and(|value| is_never_negative(&value.sum)),
@@ -238,7 +289,7 @@ impl<'s> Sizes<'s> {
     }
 
     /// Returns whether a size may change after an allocation: by `n = n + 1`, or as a local with several values.
-    pub(super) fn is_reassigned(&self, size: &Atom, units: &[&'s UnitSnapshot]) -> bool {
+    pub(crate) fn is_reassigned(&self, size: &Atom, units: &[&'s UnitSnapshot]) -> bool {
         let Some(variable) = self.find(last_part(size), units) else { return false };
         let values = Vec::from_iter(
             self.assignments(&variable)
@@ -262,9 +313,9 @@ impl<'s> Sizes<'s> {
     }
 
     /// Returns the value of a sum, if that is known to be a number.
-    pub(super) fn constant(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> Option<i64> {
+    pub(crate) fn constant(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> Option<i64> {
         let value = self.evaluate(sum, &context.units, 0)?;
-        value.sum.as_constant().filter(|&number| number == 0 || !value.is_default)
+        value.sum.as_constant().filter(|&number| number == 0 || !value.is_default())
     }
 
     /// Returns the variable that a name denotes in the first of some units that has one, or else the global one.
@@ -284,7 +335,7 @@ impl<'s> Sizes<'s> {
         for (atom, coefficient) in sum.terms() {
             let value = self.evaluate_atom(atom, units, depth);
             total.sum = total.sum.checked_add_multiple(&value.sum, coefficient)?;
-            total.is_default |= value.is_default;
+            total.certain = total.certain.checked_add_multiple(&value.certain, coefficient)?;
         }
         Some(total)
     }
@@ -347,12 +398,14 @@ impl<'s> Sizes<'s> {
             return has_only_defaults.then(|| Value::variable(Source::Input, variable.clone()));
         }
         let mut value = values.pop()?;
-        if values.iter().any(|other| *other != value) {
+        if values.iter().any(|other| other.sum != value.sum || other.is_default() != value.is_default()) {
             return None;
         }
         // Code that was not recorded may set a global, and a callee may set its argument.
         let may_be_replaced = variable.unit().is_none() || self.outputs.contains(variable);
-        value.is_default |= may_be_replaced && value.sum.as_constant().is_some();
+        if may_be_replaced && value.certain.as_constant().is_some() {
+            value.certain = Value::variable(Source::Computed, variable.clone()).sum;
+        }
         Some(value)
     }
 }
