@@ -183,12 +183,12 @@ pub fn path_of(steps: &[Step]) -> EntityPath {
     EntityPath { root: steps[0].id.clone(), components: steps[1..].iter().map(|step| step.name().into()).collect() }
 }
 
-/// Returns one or more steps as a statement writes them: `variable%component`.
+/// Returns the expression that designates the last of one or more steps.
 pub(crate) fn expression_of(steps: &[Step]) -> Atom {
     steps[1..].iter().fold(Atom::variable(steps[0].name()), |parent, step| parent.with_component(step.name()))
 }
 
-/// Prints [`expression_of`] some steps.
+/// Prints one or more steps as a statement writes them: `variable%component`.
 pub fn text_of(steps: &[Step]) -> String {
     expression_of(steps).to_string()
 }
