@@ -105,10 +105,17 @@ impl<'a, 's> UnitLoops<'a, 's> {
         renamings.matched_uses([&old_unit.statements[old_index], &self.unit().statements[index]])
     }
 
-    /// Returns the old version of a use in a statement.
-    pub(crate) fn old_use(&self, index: usize, array_use: &ArrayUse, renamings: &Renamings) -> Option<&'s ArrayUse> {
-        let mut pairs = self.matched_uses(index, renamings).into_iter();
-        pairs.find(|[_, new]| std::ptr::eq(*new, array_use)).map(|[old, _]| old)
+    /// Returns the uses in a statement that `is_wanted` accepts, each with its old version if it has one.
+    pub(crate) fn uses_with_history(
+        &self,
+        index: usize,
+        renamings: &Renamings,
+        is_wanted: impl Fn(&ArrayUse) -> bool,
+    ) -> Vec<(&'s ArrayUse, Option<&'s ArrayUse>)> {
+        let pairs = self.matched_uses(index, renamings).into_iter();
+        let old_uses = FxHashMap::from_iter(pairs.map(|[old, new]| (std::ptr::from_ref(new), old)));
+        let uses = self.unit().statements[index].uses.iter().filter(|array_use| is_wanted(array_use));
+        uses.map(|new| (new, old_uses.get(&std::ptr::from_ref(new)).copied())).collect()
     }
 
     /// Returns the loops around a statement, innermost first, each with the index of its header.

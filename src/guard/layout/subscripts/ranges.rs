@@ -41,13 +41,13 @@ pub(crate) fn ranged_uses<'s>(
     changes: &ChangedArrays<'_>,
     is_wanted: &dyn Fn(&EntityId) -> bool,
 ) -> FxHashMap<&'s EntityId, Vec<RangedUse<'s>>> {
-    let is_listed = |array_use: &&ArrayUse| !array_use.has_bounds() && is_wanted(&array_use.array);
+    let is_listed = |array_use: &ArrayUse| !array_use.has_bounds() && is_wanted(&array_use.array);
     let mut uses: FxHashMap<_, Vec<_>> = FxHashMap::default();
     for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
         let loops = LazyCell::new(|| UnitLoops::new(unit, pairs.as_ref(), changes));
-        for (index, statement) in unit.statements.iter().enumerate() {
-            for array_use in statement.uses.iter().filter(is_listed) {
-                let old = loops.old_use(index, array_use, &changes.renamings);
+        let statements = unit.statements.iter().enumerate();
+        for (index, statement) in statements.filter(|(_, statement)| statement.uses.iter().any(is_listed)) {
+            for (array_use, old) in loops.uses_with_history(index, &changes.renamings, is_listed) {
                 let old_ranges = old.zip(loops.around_old(index)).map(|(old, around)| ranges_of(old, &around));
                 let ranges = ranges_of(array_use, &loops.around(index));
                 uses.entry(&array_use.array).or_default().push(RangedUse {
