@@ -36,6 +36,18 @@ pub(crate) struct IndirectAllocation {
     pub(super) lower_bounds: Vec<Vec<SymbolicSum>>,
 }
 
+impl IndirectAllocation {
+    /// Returns whether other integer arguments than those of an `old` call may give the array other indices.
+    fn may_move_indices(&self, old: &IndirectAllocation) -> bool {
+        let (old_integers, new_integers) = (&old.call.integers, &self.call.integers);
+        match old.bounds.as_ref().zip(self.bounds.as_ref()) {
+            Some((old, new)) => old_integers != new_integers && deduce_layout(old, new, &|_| 0).moves_indices(),
+            // A further argument, as from `call load(a, n)` to `call load(a, n, status)`, changes no size.
+            None => new_integers.iter().any(|(dummy, new)| old_integers.get(dummy).is_some_and(|old| old != new)),
+        }
+    }
+}
+
 struct ArgumentEdit {
     unit_index: usize,
     location: Provenance,
@@ -186,13 +198,9 @@ pub(crate) fn report_indirect_allocations(
         old_calls.entry((renamings.current_name(&old.array), &old.unit)).or_default().push(old);
     }
 
-    for IndirectAllocation { array, unit, call, bounds, .. } in new {
+    for allocation @ IndirectAllocation { array, unit, call, .. } in new {
         let Some(old_calls) = old_calls.get(&(array.clone(), unit)) else { continue };
-        let may_move = |old: &&IndirectAllocation| {
-            let layout = old.bounds.as_ref().zip(bounds.as_ref()).map(|(old, new)| deduce_layout(old, new, &|_| 0));
-            old.call.integers != call.integers && layout.is_none_or(|layout| layout.moves_indices())
-        };
-        if old_calls.iter().all(may_move) {
+        if old_calls.iter().all(|old| allocation.may_move_indices(old)) {
             let name = array.name();
             let procedure = &call.procedure;
             let message = message!(

@@ -207,18 +207,19 @@ impl ShapeChange {
                 return Some(UseVerdict::not_compared(Doubt::SharedBounds, message));
             }
             _ if !self.is_changed() => return Some(UseVerdict::up_to_date()),
-            UseKind::InputOutput | UseKind::Equivalence if self.keeps_sequence() => {
+            UseKind::InputOutput if self.keeps_sequence() => {
                 return Some(UseVerdict::up_to_date());
             }
             UseKind::InputOutput | UseKind::Namelist => {
                 message!("I/O of ", quoted(&text), " now transfers ", other_elements)
             }
             UseKind::Data => message!("The initialisation of ", quoted(&text), " now fills ", other_elements),
-            UseKind::Sequence | UseKind::Equivalence => message!(quoted(&text), " now supplies ", other_elements),
+            UseKind::Sequence => message!(quoted(&text), " now supplies ", other_elements),
             UseKind::Read | UseKind::Write if self.has_moved_stride(new) => {
                 message!("The stride of ", quoted(&text), " may now select other elements")
             }
-            UseKind::Read | UseKind::Write | UseKind::Allocate | UseKind::Reshape => {
+            // An EQUIVALENCE is affected only if elements move, which the caller has tested.
+            UseKind::Read | UseKind::Write | UseKind::Allocate | UseKind::Reshape | UseKind::Equivalence => {
                 return Some(UseVerdict::up_to_date());
             }
         };

@@ -330,6 +330,10 @@ impl<'s> ComparedStatement<'_, 's> {
             }
             // Unlike an initial value, a DATA statement has no rank.
             Some(_) if self.statement.is_data() && shape.keeps_sequence() => UseVerdict::up_to_date(),
+            // An edited DATA statement gives the new elements at the very end their values.
+            Some(_) if self.statement.is_data() && self.is_edited(context) && !layout.moves_storage() => {
+                UseVerdict::up_to_date()
+            }
             Some(_) if self.fits_constructor(new, &shape) => UseVerdict::up_to_date(),
             Some(verdict) => self.unless_unrelated(verdict, new),
             None => self.argument_verdict([old, new], &shape, context),

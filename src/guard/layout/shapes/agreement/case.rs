@@ -91,8 +91,13 @@ impl<'s> Case<'_, 's> {
             Relation::Unknown if self.change_of([&old, &new]).as_ref().is_some_and(is_zero) => {
                 by_start.max(Outcome::AsBefore)
             }
+            // Further elements at the very end of an actual argument move no other. The old `x(1)` takes any number.
+            Relation::Unknown
+                if !needs_equal_extents && stays_last && self.only_gains_at_end([&old, &new], axes[0]) =>
+            {
+                by_start.max(Outcome::AsBefore)
+            }
             Relation::Unknown => by_growth,
-            // Further elements at the very end of an actual argument move no other.
             Relation::Greater if is_last_of_dummy && !start.is_different() && !self.is_halo(&new, dimension) => {
                 by_start
             }
@@ -101,6 +106,14 @@ impl<'s> Case<'_, 's> {
             _ if self.may_be_guarded(&new) || self.has_unreliable_name(&new) => Outcome::Unknown,
             Relation::Greater | Relation::Less | Relation::Unrelated => broken,
         }
+    }
+
+    /// Returns whether the first array has kept its start, and has gained on the second, given the difference of their
+    /// extents in each version.
+    fn only_gains_at_end(&self, differences: [&SymbolicSum; 2], axis: &AxisChange) -> bool {
+        let is_gain = |change| self.comparer.changes.sizes(New).is_never_negative(&change, &self.context(New));
+        axis.growth.as_ref().is_some_and(|[below, _]| is_zero(below))
+            && self.change_of(differences).is_some_and(is_gain)
     }
 
     /// Returns whether either array has another order or number of elements.
