@@ -24,7 +24,7 @@ program burgers
       a = max(abs(u(i)), abs(u(i+1)))
       != stencil diff(dim=1, at=1/2) :: u
       jump = u(i+1) - u(i)
-      != stencil interp(dim=1, at=1/2) - 1/2*diff(dim=1, at=1/2) :: u
+      != stencil forward(depth=1, dim=1) :: u
       flux(i) = 0.25*(u(i)**2 + u(i+1)**2) - 0.5*a*jump
     end do
     do i = 1, n

@@ -25,7 +25,7 @@ program concurrent_heat
 
   do step = 1, steps
     do concurrent (i = 1:n, j = 1:n, solid(i, j))
-      != stencil centered(depth=1, dim=1)*centered(depth=1, dim=2) :: t; pointed :: source
+      != stencil value + r*diff2(dim=1) + r*diff2(dim=2) + 1/6*r*diff2(dim=1)*diff2(dim=2) :: t; pointed :: source
       t_new(i, j) = t(i, j) + source(i, j) + r/6.0*(4.0*(t(i-1, j) + t(i+1, j) + t(i, j-1) + t(i, j+1)) &
                   + t(i-1, j-1) + t(i+1, j-1) + t(i-1, j+1) + t(i+1, j+1) - 20.0*t(i, j))
     end do

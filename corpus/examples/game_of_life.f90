@@ -26,8 +26,7 @@ program game_of_life
   do generation = 1, generations
     do j = 1, n
       do i = 1, n
-        != access centered(depth=1, dim=1)*centered(depth=1, dim=2, nonpointed) + &
-        != & centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2) :: board
+        != access 8*value + 3*diff2(dim=1) + 3*diff2(dim=2) + diff2(dim=1)*diff2(dim=2) :: board
         neighbours = board(i-1, j-1) + board(i, j-1) + board(i+1, j-1) &
                    + board(i-1, j) + board(i+1, j) &
                    + board(i-1, j+1) + board(i, j+1) + board(i+1, j+1)

@@ -46,12 +46,11 @@ contains
     integer :: x, y, around
     do y = 2, h - 1
       do x = 2, w - 1
-        != stencil centered(depth=1, dim=1)*centered(depth=1, dim=2, nonpointed) + &
-        != & centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2) :: image
+        != stencil 8*value + 3*diff2(dim=1) + 3*diff2(dim=2) + diff2(dim=1)*diff2(dim=2) :: image
         around = image(x-1, y-1) + image(x, y-1) + image(x+1, y-1) &
                + image(x-1, y) + image(x+1, y) &
                + image(x-1, y+1) + image(x, y+1) + image(x+1, y+1)
-        != stencil centered(depth=1, dim=1)*centered(depth=1, dim=2) :: image
+        != stencil 3*diff2(dim=1) + 3*diff2(dim=2) + diff2(dim=1)*diff2(dim=2) :: image
         edges(x, y) = around - 8*image(x, y)
       end do
     end do

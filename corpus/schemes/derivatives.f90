@@ -44,6 +44,14 @@ contains
     d(1) = (-3*q(1) + 4*q(2) - q(3))/(2*dx)
   end subroutine wall
 
+  subroutine closure(n, q, dx, d)
+    integer, intent(in) :: n
+    real, intent(in) :: q(n), dx
+    real, intent(inout) :: d(n)
+    != stencil diff(dim=1, order=1, points=0..3)/dx :: q
+    d(1) = (-1.41176*q(1) + 1.73529*q(2) - 0.23529*q(3) - 0.08824*q(4))/dx
+  end subroutine closure
+
   subroutine upwind3(n, q, dx, d)
     integer, intent(in) :: n
     real, intent(in) :: q(n), dx

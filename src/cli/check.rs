@@ -372,5 +372,5 @@ pub(super) fn run_checker<C: FindingCommand>(
     let flags = Flags { require: *require, ..run::common_flags(paths, source, output_options) };
     let settings = narrowing.load_settings(&paths.named_paths(), flags)?;
     let task = CheckTask::new(build_checker(&settings), arguments, &settings)?;
-    run::run(&task, settings, paths, output_options, false, terminal)
+    run::run(&task, settings, paths, output_options, terminal)
 }

@@ -353,5 +353,5 @@ pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyho
         plans: Mutex::default(),
         coverage: OnceLock::new(),
     };
-    run::run(&task, settings, paths, output_options, false, terminal)
+    run::run(&task, settings, paths, output_options, terminal)
 }

@@ -156,7 +156,7 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     let lists_all = *lists_all || is_complete;
     let selection = RequirementSelection { entry, lists_inner_procedures: is_complete, lists_all };
     let task = RequiresTask { options, output_settings, selection, schema };
-    let exit = run::run(&task, settings, paths, output_options, false, terminal)?;
+    let exit = run::run(&task, settings, paths, output_options, terminal)?;
     if let (Some(printing), Some(entry)) = (&task.schema, &task.selection.entry)
         && !output_options.show_settings
     {

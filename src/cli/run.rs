@@ -204,13 +204,12 @@ pub(super) fn common_flags(paths: &PathArguments, source: &SourceArguments, opti
     }
 }
 
-/// Runs a task over the named files. `always_table` prints the table of `--statistics` even without that option.
+/// Runs a task over the named files.
 pub(super) fn run<T: Task>(
     task: &T,
     mut settings: Settings,
     paths: &PathArguments,
     options: &OutputArguments,
-    always_table: bool,
     terminal: &mut Terminal,
 ) -> anyhow::Result<Exit> {
     if options.show_settings {
@@ -272,7 +271,7 @@ pub(super) fn run<T: Task>(
         needs_whole_program: T::Analysis::NEEDS_WHOLE_PROGRAM,
     };
     run.analyse_files(&sources, &known_findings, &driver, !options.quiet)?;
-    let exit = run.close(options, &settings.exit, always_table)?;
+    let exit = run.close(options, &settings.exit)?;
     let baseline_note =
         known_findings.close(T::Analysis::NAME, &task.output_settings().output.levels, exit == Exit::Failure)?;
     if !options.quiet
@@ -454,12 +453,7 @@ impl<T: Task> Run<'_, T> {
     }
 
     /// Prints the end of the run and returns its exit status.
-    fn close(
-        self,
-        options: &OutputArguments,
-        exit_settings: &ExitSettings,
-        always_table: bool,
-    ) -> anyhow::Result<Exit> {
+    fn close(self, options: &OutputArguments, exit_settings: &ExitSettings) -> anyhow::Result<Exit> {
         let Run { task, terminal, mut document, summary, failed } = self;
         let coverage = summary.coverage.summary(task.output_settings().output.gaps.is_listed);
         let closing_text = task.closing_text(&summary, failed);
@@ -468,7 +462,7 @@ impl<T: Task> Run<'_, T> {
         document.print_tail(|text| task.output_settings().print(text, terminal))?;
         // If the output was closed, the run may have ended early, and counts would mislead.
         let is_complete = !terminal.is_output_closed() || task.output_settings().destination.writes_files();
-        if is_complete && (options.statistics || (always_table && !options.quiet)) {
+        if is_complete && options.statistics {
             terminal.print_to_stderr(&task.statistics_table(&summary));
         }
         if is_complete && !options.quiet && summary.files > 0 {

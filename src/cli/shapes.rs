@@ -91,5 +91,5 @@ pub(super) fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyho
     let mut output_settings = OutputSettings::new(output_options, &settings, Contents::Findings, Destination::Nowhere)?;
     output_settings.output.gaps.summarised_rules.extend(run::unselected_rules(rules::SYNTAX, output_options));
     let task = ShapesTask { options, output_settings };
-    run::run(&task, settings, paths, output_options, false, terminal)
+    run::run(&task, settings, paths, output_options, terminal)
 }

@@ -74,8 +74,10 @@ pub struct InferenceCounts {
     pointwise_computations: usize,
     /// The number of inferred specification lines.
     specifications: usize,
-    /// The numbers of the statements that read a neighbour or may do so, by their [`Protection`].
+    /// The numbers of the statements that combine places on a grid, by their [`Protection`].
     stencils: BTreeMap<Protection, usize>,
+    /// The number of statements that only move a value to another place.
+    copies: usize,
     /// The arrays that may be stencils, but have no specification.
     unspecified: ReasonCounts,
     /// The arrays that need no specification.
@@ -94,6 +96,7 @@ impl Additive for InferenceCounts {
         self.linear_computations += other.linear_computations;
         self.specifications += other.specifications;
         self.pointwise_computations += other.pointwise_computations;
+        self.copies += other.copies;
         self.insertions += other.insertions;
         self.changed_claims += other.changed_claims;
         for (&protection, count) in &other.stencils {
@@ -114,11 +117,8 @@ impl InferenceCounts {
         let computations = &inference.computations;
         let (mut unspecified, mut left_alone) = (ReasonCounts::new(), ReasonCounts::new());
         let mut stencils = BTreeMap::new();
-        // The condition and the assignment of an IF statement are two computations.
-        for statement in computations.chunk_by(|previous, next| previous.span == next.span) {
-            if let Some(protection) = statement.iter().filter_map(InferredComputation::protection).max() {
-                *stencils.entry(protection).or_default() += 1;
-            }
+        for (protection, _) in inference.stencils() {
+            *stencils.entry(protection).or_default() += 1;
         }
         for computation in computations {
             for array in &computation.unspecified {
@@ -142,6 +142,7 @@ impl InferenceCounts {
             linear_computations: count(|computation| !computation.unspecified.iter().any(is_not_linear)),
             specifications: computations.iter().map(|computation| computation.specifications.len()).sum(),
             stencils,
+            copies: count(InferredComputation::is_copy),
             unspecified,
             left_alone,
             pointwise_computations: count(InferredComputation::is_left_alone),
@@ -161,26 +162,31 @@ impl InferenceCounts {
         format!("{specifications} for {} of {total}{pointwise}", self.specified_computations)
     }
 
-    /// Returns a text such as `9 statements read a neighbour: 6 with an operator, 2 with a region only, 1 unprotected`,
-    /// unless none does. It mentions `--why` unless `shows_reasons` is set.
+    /// Returns a text such as `9 stencils: 6 with an operator, 2 with a region only, 1 unprotected; 4 copies`, without
+    /// the parts that count nothing. It mentions `--why` unless `shows_reasons` is set.
     pub fn protection_text(&self, shows_reasons: bool) -> String {
         let [unprotected, regions, operators] =
             [Protection::Nothing, Protection::Region, Protection::Operator].map(|kind| self.stencil_count(kind));
-        let statements = match unprotected + regions + operators {
-            0 => return String::new(),
-            1 => "1 statement reads".to_owned(),
-            count => format!("{count} statements read"),
-        };
         let hint = if shows_reasons || unprotected == 0 { "" } else { " (see --why)" };
         let protected = format!("{operators} with an operator, {regions} with a region only");
-        format!("{statements} a neighbour: {protected}, {unprotected} unprotected{hint}")
+
+        let mut parts = Vec::new();
+        if let count @ 1.. = unprotected + regions + operators {
+            parts.push(format!("{}: {protected}, {unprotected} unprotected{hint}", counted(count, "stencil")));
+        }
+        match self.copies {
+            0 => {}
+            1 => parts.push("1 copy".to_owned()),
+            count => parts.push(format!("{count} copies")),
+        }
+        parts.join("; ")
     }
 
     fn stencil_count(&self, protection: Protection) -> usize {
         self.stencils.get(&protection).copied().unwrap_or(0)
     }
 
-    /// Says how many statements read a neighbour and have no specification, if any.
+    /// Says how many stencils have no specification, if any.
     pub fn unprotected_text(&self) -> String {
         match self.stencil_count(Protection::Nothing) {
             0 => String::new(),

@@ -19,7 +19,9 @@ use super::check::{
     self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Descriptions, DetailedClaims, OperatorClaims,
     check_operator_claims, covered_arrays, describe_as_specified, specified_totals,
 };
-use super::computations::{self, Computation, FileReadSummaries, Request, Selection, detailed_computations};
+use super::computations::{
+    self, ArrayAccess, Computation, FileReadSummaries, Request, Selection, detailed_computations,
+};
 use super::formula::is_element_factor;
 use super::infer::{self, Demand, DraftCache, Inference, InferenceRequest};
 use super::library::{ForeignValues, ProgramLibrary};
@@ -236,7 +238,7 @@ impl Stencils {
         if let Some(demand) = file.demand() {
             // The set-up may change an operator, but not whether a statement needs one.
             if let Some(builds) = builds.as_ref().filter(|_| !self.options.regions && !file.depth.is_by_lines()) {
-                detailed_statements = file.statements_with_set_up();
+                detailed_statements = file.statements_needing_detail();
                 file.detail.computations =
                     file.detailed_computations(&detailed_statements, library, &builds.variations);
             }
@@ -408,13 +410,14 @@ impl StencilFile<'_> {
         }
     }
 
-    /// Returns the stencils whose weights may depend on values from a set-up routine.
-    fn statements_with_set_up(&self) -> BTreeSet<StatementId> {
+    /// Returns the stencils whose weights may depend on a set-up routine, or show only if a range is unrolled.
+    fn statements_needing_detail(&self) -> BTreeSet<StatementId> {
         let may_gain = |computation: &&Computation| {
             (computation.is_root || computation.is_part)
                 && computation.reads_neighbour
                 && computation.shared_arrays.is_empty()
-                && computation.formula.as_ref().is_ok_and(|formula| formula.may_use_set_up)
+                && (computation.formula.as_ref().is_ok_and(|formula| formula.may_use_set_up)
+                    || computation.arrays.iter().flatten().any(ArrayAccess::has_range))
         };
         self.computations.iter().filter(may_gain).map(|computation| computation.statement).collect()
     }

@@ -22,14 +22,17 @@ const TERMS: &[(&[&str], &str)] = &[
         "A statement that reads no neighbour, such as `b(i) = 2*a(i)`. `infer` leaves it alone unless you pass \
         `--all`, and `guard` compares its formula only with `--same-results`."),
     (&["unprotected", "protection"],
-        "A statement that reads a neighbour, or may do so, and has no specification for it. In `a(i-side)` and \
-        `a(east(i))`, the offset is not known. `infer --why` gives the reason."),
+        "A statement that combines two places on a grid, and has no specification for them. In `a(i-side) - a(i)` and \
+        `a(east(i)) - a(i)`, the offset is not known. `infer --why` gives the reason."),
+    (&["copy", "copies"],
+        "A statement that reads one element and assigns another place, such as `u(0,j) = -u(1,j)`. `infer` comments it \
+        if the offset is known, but does not count it among the stencils."),
     (&["array computation", "computation"],
         "A statement whose array reads `infer` examines, such as an assignment to an element in a loop. It includes \
         the reads that reach it through scalars."),
     (&["could not be specified", "without a specification"],
         "An array whose reads no specification describes, as in `a(map(i))`. `check --require` demands no comment \
-        for it. It counts once in each statement. `infer --why` gives the reason."),
+        for it. It counts once in each statement. `infer --report --statistics` counts the reasons."),
     (&["scheme"],
         "A difference or an interpolation, such as `a(i+1) - a(i)`. `infer` describes it with an operator."),
     (&["frame"],

@@ -15,7 +15,7 @@ Examples:
   camfort-rs infer src/laplace.f90         insert the comments
   camfort-rs infer --update src/           make the comments true again after deliberate edits
   camfort-rs infer --report src/           count the specifications of each file (--list shows them)
-  camfort-rs infer --why a.f90             show why an array gets no specification
+  camfort-rs infer --why src/              list the unprotected stencils, each with the reason
 
 Exit status: 0 no error found, 1 an error in the code or its specifications, 2 the run itself failed.";
 
@@ -31,7 +31,7 @@ pub(crate) struct InferArguments {
     #[arg(long, group = "mode")]
     pub diff: bool,
     /// List the specifications without modifying any file; for directories or several files, print only counts per
-    /// file, unless you add --list, --why, --procedure, --lines or --array
+    /// file, unless you add --list, --procedure, --lines or --array
     #[arg(long, group = "mode")]
     pub report: bool,
     /// With --report, list the specifications even for directories or several files
@@ -65,7 +65,7 @@ pub(crate) struct InferArguments {
     /// `a(i,1) + a(i,2)`; by default, the specification omits that dimension
     #[arg(long, hide_short_help = true)]
     pub fixed: bool,
-    /// Like --report, and also list the arrays that get no specification, each with the reason
+    /// List the unprotected stencils, each with the reason, without modifying any file
     #[arg(long, conflicts_with_all = ["output", "update", "remove"])]
     pub why: bool,
     /// Insert more than 1000 lines without asking (the question appears only on a terminal)
@@ -91,7 +91,7 @@ fn parse_line_range(text: &str) -> Result<RangeInclusive<u32>, String> {
 /// particular specifications.
 pub(super) fn lists_every_specification(arguments: &InferArguments) -> bool {
     let is_narrowed = arguments.procedure.is_some() || arguments.array.is_some();
-    arguments.list || arguments.why || is_narrowed || names_one_file(arguments)
+    arguments.list || is_narrowed || names_one_file(arguments)
 }
 
 fn names_one_file(arguments: &InferArguments) -> bool {

@@ -14,7 +14,9 @@ use camfort_project::workspace::discovery::{DiscoveredFiles, Submodules};
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_source::SourceForm;
 use camfort_stencil::edits::{EditChecker, EditKind};
-use camfort_stencil::infer::{IncludedInsertions, ListedComputation, ReportSelection, without_covered};
+use camfort_stencil::infer::{
+    IncludedInsertions, ListedComputation, ReportSelection, unprotected_lines, without_covered,
+};
 use camfort_stencil::upkeep::{ChangedClaim, ClaimChange, CommentedText};
 use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
 
@@ -33,14 +35,22 @@ use super::upkeep::{Revision, Revisions, Upkeep};
 /// The maximum number of lines that are inserted without asking the user.
 const MAX_UNCONFIRMED_LINES: usize = 1_000;
 
+/// The lines that a human-readable report prints about a file, apart from its specifications.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Overview {
+    /// One line with its counts.
+    Counts,
+    /// One line for each unprotected statement.
+    Unprotected,
+}
+
 /// The task that is run on each file.
 #[derive(Debug)]
 struct InferTask {
     options: InferOptions,
     output_settings: OutputSettings,
     selection: ReportSelection,
-    /// Whether a human-readable report prints only the counts for each file.
-    is_digest: bool,
+    overview: Option<Overview>,
     /// Whether the user is asked before many lines are inserted.
     needs_confirmation: bool,
     upkeep: Option<Upkeep>,
@@ -66,11 +76,15 @@ impl InferTask {
             None => Destination::InPlace { shows_diff: false },
         };
         let is_report = destination == Destination::Nowhere;
-        let is_digest = is_report && settings.format == Format::Full && !lists_every_specification(arguments);
+        let lists_specifications = arguments.report && lists_every_specification(arguments);
+        let overview = match settings.format {
+            Format::Full | Format::Concise if arguments.why => Some(Overview::Unprotected),
+            Format::Full if is_report && !lists_specifications => Some(Overview::Counts),
+            _ => None,
+        };
         let selection = ReportSelection {
-            specifications: is_report && !is_digest || settings.format == Format::Html,
+            specifications: lists_specifications || is_report && overview.is_none() || settings.format == Format::Html,
             weights: arguments.list,
-            reasons: arguments.why,
         };
         let needs_confirmation = matches!(destination, Destination::InPlace { .. })
             && !arguments.yes
@@ -85,14 +99,13 @@ impl InferTask {
             output_settings.output.lowest_severity = Severity::Note;
         }
         let mut infer_options = InferOptions { filter: inference_filter(arguments)?, ..settings.infer_options() };
-        infer_options.omits_pointwise = !is_report
-            && arguments.array.is_none()
-            && !(arguments.why || options.statistics || settings.format.includes_all_findings());
+        infer_options.omits_pointwise =
+            !is_report && arguments.array.is_none() && !(options.statistics || settings.format.includes_all_findings());
         Ok(InferTask {
             options: infer_options,
             output_settings,
             selection,
-            is_digest,
+            overview,
             needs_confirmation,
             upkeep: arguments.update.then_some(Upkeep::Update).or(arguments.remove.then_some(Upkeep::Remove)),
             revisions: Revisions::default(),
@@ -265,9 +278,12 @@ impl Task for InferTask {
         let summary = self.summary(view, InferenceCounts::new(&result.inference));
         let mut outcome =
             FileOutcome { report, summary, notes: rejection_notes(view, &result), ..FileOutcome::default() };
-        if self.is_digest {
-            outcome.text = digest_line(view.path(), &result, &outcome.summary.counts);
-        } else if self.output_settings.destination != Destination::Nowhere
+        outcome.text = match self.overview {
+            Some(Overview::Counts) => digest_line(view.path(), &result, &outcome.summary.counts),
+            Some(Overview::Unprotected) => unprotected_lines(texts, &result.inference),
+            None => String::new(),
+        };
+        if self.output_settings.destination != Destination::Nowhere
             && let Err(error) = self.plan_edits(view, &result, &mut outcome)
         {
             outcome.failures.push(format!("{error:#}"));
@@ -329,7 +345,7 @@ impl Task for InferTask {
         if self.upkeep.is_some() {
             return joined_clauses([edits, summary.findings.sentence()]);
         }
-        let protection = summary.counts.protection_text(self.selection.reasons);
+        let protection = summary.counts.protection_text(self.overview == Some(Overview::Unprotected));
         if summary.changed_files > 0 && !edits.is_empty() {
             return joined_clauses([edits, protection, summary.findings.sentence()]);
         }
@@ -347,7 +363,7 @@ pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow
     };
     let settings = Settings::load(&paths.named_paths(), flags)?;
     let task = InferTask::new(arguments, &settings)?;
-    run::run(&task, settings, paths, output_options, arguments.why, terminal)
+    run::run(&task, settings, paths, output_options, terminal)
 }
 
 /// Returns a note for each inferred specification that `check` has rejected.

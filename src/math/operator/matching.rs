@@ -200,8 +200,7 @@ impl<'o> PartialSums<'o> {
         budget: &mut Budget,
     ) -> Result<Vec<TermSet>, BudgetExhausted> {
         let named_terms = LazyCell::new(|| {
-            let name = OperatorSum::from_weights(weights)?;
-            Some(BTreeSet::from_iter(name.terms.iter().flat_map(|term| term.weights(self.rank))))
+            BTreeSet::from_iter(OperatorSum::shortest(weights).terms.iter().flat_map(|term| term.weights(self.rank)))
         });
         let mut sets: Vec<TermSet> = Vec::new();
         for &set in self.sets_by_sum.get(weights).into_iter().flatten() {
@@ -211,9 +210,9 @@ impl<'o> PartialSums<'o> {
             if sets.iter().any(|&subset| subset & !set == 0) {
                 continue;
             }
-            let is_name = |name: &BTreeSet<Weights>| name.iter().eq(BTreeSet::from_iter(terms.iter().copied()));
+            let is_name = || named_terms.iter().eq(BTreeSet::from_iter(terms.iter().copied()));
             let mut points = terms.iter().flat_map(|term| term.entries());
-            if points.all(|(point, _)| is_read(&point)) || named_terms.as_ref().is_some_and(is_name) {
+            if points.all(|(point, _)| is_read(&point)) || is_name() {
                 sets.push(set);
             }
         }

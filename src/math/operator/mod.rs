@@ -13,6 +13,7 @@ mod factors;
 mod grid;
 mod matching;
 mod naming;
+mod order;
 mod polynomial;
 mod rational;
 mod sum;
@@ -27,7 +28,7 @@ pub use matching::{Mismatch, PartialSums, WeightGroup};
 pub use naming::Vocabulary;
 pub use polynomial::{Monomial, Polynomial, Variable};
 pub use rational::{
-    CheckedArithmetic, Rational, decimal_text, last_place, number_text, rounded_fraction, simple_rational,
+    CheckedArithmetic, Rational, as_float, decimal_text, last_place, number_text, rounded_fraction, simple_rational,
 };
 pub use sum::{MAX_TERMS, OperatorSum, Term};
 pub use weights::{Point, Weights};

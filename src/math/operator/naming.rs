@@ -1,19 +1,29 @@
 //! Finds the operators that have given weights.
 //!
 //! In one dimension, the moments of the weights give the derivative, its factor and its position. In several, the
-//! weights may be a tensor product, or a sum over the dimensions.
+//! weights may be a tensor product, or a sum over the dimensions. Weights without such a *short name* still have
+//! [an order](super::order), or are a sum of products of lines.
 
-use std::collections::BTreeSet;
+use std::cmp::min_by_key;
+use std::collections::{BTreeMap, BTreeSet};
+
+use num_traits::Signed;
 
 use super::{CheckedArithmetic, Operator, OperatorSum, Point, Rational, Term, WeightGroup, Weights};
 
-/// The terms that the name of an array's weights may have.
+/// The terms that the name of an array's weights may have. Each value includes the earlier ones.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Vocabulary {
-    /// Differences, interpolations, and the element from which they start.
+    /// Differences and interpolations of the highest order on their points, and the element from which they start.
     Schemes,
-    /// Also any single neighbours, such as `value(dim=1, at=1) - value(dim=2, at=1)`.
-    Elements,
+    /// Also those of a lower order, such as `diff(dim=1, order=1, points=0..5)`.
+    Orders,
+    /// Also any sums of them and of single neighbours, such as `value(dim=1, at=1) - value(dim=2, at=1)`.
+    Sums,
+}
+
+impl Vocabulary {
+    pub const ALL: [Vocabulary; 3] = [Vocabulary::Schemes, Vocabulary::Orders, Vocabulary::Sums];
 }
 
 impl OperatorSum {
@@ -22,15 +32,15 @@ impl OperatorSum {
     /// term is which.
     pub fn from_groups(groups: &[&WeightGroup], names: &[&str], vocabulary: Vocabulary) -> Option<Self> {
         let required_groups = groups.iter().filter(|group| !group.is_optional);
-        let parts =
-            BTreeSet::from_iter(required_groups.map(|group| (&group.weights, group.factor.restricted_to(names))));
+        let parts = required_groups.map(|group| ((&group.weights, group.factor.restricted_to(names)), group.rounding));
+        let parts = BTreeMap::from_iter(parts);
         let mut terms: Vec<Term> = Vec::new();
-        for (weights, names) in &parts {
-            let name = match OperatorSum::from_weights(weights) {
-                Some(name) => name,
-                None if parts.iter().any(|(scheme, _)| is_start_of(weights, scheme)) => Self::from_elements(weights),
-                None if vocabulary == Vocabulary::Elements => Self::from_elements(weights),
-                None => return None,
+        for ((weights, names), &rounding) in &parts {
+            let name = match vocabulary {
+                _ if parts.keys().any(|(scheme, _)| is_start_of(weights, scheme)) => Self::from_elements(weights),
+                Vocabulary::Schemes => Self::from_weights(weights)?,
+                Vocabulary::Orders => Self::from_weights(weights).or_else(|| Self::from_order(weights, rounding))?,
+                Vocabulary::Sums => Self::shortest(weights),
             };
             for term in name.terms {
                 if terms.iter().any(|other| other.operators == term.operators && other.names == *names) {
@@ -48,8 +58,49 @@ impl OperatorSum {
         OperatorSum::sorted(weights.entries().map(|(point, weight)| Term::new(weight, shifts_to(&point))).collect())
     }
 
-    /// Returns the name of some weights, if they have one. A single shifted element has none.
+    /// Returns the short name of some weights, if they have one. A single shifted element has none.
     pub fn from_weights(weights: &Weights) -> Option<Self> {
+        Self::at_common_offsets(weights, |weights, dimensions| {
+            // Any two weights, such as those of `2*a(i) + 3*a(i+1)`, are a multiple of an interpolation to some place.
+            let is_chance = |term: &Term| {
+                term.factor.abs() != Rational::ONE && term.operators.iter().any(|operator| *operator.at.denom() > 2)
+            };
+            let product = tensor_product(weights, dimensions).filter(|terms| !terms.iter().any(is_chance));
+            product.or_else(|| sum_over_axes(weights, dimensions))
+        })
+    }
+
+    /// Returns the operator of the highest order that some weights on one line reach, if each may be wrong by
+    /// `rounding`.
+    fn from_order(weights: &Weights, rounding: f64) -> Option<Self> {
+        Self::at_common_offsets(weights, |line, dimensions| {
+            let &[dimension] = dimensions else { return None };
+            // Two exact weights are better named one by one.
+            if line.len() < 3 && rounding == 0.0 {
+                return None;
+            }
+            Some(vec![Term::of_highest_order(line, dimension, rounding)?])
+        })
+    }
+
+    /// Returns the name of some weights if they have one, and else the shortest sum of products of lines.
+    pub(super) fn shortest(weights: &Weights) -> Self {
+        if let Some(name) = Self::from_weights(weights).or_else(|| Self::from_order(weights, 0.0)) {
+            return name;
+        }
+        let dimensions = weights.shifted_dimensions();
+        // A single line cannot be split into others.
+        if dimensions.len() == 1 {
+            return Self::from_elements(weights);
+        }
+        let by_lines = dimensions.into_iter().filter_map(|dimension| sum_of_lines(weights, dimension));
+        let shorter = |best: Self, other: Self| min_by_key(best, other, |sum| sum.to_string().len());
+        by_lines.fold(Self::from_elements(weights), shorter)
+    }
+
+    /// Names some weights without the offsets that all points share, and then adds these. `name` gets the remaining
+    /// weights, and the dimensions (from 0) in which they have several points.
+    fn at_common_offsets(weights: &Weights, name: impl Fn(&Weights, &[usize]) -> Option<Vec<Term>>) -> Option<Self> {
         let shift = common_offsets(weights)?;
         let shifts = shifts_to(&shift);
         if weights.len() == 1 && !shifts.is_empty() {
@@ -57,8 +108,7 @@ impl OperatorSum {
         }
         let unshifted = |point: Point| point.iter().zip(&shift).map(|(offset, common)| offset - common).collect();
         let weights = Weights::sum(weights.entries().map(|(point, weight)| (unshifted(point), weight)))?;
-        let dimensions = weights.shifted_dimensions();
-        let mut terms = tensor_product(&weights, &dimensions).or_else(|| sum_over_axes(&weights, &dimensions))?;
+        let mut terms = name(&weights, &weights.shifted_dimensions())?;
         for term in &mut terms {
             term.operators.extend_from_slice(&shifts);
         }
@@ -82,6 +132,9 @@ impl Term {
             return None;
         }
         let points = line.extent(dimension);
+        if !is_within_reach(derivative, at, points?) {
+            return None;
+        }
         let has_weights = |operator: &Operator| {
             let weights = operator.weights().into_iter().flatten().filter(|(_, weight)| *weight != Rational::ZERO);
             let scaled = weights.map(|(offset, weight)| (offset, weight.times(factor)));
@@ -94,6 +147,15 @@ impl Term {
         });
         Some(Term::new(factor, vec![operators.into_iter().find(has_weights)?.abbreviated()]))
     }
+}
+
+/// Returns whether a scheme on some points is meant for a position. `-2*f(i-2) + 3*f(i-1) - f(i)` only happens to be
+/// `diff(at=-5/2, points=-2..0)`. Outside its points, a scheme extrapolates only to the assigned element, or
+/// extrapolates a value by at most one step.
+pub(super) fn is_within_reach(derivative: u32, at: Rational, (first, last): (i64, i64)) -> bool {
+    let reach = i128::from(derivative == 0);
+    let positions = Rational::from(i128::from(first) - reach)..=Rational::from(i128::from(last) + reach);
+    at == Rational::ZERO || positions.contains(&at)
 }
 
 /// Returns the offset that all points share in each dimension, such as that of a time level, or else 0. Returns `None`
@@ -155,11 +217,49 @@ fn sum_over_axes(weights: &Weights, dimensions: &[usize]) -> Option<Vec<Term>> {
     }
     let centre: Point = weights.entries().next()?.0.iter().map(|_| 0).collect();
     let value = Term::new(weights.total()?, Vec::new());
-    let mut terms = Vec::from_iter(Some(value).filter(|value| value.factor != Rational::ZERO));
+    // `a(i) + a(i+1)/2` only happens to be `3/2*value + 1/2*diff(at=1/2)`.
+    if weights.len() == 2 && weights.entries().any(|(point, _)| point == centre) && value.factor.abs() != Rational::ONE
+    {
+        return None;
+    }
+    let mut terms = Vec::from_iter(Some(value.clone()).filter(|value| value.factor != Rational::ZERO));
     for &dimension in dimensions {
         let line = line_through(weights, &centre, dimension)?;
         let without_value = Weights::sum(line.entries().chain([(centre.clone(), -line.total()?)]))?;
-        terms.push(Term::from_line(&without_value, dimension)?);
+        // `(a(i) + a(i+2))/2` only happens to be `value + diff(at=1)`.
+        let is_at_centre = |term: &Term| value.factor == Rational::ZERO || term.operators[0].at.abs() < Rational::ONE;
+        terms.push(Term::from_line(&without_value, dimension).filter(is_at_centre)?);
     }
     Some(terms)
+}
+
+/// Names any weights by their lines along a dimension (from 0). The lines that are multiples of each other share their
+/// terms, so an isotropic gradient is one difference times a mean across it.
+fn sum_of_lines(weights: &Weights, dimension: usize) -> Option<OperatorSum> {
+    let on_axis = |(mut point, _): (Point, Rational)| {
+        point[dimension] = 0;
+        point
+    };
+    // Each distinct line, with the multiple of it that passes through each point of the other dimensions.
+    let mut shapes: Vec<(Weights, Vec<(Point, Rational)>)> = Vec::new();
+    for point in BTreeSet::from_iter(weights.entries().map(on_axis)) {
+        let line = line_through(weights, &point, dimension)?;
+        match shapes.iter_mut().find_map(|(shape, multiples)| Some((line.ratio_to(shape)?, multiples))) {
+            Some((ratio, multiples)) => multiples.push((point, ratio)),
+            None => shapes.push((line, vec![(point, Rational::ONE)])),
+        }
+    }
+
+    let mut terms = Vec::new();
+    for (line, multiples) in shapes {
+        let across = OperatorSum::shortest(&Weights::sum(multiples)?).terms;
+        for along in OperatorSum::shortest(&line).terms {
+            for other in &across {
+                let mut operators = [&along.operators[..], &other.operators].concat();
+                operators.sort_by_key(|operator| operator.dimension);
+                terms.push(Term::new(along.factor.times(other.factor)?, operators));
+            }
+        }
+    }
+    Some(OperatorSum::sorted(OperatorSum { terms }.with_like_terms_combined()?.terms))
 }

@@ -99,6 +99,11 @@ pub fn simple_rational(value: f64) -> Option<Rational> {
     }
 }
 
+/// Returns the nearest floating-point number.
+pub fn as_float(number: Rational) -> f64 {
+    *number.numer() as f64 / *number.denom() as f64
+}
+
 /// Returns a constant of moderate size as a fraction with 15 decimal places.
 pub fn rounded_fraction(value: f64) -> Option<Rational> {
     (1e-9..1e9).contains(&value.abs()).then(|| Rational::new((value * 1e15).round() as i128, 10_i128.pow(15)))

@@ -39,6 +39,11 @@ impl Term {
         self.operators.iter().all(Operator::is_shift)
     }
 
+    /// Returns whether the term allows several sets of weights, because some order is lower than its points allow.
+    pub fn has_free_weights(&self) -> bool {
+        self.operators.iter().any(|operator| operator.free_count() > 0)
+    }
+
     /// Returns the weights on a grid of unit spacing, for an array of a rank that includes the dimensions of all
     /// operators.
     ///

@@ -184,7 +184,7 @@ proptest! {
         let operator = Operator { points, has_cells, ..Operator::new(derivative, 2, Rational::new(halves, 2)) };
         let weights = Term::new(Rational::new(-3, 2), vec![operator]).weights(2).expect("valid");
         prop_assume!(weights.len() > 1);
-        let sum = OperatorSum::from_weights(&weights).expect("a name");
+        let sum = OperatorSum::shortest(&weights);
         let group = WeightGroup { weights, ..WeightGroup::default() };
         prop_assert!(agree(&sum, &[group], false));
     }

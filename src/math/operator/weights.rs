@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use smallvec::SmallVec;
 
-use super::{CheckedArithmetic, MAX_POINTS, Rational};
+use super::{CheckedArithmetic, MAX_POINTS, Rational, as_float};
 
 /// The relative error of floating-point arithmetic on weights that counts as 0.
 const FLOAT_TOLERANCE: f64 = 1e-12;
@@ -62,7 +62,6 @@ impl Weights {
     pub fn is_combination_of(&self, basis: &[&Weights], rounding: f64) -> bool {
         let all = || basis.iter().copied().chain([self]);
         let points: BTreeSet<&Point> = all().flat_map(|weights| weights.0.keys()).collect();
-        let as_float = |weight: Rational| *weight.numer() as f64 / *weight.denom() as f64;
         let product = |left: &[f64], right: &[f64]| left.iter().zip(right).map(|(x, y)| x * y).sum::<f64>();
         let (mut units, mut is_dependent): (Vec<Vec<f64>>, _) = (Vec::new(), false);
         for (index, weights) in all().enumerate() {

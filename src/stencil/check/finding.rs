@@ -287,8 +287,12 @@ fn direction_text(
         (None, Some(axis @ Axis::Variable(_))) => {
             notation::axis_offset_text(input, axis, left.written.as_ref().map(|target| target.span), 0)
         }
+        (None, None) if number > left.subscripts.len() => return format!("a further loop variable (along={number})"),
         (None, Some(Axis::Section(_)) | None) => return format!("the range of dimension {number} of the left side"),
     };
+    if number > left.subscripts.len() {
+        return format!("'{variable}' (along={number})");
+    }
     let owner = if left.has_frame { "the array computed from this scalar" } else { "the left side" };
     format!("'{variable}', as dimension {number} of {owner} does")
 }

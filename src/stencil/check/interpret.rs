@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use camfort_math::Budget;
-use camfort_math::region::{Component, DecodedIndex, Direction};
+use camfort_math::region::{Component, DecodedIndex, Direction, IntervalKind};
 use camfort_solve::{Native, Solver};
 use camfort_syntax::StatementId;
 
@@ -137,11 +137,14 @@ pub(super) fn interpretation(
             usage.uses_offsets |= interval.direction().is_some();
             usage.uses_fixed |= interval.direction().is_none();
             usage.listed_indices.extend(interval.fixed_index().and_then(DecodedIndex::encode));
-            has_free_origin |= interval.direction() == Some(Direction::Free);
+            usage.is_window |= interval.direction().is_some() && interval.kind() != IntervalKind::Pointed;
+            usage.uses_frame |= matches!(interval.direction(), Some(Direction::Along(_)));
+            has_free_origin |= interval.direction() == Some(Direction::Free) || usage.uses_frame;
         }
     }
     let is_stencil = |claim: &&&AttachedSpecification| claim.specification.kind == ComputationKind::Stencil;
     for (number, usage) in (1..).zip(&mut dimensions) {
+        usage.is_window &= !usage.uses_fixed;
         usage.relates_constants =
             claims.iter().filter(is_stencil).any(|claim| claim.specification.region.names_offsets_in(number));
     }

@@ -4,6 +4,7 @@
 //! iteration in which a value was computed. A reference whose subscripts have several values yields several reads.
 //! A boundary value is omitted if it only replaces a neighbour that would lie beyond the end of the loop.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_semantics::flow::{BlockId, FlowPosition, LoopId};
@@ -80,8 +81,12 @@ pub(super) fn classify(
         let primed_loop = root_loop
             .filter(|&id| !unit.values.begins_in(id, Some(position)) && unit.values.is_overwritten_in(id, position));
         let classifier = Classifier { unit, root, left: Some(left), position, distance };
+        let read = match unit.uses_origins {
+            true => classifier.with_ranges(left, &contribution.read, contributions),
+            false => Cow::Borrowed(&*contribution.read),
+        };
         let contributed_reads =
-            classifier.reads(&contribution.read).map(|read| ClassifiedRead { element: element(contribution), ..read });
+            classifier.reads(&read).map(|read| ClassifiedRead { element: element(contribution), ..read });
         match primed_loop {
             Some(id) => priming_reads.extend(contributed_reads.map(|read| (id, distance, read))),
             None => reads.extend(contributed_reads),
@@ -193,7 +198,7 @@ impl Classifier<'_, '_> {
                     None => return self.alternatives(values, subscript),
                 }
             }
-            SubscriptKind::Window(values) => {
+            SubscriptKind::Range(values) => {
                 let values = values.iter().map(|index| (Some(value(index)), None)).collect();
                 return SubscriptValues { values, is_independent: true };
             }
@@ -394,6 +399,8 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         common_parts: BTreeSet::new(),
         numbered_rows: BTreeSet::new(),
         has_frame: false,
+        further_axes: Vec::new(),
+        is_copied: false,
         is_in_loop: unit.values.flow.loops.innermost(position).is_some(),
     };
     if !root.is_assignment {

@@ -1,6 +1,6 @@
 //! The description of an array computation.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
@@ -12,14 +12,28 @@ use camfort_syntax::{StatementId, UnitId};
 use serde::{Deserialize, Serialize};
 
 use super::coordinate::{ClassifiedRead, Coordinate, LeftSide};
-use super::paper::to_paper_model;
 use super::relative::{StatementReads, relate};
 use super::{GridAssignment, Interpretation, Reason};
 use crate::formula::{ElementId, Obstacle};
 use crate::spec::ComputationKind;
 
-/// The largest offset that is taken for a neighbour, outside a named scheme. `w(i+32)` selects a part of a table.
-pub(crate) const MAX_OFFSET: u64 = 4;
+/// The largest offset that is taken for a neighbour by itself.
+const MAX_OFFSET: u64 = 4;
+
+/// The largest distance between two offsets of a run. A centred difference skips one point.
+const MAX_GAP: u64 = 2;
+
+/// Returns whether an offset is large, and not part of a run among the `offsets` of its dimension. A run has three
+/// members, or reaches a small offset. `w(i+32)` and `w(i+32) + w(i+33)` select a part of a table.
+pub(super) fn is_lone_offset(offset: i64, offsets: &[i64]) -> bool {
+    if offset.unsigned_abs() <= MAX_OFFSET {
+        return false;
+    }
+    let sorted = Vec::from_iter(BTreeSet::from_iter(offsets.iter().copied()));
+    let mut runs = sorted.chunk_by(|previous, next| previous.abs_diff(*next) <= MAX_GAP);
+    !runs
+        .any(|run| run.contains(&offset) && (run.len() > 2 || run.iter().any(|near| near.unsigned_abs() <= MAX_OFFSET)))
+}
 
 /// The indices of one read, which the paper calls a subscript scheme. Each dimension has an encoded index (see
 /// [`camfort_math::region::DecodedIndex`]), or `None` if it is unconstrained.
@@ -103,10 +117,18 @@ impl ArrayAccess {
         self.reads.iter().any(|read| read.is_neighbour)
     }
 
-    /// Returns whether some offset exceeds [`MAX_OFFSET`].
+    /// Returns whether some offset [is too far from the others](is_lone_offset) for a stencil.
     pub(crate) fn has_far_offset(&self) -> bool {
-        let mut offsets = self.reads.iter().flat_map(|read| to_paper_model(&read.offsets)).flatten();
-        offsets.any(|offset| offset.unsigned_abs() > MAX_OFFSET)
+        (0..self.default_dimensions.len()).any(|dimension| {
+            let offset = |read: &RelativeRead| DecodedIndex::decode(read.offsets[dimension]?).offset();
+            let offsets = Vec::from_iter(self.reads.iter().filter_map(offset));
+            offsets.iter().any(|&offset| is_lone_offset(offset, &offsets))
+        })
+    }
+
+    /// Returns whether one reference makes several reads, as `f(i+m)` does in a short loop over `m`.
+    pub(crate) fn has_range(&self) -> bool {
+        self.reads.windows(2).any(|pair| pair[0].element.is_some() && pair[0].element == pair[1].element)
     }
 
     /// Returns the dimensions, from 0, in which an operator need not say `free`. Their subscripts vary with a loop that
@@ -219,15 +241,16 @@ pub struct Computation {
     /// Whether the computation is a root that evidently reads no neighbour, is the only computation on its line,
     /// and has no specification.
     pub is_pointwise: bool,
+    /// Whether the computation reads only one element of one array.
+    pub reads_one_element: bool,
     /// Whether the loops and sums in the formula are unrolled. Such a computation only serves for operators.
     pub is_detailed: bool,
     /// Whether the computation reads a neighbour, or is a boundary rule.
     pub reads_neighbour: bool,
     /// The positions in `arrays` of the arrays that are read as in a boundary rule, such as `a(0) = a(n)`.
     pub boundary_arrays: Vec<usize>,
-    /// The positions in `arrays` of the arrays that may be read at a neighbour which no description shows, as in
-    /// `p(i-side)`.
-    pub uncertain_arrays: Vec<usize>,
+    /// The arrays whose descriptions may lack a neighbour.
+    pub uncertain_arrays: Vec<UncertainArray>,
     /// The enclosing induction variables, innermost first, each with the statements of its loop. The list is empty
     /// unless the caller asked for specific statements, as `check` does.
     pub loops: Vec<(SymbolId, RangeInclusive<StatementId>)>,
@@ -249,6 +272,15 @@ pub struct Computation {
     pub total: Option<Box<Computation>>,
 }
 
+/// An array that may be read at a neighbour which no description shows, as in `p(i-side)`.
+#[derive(Clone, Copy, Debug)]
+pub struct UncertainArray {
+    /// The position of the array in its computation.
+    pub index: usize,
+    /// The span of a read that is combined with another place on the grid, as in `p(i-side) - p(i)`.
+    pub combined_read: Option<Span>,
+}
+
 impl Computation {
     pub fn id(&self) -> ComputationId {
         ComputationId { statement: self.statement, is_assignment: self.is_assignment }
@@ -267,8 +299,8 @@ impl Computation {
     pub(crate) fn withdraw(&mut self, obstacle: impl Fn(&ArrayAccess) -> Option<(Reason, Span)>) {
         for (index, description) in self.arrays.iter_mut().enumerate() {
             if let Some(problem) = description.as_ref().ok().and_then(&obstacle) {
-                if description.as_ref().is_ok_and(ArrayAccess::reads_neighbour) {
-                    self.uncertain_arrays.push(index);
+                if let Some(read) = description.iter().flat_map(|access| &access.reads).find(|read| read.is_neighbour) {
+                    self.uncertain_arrays.push(UncertainArray { index, combined_read: Some(read.span) });
                 }
                 let (array, spelling, _) = parts_of(description);
                 *description = Err(UndescribedArray::new(array, spelling, problem));
@@ -298,7 +330,8 @@ impl Computation {
     pub fn has_interpretations(&self, index: usize) -> bool {
         let (.., reads) = parts_of(&self.arrays[index]);
         let has_base = reads.iter().any(ClassifiedRead::has_base);
-        let has_own_axes = self.left.kind == ComputationKind::Stencil && !self.left.has_frame;
+        let LeftSide { kind, has_frame, ref further_axes, .. } = self.left;
+        let has_own_axes = kind == ComputationKind::Stencil && !has_frame && further_axes.is_empty();
         !reads.is_empty() && (has_base || !has_own_axes || !self.shared_arrays.is_empty())
     }
 

@@ -112,6 +112,11 @@ pub struct LeftSide {
     pub numbered_rows: BTreeSet<usize>,
     /// Whether the left side is a scalar, and has the kind and the loop variables of the array that it flows to.
     pub has_frame: bool,
+    /// The loop variables of the reads that an assigned array lacks, in alphabetical order. `along` counts them after
+    /// the dimensions of the array.
+    pub further_axes: Vec<Axis>,
+    /// Whether the value comes from one element or section of another array.
+    pub is_copied: bool,
     /// Whether the computation is inside a loop.
     pub is_in_loop: bool,
 }
@@ -148,9 +153,14 @@ impl LeftSide {
         (0..self.subscripts.len()).filter(move |&dimension| self.subscripts[dimension].is_some() || moves(dimension))
     }
 
-    /// Returns the loop variable or section of the subscript in a dimension (from 1).
+    /// Returns the loop variable or section of the subscript in a dimension (from 1), or else the further axis.
     pub fn axis(&self, dimension: usize) -> Option<Axis> {
-        self.subscripts.get(dimension - 1).copied().flatten()
+        self.subscripts.iter().copied().chain(self.further_axes.iter().copied().map(Some)).nth(dimension - 1)?
+    }
+
+    /// Returns the number by which `along` names one of the further axes.
+    pub(super) fn further_dimension(&self, axis: Axis) -> Option<usize> {
+        Some(self.subscripts.len() + self.further_axes.iter().position(|further| *further == axis)? + 1)
     }
 
     /// Returns the offset of `axis` on the left side, such as 1 for `i` in `b(i+1)`. Returns 0 if the left side does
@@ -229,6 +239,8 @@ pub struct WrittenSubscript {
     pub based: Option<Box<BasedIndex>>,
     /// Whether the subscript is a section whose length differs from that of the left side, or seems to.
     pub has_other_length: bool,
+    /// Whether the subscript is a section, and it or the one on the left side has literal bounds.
+    pub has_literal_bounds: bool,
 }
 
 /// The written form of a subscript.
@@ -260,6 +272,7 @@ impl WrittenSubscript {
             form,
             based: None,
             has_other_length: subscript.has_other_length,
+            has_literal_bounds: subscript.has_literal_bounds,
         }
     }
 }

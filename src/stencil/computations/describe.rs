@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_semantics::flow::{FlowPosition, names_in_text};
 use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::ArrayKey;
 use camfort_source::{Span, limits};
 use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
@@ -11,17 +12,19 @@ use rustc_hash::FxHashMap;
 use super::classify::{classify, left_side};
 use super::computation::classified_mut;
 use super::contribution::{Contribution, Root};
-use super::frames::frame_of;
-use super::origins::{GridDimensions, common_parts, numbered_rows};
+use super::frames::{frame_of, further_axes};
+use super::origins::{GridDimensions, ShiftedDimensions, Windows, common_parts, is_small, numbered_rows};
+use super::places::{combined_read, may_hide_neighbour, reads_one_element};
+use super::ranges::may_be_range;
 use super::relative::relate;
-use super::roots::{has_two_elements, may_be_neighbour};
+use super::roots::has_two_elements;
 use super::search::belongs_to_root;
 use super::splice::{SplicedAssignment, splice, splice_in_detail};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use super::{
     ArrayAccess, BaseKind, ClassifiedRead, Computation, Coordinate, Description, Interpretation, LeftSide, Reason,
-    RelativeRead, UndescribedArray,
+    RelativeRead, UncertainArray, UndescribedArray,
 };
 use crate::formula::{ElementId, Obstacle};
 use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
@@ -31,6 +34,9 @@ const MAX_PARTS: usize = 256;
 
 /// The reads of one array that flow to a root. There is at least one.
 type ArrayReads<'r> = Vec<&'r Contribution>;
+
+/// The classified reads of one array, or the reason why some of them may be unknown.
+type ClassifiedReads = Result<Vec<ClassifiedRead>, (Reason, Span)>;
 
 /// Groups the reads that flow to a root by array. The arrays are in the order of their first reads.
 pub(super) fn group_by_array<'r>(unit: &UnitContext<'_>, root: &'r Root) -> Vec<ArrayReads<'r>> {
@@ -80,7 +86,7 @@ fn finds_index(unit: &UnitContext<'_>, root: &Root, search: &Contribution, indic
     })
 }
 
-fn values_of(reference: &ArrayReference) -> impl Iterator<Item = &Index> {
+pub(super) fn values_of(reference: &ArrayReference) -> impl Iterator<Item = &Index> {
     reference.subscripts.iter().flat_map(Subscript::values)
 }
 
@@ -124,51 +130,11 @@ pub(super) fn has_offset_in_loop(unit: &UnitContext<'_>, root: &Root) -> bool {
     })
 }
 
-/// Returns whether an array may be read at a neighbour, although no description shows that. Either the offset is
-/// unknown, as in `q(i) = p(i-side)` and `q(east(i)) = p(i)`, or the array has an offset or two moving elements, but no
-/// description.
-pub(super) fn may_hide_neighbour(
-    unit: &UnitContext<'_>,
-    root: &Root,
-    reads: &[&Contribution],
-    is_described: bool,
-) -> bool {
-    let target = root.statement.written.as_deref();
-    let is_counter = |position, symbol| unit.values.is_loop_counter(position, symbol);
-    let moves = |position, index: &Index| index.variables().any(|symbol| is_counter(position, symbol));
-    // `opposite` is the reference on the other side of the assignment.
-    let has_unknown_offset = |position, reference: &ArrayReference, opposite: Option<&ArrayReference>| {
-        values_of(reference).any(|index| {
-            let is_shifted =
-                |symbol| is_counter(position, symbol) && index.form.coefficient(&IndexAtom::Variable(symbol)) == 1;
-            let is_displaced = index.form.single_term().is_none() && index.variables().any(is_shifted);
-            (is_displaced || index.inside.indirect && moves(position, index))
-                && !opposite.into_iter().flat_map(values_of).any(|other| other.form.has_same_terms(&index.form))
-        })
-    };
-    let is_unaligned = |subscript: &Subscript| {
-        matches!(
-            subscript.kind,
-            SubscriptKind::Aligned { offset: Err(_), .. } | SubscriptKind::Other(Reason::IndirectIndex)
-        )
-    };
-    let has_two = has_two_elements(reads.iter().map(|contribution| &*contribution.read));
-    // One element of an array of another rank is an entry of a table, as `drag(soil(i,j))` is.
-    let is_field = has_two || target.is_some_and(|target| target.subscripts.len() == reads[0].read.subscripts.len());
-    reads.iter().any(|Contribution { read, position, .. }| {
-        let is_moving = values_of(read).any(|index| moves(*position, index));
-        let is_unknown = has_unknown_offset(*position, read, target)
-            || is_moving && target.is_some_and(|target| has_unknown_offset(root.position, target, Some(read)))
-            || read.subscripts.iter().any(is_unaligned);
-        is_field && is_unknown
-            || !is_described && (has_two && is_moving || read.subscripts.iter().any(may_be_neighbour))
-    })
-}
-
 /// Returns whether a subscript adds no constant, as `i` and `2` do not, either in its text or in its value.
 pub(super) fn has_no_offset(subscript: &Subscript) -> bool {
     match (&subscript.kind, subscript.values()) {
         (SubscriptKind::Aligned { offset, .. }, _) => *offset == Ok(0),
+        _ if may_be_range(subscript) => false,
         (_, [index]) => {
             subscript.name_with_offset.is_none_or(|(_, offset)| offset == 0)
                 && (index.form.as_constant().is_some() || index.form.constant_term() == 0 && index.offset() == 0)
@@ -193,7 +159,7 @@ pub(super) fn plain_formula(
 /// that adds nothing to the plain description.
 pub(super) fn describe_in_detail(
     unit: &UnitContext<'_>,
-    grids: &GridDimensions<'_>,
+    shifted: &ShiftedDimensions,
     mut root: Root,
 ) -> Option<Computation> {
     let formula = splice_in_detail(unit, root.position, &root.statement).transpose()?.map(|(formula, mut reads)| {
@@ -206,14 +172,14 @@ pub(super) fn describe_in_detail(
         root.contributions.append(&mut reads);
         formula
     });
-    let computation = describe(unit, Some(grids), &root, &group_by_array(unit, &root), formula);
+    let computation = describe(unit, Some(shifted), &root, &group_by_array(unit, &root), formula);
     Some(Computation { is_detailed: true, ..computation })
 }
 
-/// Describes the reads of each array relative to the left side of the root. `grids` is needed if the unit uses origins.
+/// Describes the reads of each array relative to the left side of the root. Origins need `shifted`.
 pub(super) fn describe(
     unit: &UnitContext<'_>,
-    grids: Option<&GridDimensions<'_>>,
+    shifted: Option<&ShiftedDimensions>,
     root: &Root,
     by_array: &[ArrayReads<'_>],
     formula: Result<SplicedAssignment, Obstacle>,
@@ -228,19 +194,41 @@ pub(super) fn describe(
     }
     let reads: Vec<_> =
         by_array.iter().map(|contributions| classify_array(unit, root, &left, contributions, &element)).collect();
+    if unit.uses_origins && left.array.is_some() {
+        left.further_axes = further_axes(unit, &left, reads.iter().flatten().flatten());
+    }
+    let reads_one_element = reads_one_element(root);
+    left.is_copied =
+        reads_one_element && by_array.iter().all(|reads| left.array.as_ref() != Some(&reads[0].read.array));
+    let context = unit.values.expression_context(root.position);
+    let mut windows = Windows::candidates(context, classified_arrays(by_array, &reads));
+    if !windows.is_empty() {
+        let spliced = formula.is_err().then(|| plain_formula(unit, root, true));
+        windows.retain_schemes(spliced.as_ref().unwrap_or(&formula).as_ref().ok());
+    }
+
     // The reads under an associate name are also listed under its target, and must be placed only once.
     let unaliased_reads = by_array.iter().zip(&reads).filter(|(contributions, _)| !contributions[0].read.is_alias);
     let unaliased_reads = unaliased_reads.filter_map(|(_, reads)| reads.as_deref().ok());
-    let formula = formula.map(|formula| Box::new(formula.on_grid((unit, root.position), &left, unaliased_reads)));
+    let formula =
+        formula.map(|formula| Box::new(formula.on_grid((unit, root.position), &left, &windows, unaliased_reads)));
     left.common_parts = reads.iter().flatten().flat_map(|reads| common_parts(reads)).collect();
-    left.numbered_rows = reads.iter().flatten().flat_map(|reads| numbered_rows(&left, reads)).collect();
+    // The 2 in `face(2) = v(-1) - 2*v(0) + v(1)` is not a point of the window, if `face` has two elements.
+    let is_component = |dimension| left.array.as_ref().is_some_and(|array| is_small(context, array, dimension));
+    let rows = reads.iter().flatten().flat_map(|reads| numbered_rows(&left, reads));
+    left.numbered_rows = rows.filter(|&dimension| windows.is_empty() || !is_component(dimension)).collect();
 
-    let descriptions = describe_arrays(unit, grids, root, &left, by_array, reads);
+    let grids = shifted.map(|shifted| GridDimensions { context, shifted, windows: &windows });
+    let descriptions = describe_arrays(unit, grids.as_ref(), root, &left, by_array, reads);
     let implied_arrays = implied_arrays(unit, root, &left, by_array, &descriptions);
     let ArrayDescriptions { arrays, boundary_arrays, reads_neighbour } = descriptions;
     let is_described = |index: usize| arrays[index].as_ref().is_ok_and(|access| access.open_subscripts.is_empty());
     let is_uncertain = |&index: &usize| may_hide_neighbour(unit, root, &by_array[index], is_described(index));
-    let uncertain_arrays = (0..arrays.len()).filter(is_uncertain).collect();
+    let uncertain = |index| UncertainArray {
+        index,
+        combined_read: combined_read(unit, root, &by_array[index]).map(|read| read.span),
+    };
+    let uncertain_arrays = (0..arrays.len()).filter(is_uncertain).map(uncertain).collect();
     let parts = if limits::exceeds!(root.parts.len(), MAX_PARTS) { &[][..] } else { &root.parts };
     Computation {
         is_part: false,
@@ -254,6 +242,7 @@ pub(super) fn describe(
         is_root: root.is_root,
         is_origin_root: false,
         is_pointwise: false,
+        reads_one_element,
         is_detailed: false,
         reads_neighbour,
         loops: Vec::new(),
@@ -264,6 +253,14 @@ pub(super) fn describe(
         contested_arrays: Vec::new(),
         total: None,
     }
+}
+
+/// Returns the arrays whose reads are all known, each with these reads.
+fn classified_arrays<'r>(
+    by_array: &'r [ArrayReads<'_>],
+    reads: &'r [ClassifiedReads],
+) -> impl Iterator<Item = (&'r ArrayKey, &'r [ClassifiedRead])> {
+    by_array.iter().zip(reads).filter_map(|(group, reads)| Some((&group[0].read.array, reads.as_deref().ok()?)))
 }
 
 /// The arrays of one root, in the order of their first reads.
@@ -281,17 +278,14 @@ fn describe_arrays(
     root: &Root,
     left: &LeftSide,
     by_array: &[ArrayReads<'_>],
-    reads: Vec<Result<Vec<ClassifiedRead>, (Reason, Span)>>,
+    reads: Vec<ClassifiedReads>,
 ) -> ArrayDescriptions {
     let statement = unit.values.flow.statements[root.position];
     // A condition is annotated only for the neighbours that it names, and a running total is not a neighbour.
     let counts = |read: &RelativeRead| {
         (root.is_assignment || read.statement == statement) && !(read.is_carried && root.has_carried_history)
     };
-    let arrays_with_reads = || {
-        by_array.iter().zip(&reads).filter_map(|(group, reads)| Some((&group[0].read.array, reads.as_deref().ok()?)))
-    };
-    let rows = grids.map(|grids| grids.rows(left, arrays_with_reads())).unwrap_or_default();
+    let rows = grids.map(|grids| grids.rows(left, classified_arrays(by_array, &reads))).unwrap_or_default();
     let mut reads_neighbour = false;
     let mut boundary_arrays = Vec::new();
     let mut arrays: Vec<Description> = Vec::with_capacity(reads.len());
@@ -379,7 +373,7 @@ fn classify_array(
     left: &LeftSide,
     contributions: &[&Contribution],
     element: &dyn Fn(&Contribution) -> Option<ElementId>,
-) -> Result<Vec<ClassifiedRead>, (Reason, Span)> {
+) -> ClassifiedReads {
     let first = &contributions[0].read;
     let passed_read = contributions.iter().find(|contribution| contribution.is_passed_to_unknown);
     let problems = [
@@ -414,7 +408,7 @@ fn describe_array(
     unit: &UnitContext<'_>,
     left: &LeftSide,
     first: &ArrayReference,
-    reads: &Result<Vec<ClassifiedRead>, (Reason, Span)>,
+    reads: &ClassifiedReads,
     interpretation: &Interpretation,
 ) -> Description {
     let ArrayReference { array, spelling, .. } = first;

@@ -7,8 +7,12 @@
 //!
 //! The frame of `force` is `(i,j)`, so a specification can tell `gap(i)` from `gap(j)`. A frame has no constants: the
 //! offsets in a comment are those that its statement shows.
+//!
+//! A work array such as `right(:)` lacks some loop variables too, but no flow through arrays is known. It takes those
+//! of its reads in alphabetical order, which depends neither on other statements nor on the order of the loops.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use camfort_semantics::flow::{FlowPosition, LoopId, canonical_symbol};
@@ -17,9 +21,9 @@ use camfort_syntax::{Argument, StatementId};
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
 
-use super::Axis;
 use super::lines::is_only_assignment;
 use super::unit::UnitContext;
+use super::{Axis, ClassifiedRead, Coordinate, LeftSide};
 
 /// The loop variable of each subscript of an assigned array element, or `None` for a subscript without one.
 pub(super) type Frame = Rc<[Option<Axis>]>;
@@ -40,6 +44,21 @@ pub(super) fn frame_of(unit: &UnitContext<'_>, position: FlowPosition) -> Option
         return None;
     }
     unit.memo.frames.get_or_compute(nest, || Rc::new(frames_in(unit, nest))).get(&position).cloned()
+}
+
+/// Returns the loop variables of some reads that an assigned array lacks, in alphabetical order.
+pub(super) fn further_axes<'r>(
+    unit: &UnitContext<'_>,
+    left: &LeftSide,
+    reads: impl Iterator<Item = &'r ClassifiedRead>,
+) -> Vec<Axis> {
+    let name = |axis| {
+        let Axis::Variable(symbol) = axis else { return None };
+        Some((unit.values.tree.names.text(unit.values.resolved.symbol(symbol).name), axis))
+    };
+    let axes = reads.flat_map(|read| &read.coordinates).filter_map(Coordinate::axis);
+    let by_name = BTreeMap::from_iter(axes.filter(|axis| !left.axes.contains_key(axis)).filter_map(name));
+    by_name.into_values().collect()
 }
 
 /// Returns the frames in an outermost loop. A scalar that feeds several arrays follows one with the most loop

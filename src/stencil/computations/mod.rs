@@ -36,6 +36,8 @@ mod lines;
 mod lower;
 mod origins;
 mod paper;
+mod places;
+mod ranges;
 mod reason;
 mod relative;
 mod roots;
@@ -47,10 +49,9 @@ mod unit;
 mod weights;
 
 pub use compared::RootKind;
-pub(crate) use computation::MAX_OFFSET;
 pub use computation::{
     ArrayAccess, Computation, ComputationId, ConstantNames, Description, Offsets, OpenSubscript, RelativeRead,
-    UndescribedArray, parts_of,
+    UncertainArray, UndescribedArray, parts_of,
 };
 pub use contribution::{Contribution, Root, SharedDistance};
 pub use coordinate::{
@@ -88,7 +89,7 @@ use crate::formula::Obstacle;
 use crate::indices::ValueContext;
 use edges::NamedEdges;
 use lines::{is_alone_on_line, is_only_assignment, whole_lines};
-use origins::GridDimensions;
+use origins::ShiftedDimensions;
 use roots::may_read_neighbour;
 use search::FlowSearch;
 
@@ -157,14 +158,14 @@ pub fn computations(
                 && statements.iter().any(|&id| may_be_root(id))
     };
     let mut computations = Vec::new();
-    let grids = GridDimensions::new(tree, resolved);
+    let shifted = ShiftedDimensions::default();
     for_each_unit(tree, resolved, Origins::All, library, is_needed, |unit| {
         unit.records_subscripts = request.has_element_factor;
         // A specification of a construct, and the explanation of a failure, need all roots of their unit.
         if selection == Selection::Stencils || !has_specification(&unit.values.flow.statements.raw) {
             unit.restrict_to(is_wanted);
         }
-        let mut unit_computations = unit_computations(unit, &grids, specified_statements, request);
+        let mut unit_computations = unit_computations(unit, &shifted, specified_statements, request);
         if !request.keeps_details {
             unit_computations.iter_mut().for_each(Computation::forget_unneeded_reads);
         }
@@ -187,13 +188,13 @@ pub fn detailed_computations(
     if statements.is_empty() {
         return computations;
     }
-    let grids = GridDimensions::new(tree, resolved);
+    let shifted = ShiftedDimensions::default();
     let is_needed = |_, unit_statements: &[StatementId]| unit_statements.iter().any(|id| statements.contains(id));
     for_each_unit(tree, resolved, Origins::All, library, is_needed, |unit| {
         let mut search = FlowSearch::new(unit);
         for position in statements.iter().filter_map(|&statement| unit.values.flow.position(statement)) {
             let root = unit.non_root(&mut search, position, true).map(|root| Root { is_root: true, ..root });
-            let computation = root.and_then(|root| describe::describe_in_detail(unit, &grids, root));
+            let computation = root.and_then(|root| describe::describe_in_detail(unit, &shifted, root));
             computations.extend(
                 computation.map(|computation| Computation { loops: enclosing_loops(unit, position), ..computation }),
             );
@@ -216,20 +217,20 @@ fn enclosing_loops(unit: &UnitContext<'_>, position: FlowPosition) -> Vec<(Symbo
 /// optionally on those of their parts.
 fn unit_computations(
     unit: &UnitContext<'_>,
-    grids: &GridDimensions<'_>,
+    shifted: &ShiftedDimensions,
     specified_statements: &BTreeSet<StatementId>,
     request: Request<'_>,
 ) -> Vec<Computation> {
     let tree = unit.values.tree;
     let Request { selection, is_wanted, .. } = request;
-    let describe = |root: &Root| describe_as_requested(unit, grids, specified_statements, request, root);
+    let describe = |root: &Root| describe_as_requested(unit, shifted, specified_statements, request, root);
 
     let mut search = FlowSearch::new(unit);
     let mut computations = Vec::new();
     let mut parts = BTreeSet::new();
     match selection {
         Selection::SpecifiedLines => {}
-        Selection::ShownNeighbours => parts = shown_neighbours(unit, grids, specified_statements, is_wanted),
+        Selection::ShownNeighbours => parts = shown_neighbours(unit, shifted, specified_statements, is_wanted),
         Selection::SpecifiedUnits | Selection::Roots | Selection::Stencils | Selection::All => {
             computations = unit_roots(unit, &mut search, specified_statements, selection, &describe);
         }
@@ -255,7 +256,7 @@ fn unit_computations(
 /// Describes a computation, with its formula only if the request needs that.
 fn describe_as_requested(
     unit: &UnitContext<'_>,
-    grids: &GridDimensions<'_>,
+    shifted: &ShiftedDimensions,
     specified_statements: &BTreeSet<StatementId>,
     Request { selection, has_operator, .. }: Request<'_>,
     root: &Root,
@@ -267,19 +268,14 @@ fn describe_as_requested(
     let is_specified = specified_statements.contains(&statement);
     let describe_with = |needs_formula| {
         let formula = describe::plain_formula(unit, root, needs_formula);
-        describe::describe(unit, Some(grids), root, &by_array, formula)
-    };
-    let with_formula_if = |needs_formula: fn(&Computation) -> bool| {
-        let computation = describe_with(false);
-        if needs_formula(&computation) { describe_with(true) } else { computation }
+        describe::describe(unit, Some(shifted), root, &by_array, formula)
     };
 
     let computation = match selection {
         _ if has_operator(first_on_line(tree, statement)) => describe_with(true),
         Selection::SpecifiedLines => describe_with(false),
-        // Only its operator shows whether a far offset needs a comment.
         Selection::ShownNeighbours if specified_statements.contains(&first_on_line(tree, statement)) => {
-            with_formula_if(|found| found.arrays.iter().flatten().any(ArrayAccess::has_far_offset))
+            describe_with(false)
         }
         Selection::ShownNeighbours => describe_with(true),
         Selection::Roots if !is_specified => describe_with(describe::may_combine_elements(&by_array)),
@@ -288,7 +284,8 @@ fn describe_as_requested(
         Selection::Stencils
             if !is_specified && is_alone_on_line(tree, statement) && !describe::has_offset_in_loop(unit, root) =>
         {
-            with_formula_if(|found| found.reads_neighbour)
+            let computation = describe_with(false);
+            if computation.reads_neighbour { describe_with(true) } else { computation }
         }
         Selection::SpecifiedUnits | Selection::Roots | Selection::Stencils | Selection::All => describe_with(true),
     };
@@ -310,7 +307,7 @@ fn unit_roots(
             && is_alone_on_line(tree, statement)
             && !has_specifiable_operands(&tree.statements[statement].kind)
             && describe::is_pointwise(unit, root)
-            && !root.contributions.iter().any(|read| describe::may_hide_neighbour(unit, root, &[read], true));
+            && !root.contributions.iter().any(|read| places::may_hide_neighbour(unit, root, &[read], true));
         // This selection annotates only stencils, so the arrays of `b(i) = a(i)` need no description.
         let computation = if is_pointwise && selection == Selection::Stencils {
             describe::describe(unit, None, root, &[], Err(Obstacle::NoFormula))
@@ -330,7 +327,7 @@ fn unit_roots(
 /// Returns the computations that [`Selection::ShownNeighbours`] treats as parts. They include conditions and arguments.
 fn shown_neighbours(
     unit: &UnitContext<'_>,
-    grids: &GridDimensions<'_>,
+    shifted: &ShiftedDimensions,
     specified_statements: &BTreeSet<StatementId>,
     is_wanted: &dyn Fn(StatementId) -> bool,
 ) -> BTreeSet<ComputationId> {
@@ -339,7 +336,7 @@ fn shown_neighbours(
     for (position, &statement) in flow.statements.iter_enumerated().filter(|&(_, &id)| is_wanted(id)) {
         if specified_statements.contains(&statement)
             || !is_alone_on_line(tree, statement)
-            || unit.may_show_neighbour(grids, position)
+            || unit.may_show_neighbour(shifted, position)
         {
             parts.extend([false, true].map(|is_assignment| ComputationId { statement, is_assignment }));
         }

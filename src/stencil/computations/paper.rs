@@ -16,13 +16,14 @@ use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Argument, ArgumentValue, Part, Reference, Tree};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::UncertainArray;
 use super::computation::classified_mut;
 use super::lines::first_on_line;
 use super::relative::{finish, new_access, relative_read};
 use super::subscript::spelling;
 use super::{
     AbsoluteIndex, ClassifiedRead, Computation, Coordinate, Description, IndexForm, Interpretation, LeftSide, Offsets,
-    Reason, SurveyComputation, UndescribedArray, parts_of,
+    Reason, SurveyComputation, UndescribedArray, WrittenForm, parts_of,
 };
 use crate::formula::Obstacle;
 use crate::indices::IndexSum;
@@ -106,8 +107,13 @@ impl<'t> References<'t> {
             left.other_subscripts.extend(section_obstacle(subscript).map(|reason| (reason, subscript.span)));
         }
         for read in arrays.iter_mut().flat_map(classified_mut) {
-            for (coordinate, subscript) in read.coordinates.iter_mut().zip(self.subscripts(read.span)) {
-                if let Some(reason) = section_obstacle(subscript) {
+            let subscripts = self.subscripts(read.span).zip(&read.subscripts);
+            for (coordinate, (subscript, written)) in read.coordinates.iter_mut().zip(subscripts) {
+                // The paper does not know that `i+m` is a set of offsets in a short loop.
+                let is_range = written.form == WrittenForm::Several
+                    && subscript.expression().is_some()
+                    && coordinate.reason().is_none();
+                if let Some(reason) = section_obstacle(subscript).or(is_range.then_some(Reason::NonNeighbourIndex)) {
                     *coordinate = Coordinate::Other(IndexSum::constant(0), reason);
                 } else if let Coordinate::Other(form, reason) = coordinate
                     && is_absolute(subscript, *reason)
@@ -219,10 +225,13 @@ fn describe_as_in_paper(computation: &mut Computation) {
 
     // A neighbour that the analysis saw or suspected may now be in any array without a description.
     if computation.reads_neighbour || !computation.uncertain_arrays.is_empty() {
-        let is_unknown = |&index: &usize| {
-            computation.arrays[index].as_ref().is_err_and(|array| array.reason != Reason::AbsoluteOnly)
+        let is_stencil = computation.reads_neighbour
+            || computation.uncertain_arrays.iter().any(|array| array.combined_read.is_some());
+        let uncertain = |(index, description): (usize, &Description)| {
+            let array = description.as_ref().err().filter(|array| array.reason != Reason::AbsoluteOnly)?;
+            Some(UncertainArray { index, combined_read: is_stencil.then_some(array.span) })
         };
-        computation.uncertain_arrays = (0..computation.arrays.len()).filter(is_unknown).collect();
+        computation.uncertain_arrays = computation.arrays.iter().enumerate().filter_map(uncertain).collect();
     }
     computation.reads_neighbour = computation.arrays.iter().flatten().any(|access| access.reads_neighbour());
 }

@@ -9,6 +9,7 @@ use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use rustc_hash::FxHashSet;
 
+use super::computation::is_lone_offset;
 use super::coordinate::{ClassifiedRead, Coordinate, LeftSide};
 use super::origins::{Measure, has_unrelated_constants, measure};
 use super::{
@@ -162,7 +163,15 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
                 }
                 // In `s = a(i+1)` every origin is free, so an `access` does not say so.
                 Measure::Free(offset) if access.kind == ComputationKind::Access => (Direction::Usual, offset),
-                Measure::Free(offset) => (Direction::Free, offset),
+                Measure::Free(offset) => {
+                    let axis = read.coordinates[dimension].axis();
+                    let further = axis.and_then(|axis| left.further_dimension(axis));
+                    let uses_frame = access.interpretation.dimension(dimension).uses_frame;
+                    (
+                        if uses_frame { further.map_or(Direction::Free, Direction::Along) } else { Direction::Free },
+                        offset,
+                    )
+                }
                 Measure::Fixed(code, ref name) => {
                     if let Some(name) = name {
                         access.constant_names.entry((dimension, code)).or_insert_with(|| name.clone());
@@ -178,7 +187,7 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
                 }
             };
 
-            is_neighbour |= is_neighbour_offset(left, read, dimension, offset);
+            is_neighbour |= is_neighbour_offset(left, read, dimension, offset, measures);
             offsets.push(Some(
                 DecodedIndex::Offset(direction, offset).encode().ok_or((Reason::NonNeighbourIndex, read.span))?,
             ));
@@ -188,15 +197,24 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     Ok(())
 }
 
-/// Returns whether the offset of a read in a dimension (from 0) denotes a neighbour on the grid.
-fn is_neighbour_offset(left: &LeftSide, read: &ClassifiedRead, dimension: usize, offset: i64) -> bool {
-    if offset == 0 {
+/// Returns whether the offset of a read in a dimension (from 0) denotes a neighbour on the grid. `measures` are those
+/// of all reads there.
+fn is_neighbour_offset(
+    left: &LeftSide,
+    read: &ClassifiedRead,
+    dimension: usize,
+    offset: i64,
+    measures: &[Measure],
+) -> bool {
+    // `force = buffer(2:4)` unpacks a record.
+    if offset == 0 || left.is_copied && read.subscripts[dimension].has_literal_bounds {
         return false;
     }
     let Some(index) = read.based_index(dimension) else { return true };
     // A single section such as `work(k+1:k+n)` is a part of a work array, and `w(k+192)` is part of a table.
     let is_alone = index.kind == BaseKind::Section && !left.common_parts.contains(&index.base());
-    !is_alone && offset.unsigned_abs() <= MAX_BOUNDARY_WIDTH
+    let is_in_run = || !is_lone_offset(offset, &Vec::from_iter(measures.iter().filter_map(Measure::offset)));
+    !is_alone && (offset.unsigned_abs() <= MAX_BOUNDARY_WIDTH || is_in_run())
 }
 
 /// Returns whether the left side has more moving subscripts and rows than an array follows, as in `b(i,j) = a(i,1)`.

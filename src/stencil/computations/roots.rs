@@ -11,7 +11,8 @@ use rustc_hash::FxHashMap;
 use super::contribution::{Contribution, Root};
 use super::describe::{describe, group_by_array, has_no_offset, is_pointwise};
 use super::lower::{LoweredStatement, has_specifiable_operands, is_in_association, lower_operands, operands};
-use super::origins::{GridDimensions, is_shifted};
+use super::origins::{ShiftedDimensions, is_shifted};
+use super::ranges::may_be_range;
 use super::search::FlowSearch;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
@@ -184,7 +185,8 @@ impl UnitContext<'_> {
 
         let lowered = lower_operands(self, position, !is_specifiable);
         let has_two_elements = has_two_elements(lowered.reads.iter().map(|read| &**read));
-        let has_offset = lowered.reads.iter().flat_map(|read| &read.subscripts).any(may_be_neighbour);
+        let mut subscripts = lowered.reads.iter().flat_map(|read| &read.subscripts);
+        let has_offset = subscripts.any(|subscript| may_be_neighbour(subscript) || may_be_range(subscript));
         (has_two_elements || is_specifiable && has_offset).then_some(Operands {
             lowered,
             is_specifiable,
@@ -194,14 +196,14 @@ impl UnitContext<'_> {
 
     /// Returns whether the statement at a position may show a neighbour, without following its scalars. `a(k+1)` may
     /// be one, because a scalar may bring `a(k)`.
-    pub(super) fn may_show_neighbour(&self, grids: &GridDimensions<'_>, position: FlowPosition) -> bool {
+    pub(super) fn may_show_neighbour(&self, shifted: &ShiftedDimensions, position: FlowPosition) -> bool {
         let reads_neighbour = |statement, is_assignment| {
             let root = Root::without_inflow(position, statement, is_assignment);
             if is_pointwise(self, &root) {
                 return false;
             }
             !root.contributions.iter().flat_map(|contribution| &contribution.read.subscripts).all(has_no_offset)
-                || describe(self, Some(grids), &root, &group_by_array(self, &root), Err(Obstacle::NoFormula))
+                || describe(self, Some(shifted), &root, &group_by_array(self, &root), Err(Obstacle::NoFormula))
                     .reads_neighbour
         };
         let has_reads = |(target, value)| !self.reads_nothing(position, target, value);
@@ -261,7 +263,7 @@ impl UnitContext<'_> {
         let is_counter =
             |symbol| self.values.flow.induction_variables(common_loop).any(|(_, variable)| variable.symbol == symbol);
         read.subscripts.iter().any(|subscript| match &subscript.kind {
-            SubscriptKind::Index(values) | SubscriptKind::Window(values) => {
+            SubscriptKind::Index(values) | SubscriptKind::Range(values) => {
                 values.iter().flat_map(Index::variables).any(is_counter)
             }
             SubscriptKind::Aligned { .. } | SubscriptKind::Unaligned(_) => true,

@@ -24,7 +24,9 @@ pub struct Subscript {
     pub exact: Option<Box<Index>>,
     /// Whether the subscript is a section whose length differs from that of the left side, or seems to.
     pub has_other_length: bool,
-    /// The indices of a section. They are recorded only for the comparison of two versions.
+    /// Whether the subscript is a section, and it or the one on the left side has literal bounds.
+    pub has_literal_bounds: bool,
+    /// The indices of a section. They are recorded only for a comparison of two versions, or if its offset is unknown.
     pub section: Option<Box<SectionRange>>,
 }
 
@@ -43,6 +45,7 @@ impl Subscript {
             name_with_offset: None,
             exact: None,
             has_other_length: false,
+            has_literal_bounds: false,
             section: None,
         }
     }
@@ -62,7 +65,7 @@ impl Subscript {
 
     /// Returns the values of the subscript, unless it is aligned with the left side or cannot be described.
     pub fn values(&self) -> &[Index] {
-        if let SubscriptKind::Index(values) | SubscriptKind::Window(values) = &self.kind { values } else { &[] }
+        if let SubscriptKind::Index(values) | SubscriptKind::Range(values) = &self.kind { values } else { &[] }
     }
 }
 
@@ -71,8 +74,8 @@ impl Subscript {
 pub enum SubscriptKind {
     /// One index, with the values that it may have.
     Index(Vec<Index>),
-    /// Several indices that are all read: a short section that a function such as SUM reduces.
-    Window(Vec<Index>),
+    /// Several indices that are all read: a short section, or the values in a short loop.
+    Range(Vec<Index>),
     /// A section on the left side, or a section that corresponds to one.
     Aligned {
         /// The position of the corresponding section among the sections of the left side.

@@ -432,7 +432,7 @@ fn function_read(
     };
     let subscripts = contribution.read.subscripts.iter().map(|subscript| match &subscript.kind {
         SubscriptKind::Index(values) => combine_values(values.iter().map(translate_value), false),
-        SubscriptKind::Window(values) => combine_values(values.iter().map(translate_value), true),
+        SubscriptKind::Range(values) => combine_values(values.iter().map(translate_value), true),
         SubscriptKind::Aligned { .. } => FunctionSubscript::Undescribable(Reason::NonNeighbourIndex),
         SubscriptKind::Other(reason) | SubscriptKind::Unaligned(reason) => FunctionSubscript::Undescribable(*reason),
     });

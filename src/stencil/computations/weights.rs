@@ -16,7 +16,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::classify::Classifier;
 use super::contribution::SharedDistance;
-use super::origins::origin_on_left;
+use super::origins::{Windows, origin_on_left};
 use super::splice::{SplicedAssignment, has_other_subscripts};
 use super::subscript::ReadId;
 use super::unit::UnitContext;
@@ -36,6 +36,8 @@ pub struct GridAssignment {
     pub(crate) definitions: ArrayDefinitions,
     /// Whether the detailed formula may know more scalars or tables than this one.
     pub(crate) may_use_set_up: bool,
+    /// The number of characters in the statement, without blanks.
+    pub(crate) text_length: usize,
     /// A hash of the value of each subscript of each element.
     index_hashes: IndexVec<ElementId, Vec<u64>>,
     /// The names of the scalars that have capital letters in the source.
@@ -153,6 +155,7 @@ impl SplicedAssignment {
         self,
         (unit, root): (&UnitContext<'_>, FlowPosition),
         left: &LeftSide,
+        windows: &Windows,
         arrays: impl Iterator<Item = &'r [ClassifiedRead]>,
     ) -> GridAssignment {
         let mut reads: FxHashMap<ElementId, Option<&ClassifiedRead>> = FxHashMap::default();
@@ -177,9 +180,11 @@ impl SplicedAssignment {
 
             let coordinates = only_read.iter().flat_map(|read| &read.coordinates);
             index_hashes.push(coordinates.map(|coordinate| FxBuildHasher.hash_one(coordinate.value())).collect());
+            let line =
+                |read, dimension| grid_line(left, read, dimension, windows.contains(&site.read.array, dimension));
             let lines = only_read
-                .iter()
-                .flat_map(|read| (0..read.coordinates.len()).map(|dimension| grid_line(left, read, dimension)));
+                .into_iter()
+                .flat_map(|read| (0..read.coordinates.len()).map(move |number| line(read, number)));
             let (lines, offsets): (Vec<_>, Point) = lines.unzip();
             let origins = lines.iter().map(|line| FxBuildHasher.hash_one(line)).collect();
 
@@ -187,10 +192,13 @@ impl SplicedAssignment {
             let next = (fields.len(), &site.read.spelling);
             let (field, spelling) = *fields.entry((&site.read.array, lines)).or_insert(next);
             let is_in_inner_loop = unit.values.is_in_inner_loop_of(root, site.position);
+            let is_in_table = site.read.subscripts.iter().all(|subscript| subscript.as_constant().is_some());
             let (subscripts, written_subscripts) = match only_read {
+                Some(read) if unit.records_subscripts || is_in_table => {
+                    sample_subscripts(unit, [site.position, root], read)
+                }
                 _ if !unit.records_subscripts => (Vec::new(), Vec::new()),
-                Some(read) => sample_subscripts(unit, [site.position, root], read),
-                None => (vec![unknown_subscript()], vec![unknown_subscript()]),
+                _ => (vec![unknown_subscript()], vec![unknown_subscript()]),
             };
             samples.push(Sample {
                 array: Some(spelling.clone()),
@@ -208,7 +216,10 @@ impl SplicedAssignment {
 
         let spellings = self.formula.nodes.iter().filter_map(|node| capitalised_name(unit, node)).collect();
         let (digest, arithmetic_elements) = Default::default();
+        let tree = unit.values.tree;
+        let text = tree.source.texts.bytes(tree.statements[unit.values.flow.statements[root]].span);
         GridAssignment {
+            text_length: text.iter().filter(|byte| !byte.is_ascii_whitespace()).count(),
             samples,
             definitions,
             index_hashes,
@@ -263,7 +274,8 @@ fn written_subscript(
     dimension: usize,
 ) -> Option<ResolvedExpression> {
     let span = read.subscripts.get(dimension)?.span;
-    let is_written = read.ordinal == 0 && span != read.span;
+    // The span of a subscript that a macro supplies is that of some other text.
+    let is_written = read.ordinal == 0 && span != read.span && !unit.values.tree.is_from_macro(read.statement);
     if !is_written || read.is_carried || has_other_subscripts(&unit.values, span, positions, &Distance::new()) {
         return None;
     }
@@ -271,15 +283,20 @@ fn written_subscript(
     (!subscript.contains(|form| matches!(form, Form::Section | Form::List(_)))).then_some(subscript)
 }
 
-/// Splits a subscript into the part that neighbours share and an offset. A number is an offset only beside a row on the
-/// left side; otherwise it selects a component.
-fn grid_line(left: &LeftSide, read: &ClassifiedRead, dimension: usize) -> (Result<Axis, IndexSum>, i64) {
+/// Splits a subscript into the part that neighbours share and an offset. A number is an offset only in a window, or
+/// beside a row on the left side. Otherwise it selects a component.
+fn grid_line(
+    left: &LeftSide,
+    read: &ClassifiedRead,
+    dimension: usize,
+    is_window: bool,
+) -> (Result<Axis, IndexSum>, i64) {
     let form = match &read.coordinates[dimension] {
         Coordinate::Relative(axis, offset) => return (Ok(*axis), *offset),
         Coordinate::Absolute(index) => &index.form,
         Coordinate::Other(form, _) => form,
     };
-    match form.as_constant().is_none() || origin_on_left(left, read, dimension, true).is_some() {
+    match is_window || form.as_constant().is_none() || origin_on_left(left, read, dimension, true).is_some() {
         true => (Err(form.clone().with_constant(0)), form.constant_term()),
         false => (Err(form.clone()), 0),
     }

@@ -12,7 +12,7 @@ use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 use smallvec::smallvec;
 
-use super::subscripts::{ShiftedIndex, is_constant, unknown_element, unknown_subscript};
+use super::subscripts::{ShiftedIndex, is_constant, is_table_entry, unknown_element, unknown_subscript};
 use super::{ArrayWeights, ElementId, Formula, MAX_NODES, Node, NodeId, Operation, Sample, Symbol};
 
 /// The only assignment to an array.
@@ -101,9 +101,7 @@ fn add_sample(samples: &mut IndexVec<ElementId, Sample>, sample: Sample) -> Elem
 
 /// Returns whether a designator has subscripts that are not all numbers.
 fn may_vary(reference: &ResolvedExpression) -> bool {
-    !reference.path().is_empty()
-        && reference.as_variable().is_none()
-        && !reference.subscripts().is_some_and(|list| list.iter().all(is_constant))
+    !reference.path().is_empty() && reference.as_variable().is_none() && !is_table_entry(reference)
 }
 
 impl ArrayWeights<'_> {

@@ -78,7 +78,7 @@ impl<'f> ArrayWeights<'f> {
         named.structure.readings_like(&unnamed.structure, reading).into_iter().find_map(|reading| {
             let groups = named.groups(reading, budget)?;
             let groups = Vec::from_iter(groups.iter().map(|group| &group.merged));
-            let sum = OperatorSum::from_groups(&groups, &named.names.factors, Vocabulary::Elements)?;
+            let sum = OperatorSum::from_groups(&groups, &named.names.factors, Vocabulary::Sums)?;
             self.agrees_with(&sum, budget).then_some(sum)
         })
     }

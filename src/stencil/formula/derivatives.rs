@@ -7,7 +7,8 @@
 
 use camfort_math::Budget;
 use camfort_math::operator::{
-    CheckedArithmetic, Monomial, Polynomial, Rational, Variable, last_place, rounded_fraction, simple_rational,
+    CheckedArithmetic, Monomial, Polynomial, Rational, Variable, as_float, last_place, rounded_fraction,
+    simple_rational,
 };
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::FxHashMap;
@@ -154,7 +155,7 @@ impl<'f> Derivatives<'f> {
                 *monomial = monomial.without(|variable, _| literals[variable as usize].is_some());
                 monomial.infinitesimal = infinitesimal;
 
-                let magnitude = (*weight.numer() as f64 / *weight.denom() as f64).abs();
+                let magnitude = as_float(*weight).abs();
                 *errors.entry((element, monomial.clone())).or_default() += relative_error * magnitude;
             }
         }
@@ -223,8 +224,13 @@ impl<'f> Evaluation<'_, 'f> {
 
             // The denominator of `(h(i+1) - h(i))/(h(i+1) + h(i))` can only be a coefficient.
             if exponent < 0 && role.has_varying_sum {
-                let span = self.array.formula.nodes[factor].span;
-                self.freeze(&cofactor, || Obstacle::Inside("a sum in a denominator".to_owned(), span))?;
+                let obstacle =
+                    || Obstacle::Inside("a sum in a denominator".to_owned(), self.array.formula.nodes[factor].span);
+                // A difference in a denominator is as small as the one that it divides, so its change counts.
+                if self.array.uniform_values()[factor].is_zero() {
+                    return Err(obstacle());
+                }
+                self.freeze(&cofactor, obstacle)?;
                 continue;
             }
 

@@ -9,9 +9,14 @@ use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Variable, Vocabulary, WeightGroup};
 
 use super::derivatives::{Factor, Setting};
+use super::names::NamedElement;
 use super::naming::TriedReadings;
+use super::structure::Structure;
+use super::subscripts::is_table_entry;
 use super::weights::Groups;
-use super::{ArrayWeights, FactoredGroup, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Operation, StatedNames};
+use super::{
+    ArrayWeights, FactoredGroup, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Operation, StatedNames, Symbol, base_name,
+};
 use crate::spec::is_factor_name;
 
 /// The way in which a formula depends on an array.
@@ -31,6 +36,10 @@ impl<'f> ArrayWeights<'f> {
     /// Returns how the formula depends on the array once its scalars and sums are replaced, unless it is then too
     /// large.
     pub fn dependence(&self) -> Option<Dependence> {
+        // A stated factor would no longer count as an element of another array.
+        if !self.names.factors.is_empty() {
+            return self.with_stated_names(StatedNames::default()).dependence();
+        }
         let groups = self.groups(self.readings().pop()?, &mut Budget::new(MAX_SEARCH_STEPS))?;
         Some(if groups.iter().any(|group| self.is_nonlinear(group)) {
             Dependence::Nonlinear
@@ -64,10 +73,26 @@ impl<'f> ArrayWeights<'f> {
     /// Returns `None` if one of them has no name.
     pub fn with_coefficients(&self, sum: &OperatorSum) -> Option<OperatorSum> {
         // The definition of `r = k*dt/dx**2` shows the spacing, but that of `w = mod(x, 1.0)` has only the name `w`.
-        let scalars = self.scalar_coefficients();
-        let whole_scalars =
-            StatedNames { by_direction: [scalars.clone(), Vec::new()], factors: scalars, grids: Vec::new() };
+        let mut whole_scalars = self.names.clone();
+        self.scalar_coefficients().into_iter().for_each(|name| whole_scalars.add_factor(name, 1));
         [sum.into(), whole_scalars].into_iter().find_map(|names| self.with_stated_names(names).name_terms(sum))
+    }
+
+    /// Returns the entries of tables that multiply or divide the weights, such as `c(2)`, each with its power, 1 or -1.
+    pub fn table_entries(&self) -> BTreeSet<(String, i32)> {
+        let mut entries = BTreeSet::new();
+        let Structure { multipliers, named_multipliers, divisors, .. } = &self.structure;
+        for (factors, power) in [(multipliers, 1), (named_multipliers, 1), (divisors, -1)] {
+            for node in factors.iter().map(|&id| &self.formula.nodes[id]).filter(|node| !node.is_outdated) {
+                let entry = match node.element() {
+                    Some(element) => self.samples[element].table_entry(),
+                    None => node.symbol().and_then(Symbol::expression).filter(|entry| is_table_entry(entry)).cloned(),
+                };
+                entries
+                    .extend(entry.filter(|entry| is_factor_name(entry.path())).map(|entry| (entry.to_string(), power)));
+            }
+        }
+        entries
     }
 
     /// Returns the names of the scalars that have a definition, which is not a number and does not read the array.
@@ -95,7 +120,7 @@ impl<'f> ArrayWeights<'f> {
 
             let names = Vec::from_iter(names);
             let groups = Vec::from_iter(weights.groups.iter().map(|group| &group.merged));
-            let vocabularies = [Vocabulary::Schemes, Vocabulary::Elements].into_iter();
+            let vocabularies = Vocabulary::ALL.into_iter();
             let mut named = vocabularies.filter_map(|vocabulary| OperatorSum::from_groups(&groups, &names, vocabulary));
             if let Some(named) = named.next().filter(|named| named.without_names() == unnamed) {
                 // `check` tries other readings before this one, and must not run out of steps on them.
@@ -119,8 +144,9 @@ fn differing_names<'f>(Groups { groups, factors, .. }: &Groups<'f>) -> Option<BT
     let name = |variable: Variable| match &factors[variable as usize] {
         Factor::Named(symbol, _) | Factor::Symbol(symbol, _) => symbol.path(),
         &Factor::Field(_, array) => array,
+        &Factor::Element(NamedElement::Stated(entry)) => Some(entry),
         _ => None,
     };
     let variables = groups.iter().flat_map(|group| group.monomial.variables()).filter(differs);
-    variables.map(|variable| name(variable).filter(|name| is_factor_name(name))).collect()
+    variables.map(|variable| name(variable).filter(|name| is_factor_name(&base_name(name)))).collect()
 }

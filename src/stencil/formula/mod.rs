@@ -19,6 +19,7 @@
 mod changes;
 mod coefficients;
 mod constants;
+mod crossing;
 mod derivatives;
 mod factors;
 mod fingerprint;

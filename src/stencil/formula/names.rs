@@ -7,6 +7,7 @@ use camfort_semantics::expression::{Form, ResolvedExpression};
 use oxc_index::IndexSlice;
 
 use super::structure::name_in;
+use super::subscripts::{ShiftedIndex, is_table_entry};
 use super::{ElementId, Node, Sample, base_name, is_element_factor};
 
 /// The names that an operator states.
@@ -32,7 +33,7 @@ impl<'f> From<&'f OperatorSum> for StatedNames<'f> {
 
 impl<'f> StatedNames<'f> {
     /// Records that some term has a factor to a power. The power 0 adds nothing.
-    pub(super) fn add_factor(&mut self, name: &'f str, power: i32) {
+    pub(crate) fn add_factor(&mut self, name: &'f str, power: i32) {
         if power == 0 {
             return;
         }
@@ -111,6 +112,16 @@ impl Sample {
     /// Returns whether a factor such as `dz(k+1)` denotes this element.
     pub(super) fn is_named(&self, factor: &str) -> bool {
         self.references().is_some_and(|forms| is_spelt_as(&forms, factor))
+    }
+
+    /// Returns the element as an operator names it, if all its subscripts are constant: `c(2)` or `dl(vertical)`.
+    pub(super) fn table_entry(&self) -> Option<ResolvedExpression> {
+        if self.subscripts.is_empty() {
+            return None;
+        }
+        let [by_value, written] = self.references()?;
+        let has_plain_text = self.written_subscripts.iter().all(|subscript| ShiftedIndex::of(subscript).is_some());
+        is_table_entry(&by_value).then_some(if has_plain_text { written } else { by_value })
     }
 
     /// Returns the element with its subscripts by their values, and with them as they are written.

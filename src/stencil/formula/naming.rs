@@ -2,20 +2,17 @@
 //!
 //! A *reading* of the formula says which of its named parts stay whole, and which are replaced by their definitions.
 
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use camfort_math::Budget;
-use camfort_math::operator::{Operator, OperatorSum, Rational, Term, Vocabulary, WeightGroup, Weights};
+use camfort_math::operator::{OperatorSum, Rational, Term, Vocabulary, WeightGroup, Weights, last_place};
 use camfort_project::workspace::digest;
 use rustc_hash::FxHashMap;
 
 use super::derivatives::{Factor, Setting};
 use super::spacing::Spacings;
 use super::weights::Groups;
-use super::{
-    ArrayWeights, FactoredGroup, Formula, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Node, Reading, Sample, StatedNames,
-};
+use super::{ArrayWeights, FactoredGroup, Formula, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Node, Reading, Sample};
 use crate::spec::is_factor_name;
 
 /// A multiple of the denominators in the factors of the usual schemes.
@@ -47,20 +44,30 @@ pub(super) struct Candidate<'f> {
     pub weights: Rc<Groups<'f>>,
 }
 
-/// The weights of one array in the readings that have been tried, if it has any, each with the steps that they took.
+/// The weights of an array in one reading, if it has any, with the steps that they took.
+type Attempt<'f> = (Option<Rc<Groups<'f>>>, u64);
+
+/// The readings that have been tried for one array. The key also says whether rounded literals have their values.
 #[derive(Default)]
-pub(super) struct TriedReadings<'f>(FxHashMap<Reading, (Option<Rc<Groups<'f>>>, u64)>);
+pub(super) struct TriedReadings<'f>(FxHashMap<(Reading, bool), Attempt<'f>>);
 
 impl<'f> TriedReadings<'f> {
     /// Returns the weights in a reading. Known weights are charged to the budget as if they were derived again.
-    fn weights(&mut self, array: &ArrayWeights<'f>, reading: Reading, budget: &mut Budget) -> Option<Rc<Groups<'f>>> {
-        if let Some((weights, steps)) = self.0.get(&reading) {
+    fn weights(
+        &mut self,
+        array: &ArrayWeights<'f>,
+        reading: Reading,
+        setting: &Setting,
+        budget: &mut Budget,
+    ) -> Option<Rc<Groups<'f>>> {
+        let key = (reading, setting.uses_all_literals);
+        if let Some((weights, steps)) = self.0.get(&key) {
             budget.spend(*steps as usize).ok()?;
             return weights.clone();
         }
         let steps_before = budget.remaining()?;
-        let weights = array.groups_in(reading, &Setting::default(), budget).ok().map(Rc::new);
-        self.0.insert(reading, (weights.clone(), steps_before - budget.remaining()?));
+        let weights = array.groups_in(reading, setting, budget).ok().map(Rc::new);
+        self.0.insert(key, (weights.clone(), steps_before - budget.remaining()?));
         weights
     }
 }
@@ -95,10 +102,19 @@ impl Formula {
             (coefficient.into_raw(), literal.to_bits(), operation, flags, constant, renumber(*identity))
         }));
 
-        // The subscripts matter only for a factor such as `dz(k+1)`, which is never inferred.
+        // Other subscripts than those of a table matter only for a factor such as `dz(k+1)`, which is never inferred.
         let samples = Vec::from_iter(samples.iter().map(
-            |Sample { array, field, offsets, origins, subscripts: _, written_subscripts: _, is_in_inner_loop }| {
-                (array, field, offsets, Vec::from_iter(origins.iter().copied().map(&mut renumber)), is_in_inner_loop)
+            |sample @ Sample {
+                 array,
+                 field,
+                 offsets,
+                 origins,
+                 subscripts: _,
+                 written_subscripts: _,
+                 is_in_inner_loop,
+             }| {
+                let origins = Vec::from_iter(origins.iter().copied().map(&mut renumber));
+                (array, field, offsets, origins, is_in_inner_loop, sample.table_entry())
             },
         ));
         digest(&(nodes, samples))
@@ -111,19 +127,27 @@ impl<'f> ArrayWeights<'f> {
     pub fn operator(&self) -> Option<NamedWeights> {
         let tried = &mut TriedReadings::default();
         // `r*u(i-1) + (1 - 2*r)*u(i) + r*u(i+1)` is three elements in its first reading, but a scheme in a later one.
-        let candidate = [Vocabulary::Schemes, Vocabulary::Elements]
+        let candidate = Vocabulary::ALL
             .into_iter()
             .find_map(|vocabulary| self.shortest_candidate(vocabulary, tried, &mut Budget::new(MAX_SEARCH_STEPS)))?;
-        if has_partial_numbers(&candidate) {
+        if candidate.sum.terms.iter().any(|term| term.derivative() > 0) && self.has_crossed_coefficients() {
             return None;
         }
 
         // `check` tries other readings before this one, and must not run out of steps on them.
         let budget = &mut Budget::new(MAX_WEIGHT_STEPS / 10);
-        let is_first_reading = candidate.reading == 0 && self.structure.symbolic_constants(0).next().is_none();
+        let is_first_reading = candidate.reading == 0
+            && !self.setting(candidate.vocabulary).uses_all_literals
+            && self.structure.symbolic_constants(0).next().is_none();
         let plain = if is_first_reading { candidate.sum.clone() } else { self.verified(&candidate.sum, budget)? };
         let named = self.with_names(&candidate, budget).and_then(|sum| self.verified(&sum, budget));
         Some(NamedWeights { sum: named.unwrap_or_else(|| plain.clone()), plain })
+    }
+
+    /// Returns the setting in which the weights get a name. Only an operator of a lower order holds for rounded ones.
+    pub(super) fn setting(&self, vocabulary: Vocabulary) -> Setting {
+        let has_rounded_literal = || self.formula.nodes.iter().any(|node| last_place(node.literal) > 0.0);
+        Setting { uses_all_literals: vocabulary == Vocabulary::Orders && has_rounded_literal(), ..Setting::default() }
     }
 
     /// Returns an operator in a form that `check` accepts, if possible with the names of its constants.
@@ -135,23 +159,23 @@ impl<'f> ArrayWeights<'f> {
     /// some of the names with which it was derived, so it need not hold.
     fn with_names(&self, plain: &Candidate<'f>, budget: &mut Budget) -> Option<OperatorSum> {
         let spacings @ Spacings { divisors, reciprocals, .. } = &self.spacings();
-        let mut names = Vec::from_iter(BTreeSet::from_iter(divisors.iter().chain(reciprocals).copied()));
         let spacings_of = |term: &Term| self.spacings_of(term, spacings);
         let multipliers = self.missing_numbers(plain);
         // Only a derivative has a spacing: the divisor in `0.5*(a(i) + a(i+1))/rho` is not one.
-        if multipliers.is_empty() && (names.is_empty() || plain.sum.terms.iter().all(|term| term.derivative() == 0)) {
+        let has_spacing = !(divisors.is_empty() && reciprocals.is_empty())
+            && plain.sum.terms.iter().any(|term| term.derivative() > 0);
+        if multipliers.is_empty() && !has_spacing {
             return None;
         }
 
         // All these names are stated at first. The best reading shows the most spacings without changing the terms.
-        let all_multipliers = [&multipliers[..], reciprocals].concat();
-        let by_direction = [all_multipliers, divisors.clone()];
-        names.extend(multipliers.iter().filter(|name| !names.contains(name)).collect::<Vec<_>>());
-        let names = StatedNames { factors: names, by_direction, grids: Vec::new() };
+        let mut names = self.names.clone();
+        multipliers.iter().chain(reciprocals).for_each(|name| names.add_factor(name, 1));
+        divisors.iter().for_each(|name| names.add_factor(name, -1));
         let named = self.with_stated_names(names);
         let mut best: Option<(usize, OperatorSum)> = None;
         for reading in named.structure.readings_like(&self.structure, plain.reading) {
-            let Ok(weights) = named.groups_in(reading, &Setting::default(), budget) else { break };
+            let Ok(weights) = named.groups_in(reading, &self.setting(plain.vocabulary), budget) else { break };
             let Some(Candidate { sum, .. }) = named.candidate(plain.vocabulary, reading, weights.into(), budget) else {
                 continue;
             };
@@ -163,9 +187,10 @@ impl<'f> ArrayWeights<'f> {
             }
         }
 
-        // Only the spacings and the missing numbers stay in the operator.
+        // Only the spacings, the missing numbers and the entries of tables stay in the operator.
         let (_, mut sum) = best?;
         let mut stated: Vec<&str> = sum.terms.iter().flat_map(spacings_of).chain(multipliers).collect();
+        stated.extend(&self.names.factors);
         stated.sort_unstable();
         stated.dedup();
         sum.terms.iter_mut().for_each(|term| term.names = term.names.restricted_to(&stated));
@@ -180,7 +205,7 @@ impl<'f> ArrayWeights<'f> {
         tried: &mut TriedReadings<'f>,
         budget: &mut Budget,
     ) -> Option<Candidate<'f>> {
-        if vocabulary == Vocabulary::Schemes && !self.structure.has_sum {
+        if vocabulary != Vocabulary::Sums && !self.structure.has_sum {
             return None;
         }
 
@@ -207,16 +232,16 @@ impl<'f> ArrayWeights<'f> {
         budget: &mut Budget,
     ) -> Option<Candidate<'f>> {
         let (numerals, tunable_constants) = (self.structure.numerals(), self.structure.tunable_constants());
+        let setting = self.setting(vocabulary);
         let mut first: Option<Candidate<'f>> = None;
         for (index, reading) in self.structure.readings_from(base | numerals).into_iter().enumerate() {
             // Replacing more scalars removes no obstacle.
-            let Some(weights) = tried.weights(self, reading, budget) else { break };
+            let Some(weights) = tried.weights(self, reading, &setting, budget) else { break };
             let Some(candidate) = self.candidate(vocabulary, reading, weights, budget) else { continue };
             let terms = &candidate.sum.terms;
 
             // `dt = 0.5` completes `dt*(q(i+1) - q(i-1))` by chance, but `a = 9.0/8` joins two differences to one.
-            let is_as_short =
-                |first: &Candidate<'f>| first.sum.terms.len() <= terms.len() && !has_partial_numbers(first);
+            let is_as_short = |first: &Candidate<'f>| first.sum.terms.len() <= terms.len();
             if reading & tunable_constants != 0 && first.as_ref().is_some_and(is_as_short) {
                 continue;
             }
@@ -252,7 +277,9 @@ impl<'f> ArrayWeights<'f> {
         if !weights.uses_all_reads {
             return None;
         }
-        if vocabulary == Vocabulary::Elements && !weights.groups.iter().all(|group| self.is_added(group, &weights)) {
+        // The weight -1 of `x/a(i+1)` comes only from linearising.
+        let is_linear = |group: &FactoredGroup| !self.is_nonlinear(group) && !group.has_gradient;
+        if vocabulary != Vocabulary::Schemes && !weights.groups.iter().all(is_linear) {
             return None;
         }
 
@@ -260,25 +287,19 @@ impl<'f> ArrayWeights<'f> {
         let sum = OperatorSum::from_groups(&groups, &self.names.factors, vocabulary)?;
         // Terms that add up to nothing describe nothing.
         let total = Weights::sum(groups.iter().flat_map(|group| group.weights.entries()))?;
-        if total.is_empty() || has_accidental_name(&sum, &weights.groups) {
+        if total.is_empty() || weights.groups.iter().any(is_differentiated_coefficient) {
             return None;
         }
 
         // Multiplying out `w(i-2)*(x - y) - w(i-1)*(u + y)` would give each element several terms.
         let has_neighbour_term = sum.terms.iter().any(|term| term.is_element() && !term.operators.is_empty());
-        if has_neighbour_term && sum.terms.len() > self.reads.len() {
+        // The sign of `a(i+1)*(x - y)` depends on how the difference is written.
+        let has_sum_as_factor =
+            vocabulary == Vocabulary::Sums && weights.groups.iter().any(|group| multiplies_sum(group, &weights));
+        if has_neighbour_term && sum.terms.len() > self.reads.len() || has_sum_as_factor {
             return None;
         }
         Some(Candidate { sum, vocabulary, reading, weights })
-    }
-
-    /// Returns whether the elements of a group are simply added or subtracted. The weight -1 of `x/a(i+1)` comes only
-    /// from linearising, and the sign of `a(i+1)*(x - y)` depends on how the difference is written.
-    fn is_added(&self, group: &FactoredGroup, weights: &Groups<'f>) -> bool {
-        let mut multipliers = group.monomial.variables().filter(|&variable| group.monomial.exponent(variable) > 0);
-        let multiplies_sum =
-            multipliers.any(|variable| matches!(weights.factors[variable as usize], Factor::WholeSum(..)));
-        !self.is_nonlinear(group) && !group.has_gradient && !multiplies_sum
     }
 
     /// Returns the scalars without a known value that probably stand for numbers, as `half` does in
@@ -315,20 +336,6 @@ impl<'f> ArrayWeights<'f> {
     }
 }
 
-/// Returns whether an operator has the weights of some groups, but is not the scheme that their author meant.
-fn has_accidental_name(sum: &OperatorSum, groups: &[FactoredGroup]) -> bool {
-    // `(a(i) + a(i+2))/2` happens to be `value + diff(at=1)`.
-    let is_split_pair = matches!(groups, [group] if group.merged.weights.len() == 2)
-        && sum.terms.len() > 1
-        && sum
-            .operators()
-            .any(|operator| operator.derivative > 0 && operator.at.is_integer() && operator.at != Rational::ZERO);
-    is_split_pair
-        || groups.iter().any(is_differentiated_coefficient)
-        || sum.terms.iter().any(is_chance_interpolation)
-        || sum.operators().any(is_contrived)
-}
-
 /// Returns whether a group is a derivative only by the product rule, as that of `k` is in
 /// `k(i+1)*(t(i+1) - t(i)) - k(i)*(t(i) - t(i-1))`.
 fn is_differentiated_coefficient(group: &FactoredGroup) -> bool {
@@ -336,29 +343,10 @@ fn is_differentiated_coefficient(group: &FactoredGroup) -> bool {
     group.has_gradient && OperatorSum::from_weights(&group.merged.weights).is_some_and(has_derivative)
 }
 
-/// Returns whether a term needs both a factor and an unusual position. Any two weights, such as those of
-/// `2*a(i) + 3*a(i+1)`, are a multiple of an interpolation to some position.
-fn is_chance_interpolation(term: &Term) -> bool {
-    magnitude(term) != Rational::ONE && term.operators.iter().any(|operator| *operator.at.denom() > 2)
-}
-
-/// Returns whether several numbers of an operator are only parts of their coefficients, as in `2*value + 8*diff`.
-fn has_partial_numbers(Candidate { sum, weights, .. }: &Candidate<'_>) -> bool {
-    let number_count = |sum: &OperatorSum| sum.terms.iter().filter(|term| magnitude(term) > Rational::ONE).count();
-    let has_other_numbers = sum.terms.iter().any(|term| magnitude(term) != magnitude(&sum.terms[0]));
-    let symbolic_groups = weights.groups.iter().filter(|group| group.monomial.variables().next().is_some());
-    let names = symbolic_groups.filter_map(|group| OperatorSum::from_weights(&group.merged.weights));
-    has_other_numbers && number_count(sum) > 1 && names.filter(|name| number_count(name) > 0).count() > 1
-}
-
-/// Returns whether an operator acts at a position that its author can hardly have meant. `-2*f(i-2) + 3*f(i-1) - f(i)`
-/// happens to be `diff(at=-5/2, points=-2..0)`. Outside its points, a scheme extrapolates only to the assigned element,
-/// or extrapolates a value by at most one step.
-fn is_contrived(operator: &Operator) -> bool {
-    let Some((first, last)) = operator.points else { return false };
-    let reach = i128::from(operator.derivative == 0);
-    let positions = Rational::from(i128::from(first) - reach)..=Rational::from(i128::from(last) + reach);
-    operator.at != Rational::ZERO && !positions.contains(&operator.at)
+/// Returns whether a sum that stays whole multiplies the weights of a group.
+fn multiplies_sum(group: &FactoredGroup, weights: &Groups<'_>) -> bool {
+    let mut multipliers = group.monomial.variables().filter(|&variable| group.monomial.exponent(variable) > 0);
+    multipliers.any(|variable| matches!(weights.factors[variable as usize], Factor::WholeSum(..)))
 }
 
 fn has_unit_factors(sum: &OperatorSum) -> bool {

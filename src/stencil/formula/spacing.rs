@@ -61,7 +61,10 @@ impl Structure {
         }
         match node.operation {
             _ if !usage.multiplies => {}
-            Operation::Named(_, definition) => self.quotients.extend(self.quotient(formula, id, definition)),
+            Operation::Named(_, definition) => {
+                self.named_multipliers.push(id);
+                self.quotients.extend(self.quotient(formula, id, definition));
+            }
             Operation::Number
             | Operation::Symbol(_)
             | Operation::Element(_)

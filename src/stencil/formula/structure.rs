@@ -127,6 +127,8 @@ pub(super) struct Structure {
     pub divisors: Vec<NodeId>,
     /// The symbols and elements that multiply a weight.
     pub multipliers: Vec<NodeId>,
+    /// The scalars and the entries of tables that multiply a weight, and have a known definition.
+    pub named_multipliers: Vec<NodeId>,
     /// The scalars that multiply a weight and have one divisor in their definition.
     pub quotients: Vec<Quotient>,
     /// Whether a number other than 1 or -1 multiplies or divides a weight.
@@ -493,7 +495,7 @@ impl Structure {
 
 impl Sample {
     /// Returns a number that is the same only for references to the same element.
-    fn identity(&self, element: ElementId) -> u64 {
+    pub(super) fn identity(&self, element: ElementId) -> u64 {
         FxBuildHasher.hash_one((self.field, &self.offsets, self.offsets.is_empty().then_some(element)))
     }
 }

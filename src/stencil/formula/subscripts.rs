@@ -35,6 +35,11 @@ pub(super) fn is_constant(subscript: &ResolvedExpression) -> bool {
     ShiftedIndex::of(subscript).is_some_and(|index| index.variable.is_none())
 }
 
+/// Returns whether a reference has subscripts, and all are numbers.
+pub(super) fn is_table_entry(reference: &ResolvedExpression) -> bool {
+    reference.subscripts().is_some_and(|list| !list.is_empty() && list.iter().all(is_constant))
+}
+
 /// Returns a subscript that no expression denotes at the assignment.
 pub(crate) fn unknown_subscript() -> ResolvedExpression {
     ResolvedExpression::leaf(Form::Unknown)

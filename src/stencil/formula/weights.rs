@@ -36,7 +36,8 @@ pub struct Sample {
     pub origins: SmallVec<[u64; 4]>,
     /// The subscripts by their values, where these are known: `i,k+1` for `a(i,kp)`.
     pub subscripts: Vec<ResolvedExpression>,
-    /// The subscripts as they are written. An operator may use either form. Both are empty if none needs them.
+    /// The subscripts as they are written. An operator may use either form. Both are empty if none needs them,
+    /// unless they are constant.
     pub written_subscripts: Vec<ResolvedExpression>,
     /// Whether the reference is in an inner loop. It may then be missing from the reads of its array.
     pub is_in_inner_loop: bool,
@@ -105,7 +106,7 @@ impl<'f> ArrayWeights<'f> {
     }
 
     /// Returns the array for an operator that states other names.
-    pub(super) fn with_stated_names<'n>(&self, names: StatedNames<'n>) -> ArrayWeights<'n>
+    pub(crate) fn with_stated_names<'n>(&self, names: StatedNames<'n>) -> ArrayWeights<'n>
     where
         'f: 'n,
     {

@@ -1,30 +1,31 @@
 //! Converts computations to specifications (paper, section 6.3).
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::sync::Arc;
 
 use camfort_math::operator::OperatorSum;
 use camfort_math::region::{
-    Component, DecodedIndex, InferredRegions, Interval, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm,
-    infer_regions,
+    Component, DecodedIndex, InferredRegions, Interval, IntervalKind, RegionLanguage, Scheme, SubscriptScheme,
+    UnionNormalForm, infer_regions,
 };
 use camfort_project::workspace::OnceMap;
 use camfort_source::Span;
 use camfort_syntax::{StatementId, Tree};
 
 use super::demand::{Demand, DemandFilter, Need};
-use super::operator::{ArrayOperator, OperatorCache, implied_components, with_factors_of};
+use super::operator::{ArrayOperator, OperatorCache, with_factors_of};
 use super::place::InsertionPoints;
 use super::placement::ArraySource;
+use super::short_form::implied_components;
 use super::{
     BoundarySubscript, Inference, InferredComputation, InferredSpecification, ListedRead, Reason, StatedArrays,
     UnspecifiedArray,
 };
 use crate::StencilOptions;
 use crate::computations::{
-    ArrayAccess, Computation, ConstantNames, Interpretation, Offsets, RelativeRead, specifiable_offsets,
+    ArrayAccess, Computation, ConstantNames, Interpretation, Offsets, RelativeRead, UncertainArray, specifiable_offsets,
 };
 use crate::index_record::index_records;
 use crate::spec::{Approximation, ComputationKind, Region, union_to_region, union_to_short_region};
@@ -120,8 +121,7 @@ impl ReadPattern {
             InferredRegions::Exact(region) => vec![(Approximation::Exact, region)],
             InferredRegions::Bounds { at_least, at_most } => {
                 let lower = at_least.map(|region| (Approximation::AtLeast, region));
-                // An upper bound that allows every offset says nothing.
-                let says_something = !at_most.schemes().iter().any(Scheme::is_unconstrained);
+                let says_something = !at_most.schemes().iter().any(allows_everything);
                 let upper = says_something.then_some((Approximation::AtMost, at_most));
                 lower.into_iter().chain(upper).collect()
             }
@@ -152,6 +152,13 @@ impl ReadPattern {
             operator: None,
         })
     }
+}
+
+/// Returns whether an upper bound allows every offset, or every fixed index and no neighbour.
+fn allows_everything(scheme: &Scheme<Interval>) -> bool {
+    let mut limits = scheme.constraints().filter(|interval| **interval != Interval::ANY_FIXED);
+    let has_any_fixed = scheme.constraints().any(|interval| *interval == Interval::ANY_FIXED);
+    limits.all(|interval| has_any_fixed && interval.kind() == IntervalKind::Pointed)
 }
 
 /// Returns a region as a bound that has the same meaning in every preprocessor configuration. It has no bare `pointed`,
@@ -333,8 +340,9 @@ fn infer_computation(
         sources: Vec::new(),
         alternatives: Vec::new(),
         is_weakened: false,
-        may_hide_neighbour: computation.is_root
-            && computation.uncertain_arrays.iter().any(|index| !computation.implied_arrays.contains(index)),
+        reads_lone_neighbour: computation.reads_one_element
+            && (computation.reads_neighbour || !computation.uncertain_arrays.is_empty()),
+        hidden_neighbour: hidden_neighbour(computation),
         stated: StatedArrays::new(),
         parts: computation.parts.clone(),
         insertion_statement: points.insertion_statement(computation.statement).unwrap_or(computation.statement),
@@ -347,7 +355,6 @@ fn infer_computation(
         specifications: Vec::new(),
         unspecified: Vec::new(),
         boundary_subscripts: Vec::new(),
-        part_spans: part_spans(tree, computation),
         reads: if options.lists_reads { listed_reads(computation) } else { Vec::new() },
     };
 
@@ -411,13 +418,18 @@ fn infer_computation(
     inferred
 }
 
-/// Returns the spans of the other statements that contribute two reads of one array to a computation.
-fn part_spans(tree: &Tree, computation: &Computation) -> Vec<Span> {
-    let reads = computation.arrays.iter().flatten().flat_map(|access| access.reads.windows(2));
-    let pairs =
-        reads.filter(|pair| pair[0].statement == pair[1].statement && pair[0].statement != computation.statement);
-    let statements: BTreeSet<_> = pairs.map(|pair| pair[0].statement).collect();
-    statements.into_iter().map(|statement| tree.statements[statement].span).collect()
+/// Returns the read by which a root combines two places on a grid, although no description shows a neighbour.
+fn hidden_neighbour(computation: &Computation) -> Option<UnspecifiedArray> {
+    let is_listed = |array: &&UncertainArray| computation.is_root && !computation.implied_arrays.contains(&array.index);
+    computation.uncertain_arrays.iter().filter(is_listed).find_map(|array| {
+        let (spelling, reason) = match &computation.arrays[array.index] {
+            Ok(access) => {
+                (&access.spelling, access.open_subscripts.first().map_or(Reason::SymbolicOffset, |open| open.reason))
+            }
+            Err(undescribed) => (&undescribed.spelling, undescribed.reason),
+        };
+        Some(UnspecifiedArray { variable: spelling.to_string(), reason, span: array.combined_read? })
+    })
 }
 
 /// Converts the offsets of a read to a `SubscriptScheme`, the form that region inference takes.

@@ -47,8 +47,7 @@ impl<'d> DemandFilter<'d> {
             Demand::Written if computation.is_root => Need::Regions,
             Demand::Missing(covered) if computation.reads_neighbour && source.is_named => {
                 let is_covered = covered.get(&computation.id()).is_some_and(|names| names.contains_key(&source.name));
-                // Only its operator shows whether a far offset is a reason to specify the other arrays.
-                if is_covered && !source.is_far { Need::Nothing } else { Need::Specifications }
+                if is_covered { Need::Nothing } else { Need::Specifications }
             }
             Demand::Written | Demand::Missing(_) => Need::Nothing,
         }

@@ -15,6 +15,7 @@ mod outcome;
 mod place;
 mod placement;
 mod report;
+mod short_form;
 #[cfg(test)]
 mod tests;
 
@@ -31,7 +32,7 @@ pub use outcome::InferOutcome;
 pub use place::{InsertionPoints, is_expanded};
 pub(crate) use placement::Coverage;
 pub use placement::{Omission, OmittedArray, Protection};
-pub use report::{ComputationRecord, ListedComputation, ReportSelection};
+pub use report::{ComputationRecord, ListedComputation, ReportSelection, unprotected_lines};
 
 pub use super::computations::Reason;
 use std::collections::BTreeMap;
@@ -41,7 +42,7 @@ use super::edits::EditKind;
 use super::index_record::IndexRecord;
 use super::spec;
 pub use super::spec::{Approximation, ComputationKind};
-use camfort_math::operator::{OperatorSum, Weights};
+use camfort_math::operator::{OperatorSum, Term, Weights};
 use camfort_math::region::{Interval, IntervalKind, UnionNormalForm};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
@@ -92,8 +93,6 @@ pub struct InferredComputation {
     pub omitted: Vec<OmittedArray>,
     /// The arrays with a subscript whose special value at the array boundary is ignored.
     pub boundary_subscripts: Vec<BoundarySubscript>,
-    /// The spans of the other statements that contribute several reads of one array.
-    pub part_spans: Vec<Span>,
     /// The reads of the arrays that a specification can describe. The list is empty unless `lists_reads` is set in the
     /// options.
     #[serde(skip)]
@@ -102,8 +101,10 @@ pub struct InferredComputation {
     alternatives: Vec<InferredSpecification>,
     /// Whether one of the `alternatives` or a bound has replaced a specification. Their texts are not checked yet.
     is_weakened: bool,
-    /// Whether the computation is a root that may read a neighbour which no specification can describe.
-    may_hide_neighbour: bool,
+    /// Whether the computation reads a single element, which is or may be at another place than the assigned one.
+    reads_lone_neighbour: bool,
+    /// The read by which the statement combines two places on a grid, if no specification can describe it.
+    hidden_neighbour: Option<UnspecifiedArray>,
     /// The specifications that the file has already.
     stated: StatedArrays,
     /// The statements that read each array.
@@ -231,9 +232,10 @@ impl InferredSpecification {
         (self.body == "pointed", first, self.approximation, self.kind)
     }
 
-    /// Returns the weights of the operator if every symbolic factor is 1, or `None` for a region.
+    /// Returns the weights of the operator if every symbolic factor is 1, or `None` if it does not fix them.
     pub fn weights(&self) -> Option<Weights> {
-        let terms = self.operator.as_ref()?.terms.iter().filter_map(|term| term.weights(self.region.rank()).ok());
+        let operator = self.operator.as_ref().filter(|sum| !sum.terms.iter().any(Term::has_free_weights))?;
+        let terms = operator.terms.iter().filter_map(|term| term.weights(self.region.rank()).ok());
         Weights::sum(terms.flat_map(|weights| Vec::from_iter(weights.entries())))
     }
 

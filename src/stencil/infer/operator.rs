@@ -1,7 +1,7 @@
-//! Chooses the short forms that replace a full region: an operator, or `pointed` without arguments.
+//! Chooses the operator that replaces a region.
 //!
-//! A short form is chosen only if it fixes each dimension as well as the full region does. An operator also catches
-//! wrong signs and weights, so it is preferred wherever `check` can verify one.
+//! An operator also catches wrong signs and weights, so it is preferred wherever `check` can verify one, and it fixes
+//! each dimension as well as the region does.
 
 use std::borrow::Cow;
 use std::cell::LazyCell;
@@ -9,18 +9,18 @@ use std::collections::BTreeSet;
 
 use camfort_math::Budget;
 use camfort_math::operator::{Operator, OperatorSum, Term};
-use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
+use camfort_math::region::DecodedIndex;
 use camfort_project::workspace::OnceMap;
 
 use super::convert::ArrayWriter;
-use crate::computations::{
-    ArrayAccess, Computation, GridAssignment, Interpretation, Offsets, RelativeRead, to_paper_model,
-};
+use super::short_form::{allows_all, codes, has_two_references, is_implied, measured_as, offsets};
+use crate::computations::{ArrayAccess, Computation, GridAssignment};
 use crate::formula::{ArrayWeights, Dependence, MAX_WEIGHT_STEPS, NamedWeights, StatedNames, operator_rank};
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, Region, RegionEnvironment, denote};
 
-/// The length, without named factors, up to which an operator is written, even if the region is shorter.
-const MAX_LENGTH: usize = 100;
+/// The length, without named factors, up to which an operator is written above any statement. A longer one may be twice
+/// as long as its statement.
+const SHORT_LENGTH: usize = 100;
 
 /// The operator of one array.
 #[derive(Clone, Debug)]
@@ -82,12 +82,13 @@ impl ArrayWriter<'_> {
     }
 }
 
-/// Returns the position and the description of an array in a computation, if that has the same reads as `access`.
+/// Returns the position and the description of an array in a computation, if that has the same reads as `access`. The
+/// total over a range may lack the points whose weights are 0, and include the value with which it starts.
 fn same_reads<'c>(computation: &'c Computation, access: &ArrayAccess) -> Option<(usize, &'c ArrayAccess)> {
     let reads = |access: &ArrayAccess| BTreeSet::from_iter(access.reads.iter().map(|read| read.offsets.clone()));
     let mut arrays =
         computation.arrays.iter().enumerate().filter_map(|(index, array)| Some((index, array.as_ref().ok()?)));
-    arrays.find(|(_, other)| other.array == access.array && reads(other) == reads(access))
+    arrays.find(|(_, other)| other.array == access.array && (access.has_range() || reads(other) == reads(access)))
 }
 
 /// Returns the operator of an array in a formula. The definitions of its coefficient arrays may show the spacing,
@@ -99,13 +100,13 @@ fn best_operator(
     cache: &OperatorCache,
 ) -> Option<NamedWeights> {
     let weights = LazyCell::new(|| formula.weights(measured, StatedNames::default()).ok());
-    let derive = || operator_with_coefficients(weights.as_ref()?, site);
+    let derive = || operator_with_entries(weights.as_ref()?, site);
     let named = cache.get_or_init((formula.digest_of(measured)?, site), derive)?;
 
     let expanded = || {
         let weights = weights.as_ref()?;
         let expansion = weights.with_definitions(&formula.definitions)?;
-        operator_with_coefficients(&weights.in_expansion(&expansion), site)
+        operator_with_entries(&weights.in_expansion(&expansion), site)
     };
     let may_gain = !formula.definitions.is_empty() && named.sum.terms.iter().any(|term| term.derivative() > 0);
     let is_better = |other: &NamedWeights| {
@@ -116,16 +117,33 @@ fn best_operator(
     Some(may_gain.then(expanded).flatten().filter(is_better).unwrap_or(named))
 }
 
+/// Returns the result of [`operator_with_coefficients`] with the entries of tables as factors, unless their values make
+/// fewer terms. Without their subscripts, `c(2)` would pass for `c(1)`.
+fn operator_with_entries(weights: &ArrayWeights<'_>, site: NeighbourSite) -> Option<NamedWeights> {
+    let entries = weights.table_entries();
+    let unnamed = operator_with_coefficients(weights, site);
+    if entries.is_empty() {
+        return unnamed;
+    }
+    let mut names = StatedNames::default();
+    entries.iter().for_each(|(entry, power)| names.add_factor(entry, *power));
+    let named = operator_with_coefficients(&weights.with_stated_names(names), site);
+    let holds = |named: &NamedWeights| weights.agrees_with(&named.sum, &mut Budget::new(MAX_WEIGHT_STEPS / 10));
+    named.filter(holds).into_iter().chain(unnamed).min_by_key(|named| operator_rank(&named.sum))
+}
+
 /// Returns the result of [`faithful_operator`] with the coefficients that a reader needs, if these have names.
 fn operator_with_coefficients(weights: &ArrayWeights<'_>, site: NeighbourSite) -> Option<NamedWeights> {
     let named = faithful_operator(weights, site)?;
 
     // Without its coefficient, `f(k) + w*(f(k+1) - f(k))` would read as `value + diff`, which is `f(k+1)`.
-    let has_element = named.sum.terms.iter().any(Term::is_element);
-    if named.sum.terms.len() == 1 || site == NeighbourSite::Shown && !has_element {
+    let terms = &named.sum.terms;
+    let are_alike = terms.iter().all(|term| !term.is_element() && term.derivative() == terms[0].derivative());
+    if terms.len() == 1 || site == NeighbourSite::Shown && are_alike {
         return Some(named);
     }
-    let sum = weights.with_coefficients(&named.sum).filter(|sum| sum.to_string().len() <= MAX_LENGTH)?;
+    let is_brief = |sum: &OperatorSum| sum.to_string().len() <= named.sum.to_string().len() + SHORT_LENGTH / 2;
+    let sum = weights.with_coefficients(&named.sum).filter(is_brief)?;
     Some(NamedWeights { plain: sum.clone(), sum })
 }
 
@@ -163,9 +181,7 @@ fn derived_operator(
     if is_one_element && !access.reads_neighbour() || !formula.may_have_weights(access) {
         return None;
     }
-    let rank = access.default_dimensions.len();
-    // `check` must accept the result, so the reads are measured as it measures them for an operator.
-    let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
+    let measured = &*measured_for_operator(computation, index, access)?;
     // With the other kind, the comment would describe another statement of the line.
     if measured.kind != access.kind && computation.contested_arrays.contains(&index) {
         return None;
@@ -193,9 +209,38 @@ fn derived_operator(
         }
         needs_region |= state_directions(sum, computation, access, measured)? == Directions::NeedRegion;
     }
-    let is_short = sum.without_names().to_string().len() <= MAX_LENGTH;
+    let text = sum.without_names().to_string();
+    let is_short = text.len() <= SHORT_LENGTH || text.replace(' ', "").len() <= 2 * formula.text_length;
     let is_usable = is_short && allows_all_reads(&sum, measured);
     is_usable.then_some(ArrayOperator { kind: measured.kind, sum, plain, needs_region })
+}
+
+/// Returns the reads of an array as `check` will measure them for its operator.
+fn measured_for_operator<'a>(
+    computation: &Computation,
+    index: usize,
+    access: &'a ArrayAccess,
+) -> Option<Cow<'a, ArrayAccess>> {
+    let mut interpretation = access.interpretation.with_all_offsets(access.default_dimensions.len());
+    let measured = measured_as(computation, index, access, &interpretation)?;
+
+    // In `rate(i,j,2) = flux(j,2) - flux(j-1,2)`, `pointed` would demand `i` in place of the 2. The operator can say
+    // that this is the component of the left side.
+    let mut components = Vec::new();
+    for (dimension, pointed) in measured.pointed_components().into_iter().enumerate() {
+        if offsets(&measured, dimension).iter().all(Option::is_none)
+            && !allows_all(pointed, &codes(&measured, dimension))
+        {
+            interpretation.dimensions[dimension].relates_constants = true;
+            components.push(dimension);
+        }
+    }
+    if components.is_empty() {
+        return Some(measured);
+    }
+    let related = measured_as(computation, index, access, &interpretation)?;
+    let is_same_component = |&dimension: &usize| offsets(&related, dimension).iter().all(|&offset| offset == Some(0));
+    Some(if components.iter().all(is_same_component) { related } else { measured })
 }
 
 /// Replaces each term whose name would be false with a term for each of its elements. Returns `None` if there are then
@@ -305,21 +350,6 @@ fn allows_all_reads(sum: &OperatorSum, measured: &ArrayAccess) -> bool {
     points.is_ok_and(|points| reads.all(|read| points.union.contains(&read)))
 }
 
-/// Returns the encoded index of each read in a dimension (from 0).
-fn codes(access: &ArrayAccess, dimension: usize) -> Offsets {
-    access.reads.iter().map(|read| read.offsets[dimension]).collect()
-}
-
-/// Returns the offset of each read in a dimension (from 0), or `None` for a fixed or unknown index.
-fn offsets(access: &ArrayAccess, dimension: usize) -> Offsets {
-    to_paper_model(&codes(access, dimension))
-}
-
-/// Returns whether some encoded indices are all known, and within a component.
-fn allows_all(component: Component<Interval>, codes: &Offsets) -> bool {
-    codes.iter().all(|code| code.is_some_and(|code| component.map(Interval::to_integers).contains(code)))
-}
-
 /// Returns an inferred operator with the named factors of a stated one, if the array at a position in a computation has
 /// these. Each term takes those of a term with the same derivative, or else of the first.
 pub(super) fn with_factors_of(
@@ -341,154 +371,4 @@ pub(super) fn with_factors_of(
     let formula = computation.formula_for(index).ok()?;
     let access = computation.arrays[index].as_ref().ok()?;
     (formula.verdict(access, &sum, &mut Budget::new(MAX_WEIGHT_STEPS)) == Ok(None)).then_some(sum)
-}
-
-/// Returns the meaning of `pointed` without arguments for each dimension of the array at a position in a computation,
-/// or `None` for a dimension that must be named. The list is empty if this form cannot be used. `names_fixed` selects
-/// regions that name every fixed index.
-pub(super) fn implied_components(
-    computation: &Computation,
-    index: usize,
-    access: &ArrayAccess,
-    names_fixed: bool,
-) -> Vec<Option<Component<Interval>>> {
-    // An array that is read in place shares one plain `pointed` with the others, whatever indices it leaves open.
-    let is_in_place = !names_fixed && !access.reads_neighbour() && !computation.boundary_arrays.contains(&index);
-    let namings = match (names_fixed, is_in_place) {
-        (true, _) => &[Naming::Retained][..],
-        (false, true) => &[Naming::Nothing, Naming::Needed, Naming::Retained],
-        (false, false) => &[Naming::Needed, Naming::Retained],
-    };
-    let components = |&naming: &Naming| ShortForm { access, names_fixed, naming }.components(computation, index);
-    namings.iter().find_map(components).unwrap_or_default()
-}
-
-/// A choice of the dimensions that a region names. `pointed` without arguments describes the others.
-struct ShortForm<'a> {
-    access: &'a ArrayAccess,
-    /// Whether the full region retains every fixed index.
-    names_fixed: bool,
-    naming: Naming,
-}
-
-/// The dimensions that a short form names, although `pointed` would hold there.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Naming {
-    Nothing,
-    /// Those in which `pointed` would miss a slip.
-    Needed,
-    /// Also those with a retained index.
-    Retained,
-}
-
-impl ShortForm<'_> {
-    /// Returns whether the full region states the fixed indices of a dimension.
-    fn is_retained(&self, dimension: usize) -> bool {
-        self.names_fixed || self.access.interpretation.dimension(dimension).uses_fixed
-    }
-
-    /// Returns the index of the last read in a dimension, if all reads have fixed indices there.
-    fn fixed_index(&self, dimension: usize) -> Option<DecodedIndex> {
-        let indices = self.access.reads.iter().map(|read| read.offsets[dimension].map(DecodedIndex::decode));
-        indices.map(|index| index.filter(|index| index.direction().is_none())).reduce(Option::and).flatten()
-    }
-
-    fn is_named(&self, dimension: usize) -> bool {
-        if self.naming == Naming::Nothing {
-            return false;
-        }
-        let needs_index = match self.fixed_index(dimension) {
-            Some(DecodedIndex::Named(_)) => self.naming == Naming::Retained,
-            // `pointed` allows any numbers as fixed indices, so `a(i,2)` would pass for `a(i,1)`.
-            Some(_) => true,
-            None => false,
-        };
-        needs_index && self.is_retained(dimension) || !is_implied(self.access, dimension)
-    }
-
-    /// Returns the result of [`implied_components`], unless `check` would understand this form differently.
-    fn components(&self, computation: &Computation, index: usize) -> Option<Vec<Option<Component<Interval>>>> {
-        let rank = self.access.default_dimensions.len();
-        let ignores_frame = self.access.interpretation.ignores_frame;
-        let mut interpretation = Interpretation { ignores_frame, ..Interpretation::all_offsets(rank) };
-        for dimension in (0..rank).filter(|&dimension| self.is_named(dimension)) {
-            interpretation.dimensions[dimension].uses_offsets = self.fixed_index(dimension).is_none();
-            interpretation.dimensions[dimension].uses_fixed = self.is_retained(dimension);
-        }
-        // Any form names the neighbours, and `check` then relates their constants to those of the left side.
-        for (dimension, usage) in interpretation.dimensions.iter_mut().enumerate() {
-            let has_neighbour = offsets(self.access, dimension).into_iter().flatten().any(|offset| offset != 0);
-            usage.relates_constants = has_neighbour && self.access.kind == ComputationKind::Stencil;
-        }
-        let measured = measured_as(computation, index, self.access, &interpretation)?;
-        if measured.kind != self.access.kind || measured.has_unlike_statements {
-            return None;
-        }
-
-        let mut components = Vec::new();
-        for (dimension, pointed) in measured.pointed_components().into_iter().enumerate() {
-            let measured_codes = codes(&measured, dimension);
-            let is_named = self.is_named(dimension);
-            if !is_named && let Some(fixed) = self.fixed_index(dimension) {
-                // `pointed` cannot stand for one of several retained indices.
-                let is_one_of_several = self.is_retained(dimension)
-                    && codes(self.access, dimension).iter().any(|&code| code != fixed.encode());
-                if is_one_of_several || !allows_all(pointed, &measured_codes) {
-                    return None;
-                }
-                let meaning = if self.is_retained(dimension) {
-                    Component::Within(Interval::from_index(fixed))
-                } else {
-                    Component::Unconstrained
-                };
-                components.push(Some(meaning));
-            } else if codes(self.access, dimension) == measured_codes {
-                components.push(if is_named { None } else { Some(pointed) });
-            } else {
-                return None;
-            }
-        }
-        Some(components)
-    }
-}
-
-/// Returns the reads of an array as `check` measures them under an interpretation.
-fn measured_as<'a>(
-    computation: &Computation,
-    index: usize,
-    access: &'a ArrayAccess,
-    interpretation: &Interpretation,
-) -> Option<Cow<'a, ArrayAccess>> {
-    if !computation.has_interpretations(index) {
-        return Some(Cow::Borrowed(access));
-    }
-    computation.describe(index, interpretation).ok().map(Cow::Owned)
-}
-
-/// Returns whether a slip in a dimension is caught although a short form does not say whether it is free or fixed, or
-/// at which index. That is so if it follows the left side, or if two references must agree.
-fn is_implied(access: &ArrayAccess, dimension: usize) -> bool {
-    let index = |read: &RelativeRead| read.offsets[dimension].map(DecodedIndex::decode);
-    let first = &access.reads[0];
-    let is_fixed = |read: &RelativeRead| index(read).is_some_and(|index| index.direction().is_none());
-    if access.reads.iter().any(is_fixed) {
-        let is_uniform = access.reads.iter().all(|read| index(read) == index(first));
-        // In an `access`, only the name of an index shows which dimension it belongs to.
-        let is_named = access.interpretation.dimension(dimension).uses_fixed;
-        return has_two_references(access)
-            && if is_named {
-                is_uniform && access.kind == ComputationKind::Stencil
-            } else {
-                access.reads.iter().all(is_fixed)
-            };
-    }
-
-    // Without a dimension of the left side to follow, `a(i,1)` would pass for `a(i,j)`.
-    let is_free = |read: &RelativeRead| index(read) == Some(DecodedIndex::Offset(Direction::Free, 0));
-    let is_bound = access.default_dimensions[dimension].is_some() && !access.reads.iter().all(is_free);
-    is_bound || has_two_references(access) || access.reads.iter().any(|read| index(read).is_none())
-}
-
-fn has_two_references(access: &ArrayAccess) -> bool {
-    access.reads.iter().any(|read| read.span != access.reads[0].span)
 }

@@ -15,13 +15,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_math::operator::{Operator, Term};
+use camfort_math::operator::Term;
 use camfort_syntax::{StatementId, Tree};
 use serde::{Deserialize, Serialize};
 
-use super::{CoveredArrays, Inference, InferredComputation};
+use super::{CoveredArrays, Inference, InferredComputation, Reason, UnspecifiedArray};
 use crate::StencilOptions;
-use crate::computations::{ArrayAccess, Computation, ComputationId, MAX_OFFSET, RelativeRead, statements_on_line};
+use crate::computations::{ArrayAccess, Computation, ComputationId, RelativeRead, statements_on_line};
 
 /// The reason why an array is left out of the comment on a statement, although it could be specified there.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -55,7 +55,7 @@ impl Omission {
         match self {
             Omission::NoNeighbour => "no subscript in its statement has a known offset (--all covers it)",
             Omission::UnknownOffset => "it may be read at a neighbour, but the offset is not known",
-            Omission::TableOffset => "an offset beyond 4 counts as a table lookup (--all covers it)",
+            Omission::TableOffset => "a lone offset beyond 4 counts as a table lookup (--all covers it)",
             Omission::Elsewhere => "the reads belong to another statement of the same formula",
         }
     }
@@ -92,7 +92,7 @@ pub(super) struct ArraySource {
     pub reads_neighbour: bool,
     /// Whether such a read is on the line of the computation.
     pub shows_neighbour: bool,
-    /// Whether some offset exceeds [`MAX_OFFSET`].
+    /// Whether some offset is large, and far from the others.
     pub is_far: bool,
     /// Whether some offset is unknown.
     pub is_uncertain: bool,
@@ -114,7 +114,7 @@ impl ArraySource {
             reads_neighbour: access.reads.iter().any(is_neighbour),
             shows_neighbour: direct.into_iter().any(is_neighbour),
             is_far: access.has_far_offset(),
-            is_uncertain: computation.uncertain_arrays.contains(&index),
+            is_uncertain: computation.uncertain_arrays.iter().any(|array| array.index == index),
         }
     }
 }
@@ -137,6 +137,15 @@ impl From<&StencilOptions> for Coverage {
 }
 
 impl Inference {
+    /// Returns a computation for each statement that combines places on a grid, with its protection. The condition and
+    /// the assignment of an IF statement are two computations, and the one with the better protection counts.
+    pub fn stencils(&self) -> impl Iterator<Item = (Protection, &InferredComputation)> {
+        self.computations.chunk_by(|previous, next| previous.span == next.span).filter_map(|statement| {
+            let stencils = statement.iter().filter_map(|computation| Some((computation.protection()?, computation)));
+            stencils.max_by_key(|&(protection, _)| protection)
+        })
+    }
+
     /// Returns the computations with the specifications that `infer` writes. `lost_arrays` returns the lower-case names
     /// of the arrays whose specifications an update has just deleted above a statement. These are always replaced.
     pub(crate) fn selected(
@@ -163,7 +172,25 @@ impl Inference {
         self.computations.retain(|computation| {
             computation.is_root || !computation.specifications.is_empty() || computation.rejected().next().is_some()
         });
+        self.forget_repeated_neighbours();
         self
+    }
+
+    /// Lets each hidden neighbour count once, even if a scalar brings it to many statements. It does not count at all
+    /// if its own statement has a specification of the array.
+    fn forget_repeated_neighbours(&mut self) {
+        let mut seen = BTreeSet::new();
+        for index in 0..self.computations.len() {
+            let Some(read) = self.computations[index].hidden_neighbour.take() else { continue };
+            let earlier = &self.computations[..index];
+            let preceding = &earlier[..earlier.partition_point(|other| other.span.start <= read.span.start)];
+            let owner = preceding.last().filter(|other| other.span.encloses(read.span));
+            let is_covered =
+                owner.is_some_and(|owner| owner.specifications.iter().any(|line| line.has_array(&read.variable)));
+            if seen.insert(read.span) && !is_covered {
+                self.computations[index].hidden_neighbour = Some(read);
+            }
+        }
     }
 }
 
@@ -271,7 +298,7 @@ impl<'c> Placement<'c> {
 
     /// Returns whether the neighbours of an array are a reason to comment on a computation.
     fn needs_comment(&self, computation: &InferredComputation, source: &ArraySource) -> bool {
-        if !source.reads_neighbour || source.is_far && !computation.has_near_scheme(source) {
+        if !source.reads_neighbour || source.is_far {
             return false;
         }
         let is_last = || self.weighed_later.is_last_reader(computation.statement, source);
@@ -296,13 +323,6 @@ impl InferredComputation {
     fn has_scheme(&self, source: &ArraySource) -> bool {
         let sum = self.operator_of(&source.name);
         sum.is_some_and(|sum| source.is_named || sum.terms.len() > 1 || !sum.terms.iter().all(Term::is_element))
-    }
-
-    /// Returns whether an array has an operator whose far offsets all belong to differences and interpolations around
-    /// the assigned element, as those of `diff(dim=1, order=12)` do.
-    fn has_near_scheme(&self, source: &ArraySource) -> bool {
-        let is_near = |operator: &Operator| operator.at.to_integer().unsigned_abs() <= u128::from(MAX_OFFSET);
-        self.operator_of(&source.name).is_some_and(|sum| sum.operators().all(is_near))
     }
 
     /// Returns the arrays that need a new specification after an update has deleted the specifications of
@@ -331,20 +351,41 @@ impl InferredComputation {
         self.specifications.is_empty() && (self.is_pointwise || !self.omitted.is_empty()) && self.protection().is_none()
     }
 
-    /// Returns the strongest specification of the neighbours that the statement reads, or `None` if it reads none. A
-    /// comment that the file has already counts in place of the inferred one.
+    /// Returns the strongest specification of the neighbours that the statement reads, or `None` if it is not a
+    /// stencil. A comment that the file has already counts in place of the inferred one.
     pub fn protection(&self) -> Option<Protection> {
-        let is_table = |name: &str| {
-            let is_far = |array: &OmittedArray| array.omission == Omission::TableOffset;
-            self.omitted.iter().any(|array| is_far(array) && array.variable.eq_ignore_ascii_case(name))
-        };
-        let known = self.sources.iter().filter(|source| source.shows_neighbour && !is_table(&source.name));
+        let is_output = self.unspecified.iter().any(|array| array.reason == Reason::NotAComputation);
+        if self.reads_lone_neighbour || is_output {
+            return None;
+        }
         let protection = |source: &ArraySource| match self.stated.get(&source.name) {
             Some(&stated) => stated,
             None if self.operator_of(&source.name).is_some() => Protection::Operator,
             None if self.specifications.iter().any(|line| line.has_array(&source.name)) => Protection::Region,
             None => Protection::Nothing,
         };
-        known.map(protection).max().or(self.may_hide_neighbour.then_some(Protection::Nothing))
+        self.shown_neighbours().map(protection).max().or(self.hidden_neighbour.as_ref().map(|_| Protection::Nothing))
+    }
+
+    /// Returns whether the statement only moves a value from one place to another, as one that fills a ghost cell does.
+    pub fn is_copy(&self) -> bool {
+        self.is_assignment && self.reads_lone_neighbour
+    }
+
+    /// Returns the array whose neighbours leave the statement unprotected, with the reason.
+    pub fn unprotected_array(&self) -> Option<&UnspecifiedArray> {
+        if self.protection()? != Protection::Nothing {
+            return None;
+        }
+        let is_shown = |array: &&UnspecifiedArray| {
+            self.shown_neighbours().any(|source| source.name.eq_ignore_ascii_case(&array.variable))
+        };
+        self.unspecified.iter().find(is_shown).or(self.hidden_neighbour.as_ref())
+    }
+
+    /// Returns the arrays whose neighbours the statement itself names, unless they are left out on purpose.
+    fn shown_neighbours(&self) -> impl Iterator<Item = &ArraySource> {
+        let is_omitted = |name: &str| self.omitted.iter().any(|array| array.variable.eq_ignore_ascii_case(name));
+        self.sources.iter().filter(move |source| source.shows_neighbour && !is_omitted(&source.name))
     }
 }

@@ -11,8 +11,8 @@ use camfort_source::{SourceTexts, Span};
 use serde::Serialize;
 
 use super::{
-    Approximation, BoundarySubscript, InferredComputation, InferredSpecification, ListedRead, Omission, Protection,
-    StatedArrays, UnspecifiedArray, without_covered,
+    Approximation, BoundarySubscript, Inference, InferredComputation, InferredSpecification, ListedRead, StatedArrays,
+    UnspecifiedArray, without_covered,
 };
 use crate::drawing::weight_grid;
 use crate::index_record::{IndexRecord, RangeRecord, range_records};
@@ -24,8 +24,6 @@ pub struct ReportSelection {
     pub specifications: bool,
     /// Whether to show the weights of their operators.
     pub weights: bool,
-    /// Whether to show the arrays that get no specification, each with its reason.
-    pub reasons: bool,
 }
 
 /// An array computation in the output of `infer`, with the details to show.
@@ -48,23 +46,6 @@ impl ListedComputation<'_> {
     fn texts(&self) -> Vec<String> {
         let specifications = self.shown_specifications().iter();
         specifications.filter_map(|specification| without_covered(specification, self.covered)).collect()
-    }
-
-    /// Returns a sentence for each reason why `infer` leaves out arrays that have no specification yet, after
-    /// one that marks an unprotected statement.
-    fn omission_texts(&self) -> Vec<String> {
-        let mut names = BTreeMap::<Omission, Vec<String>>::new();
-        for array in self.computation.omitted.iter().filter(|array| !self.is_covered(&array.variable)) {
-            names.entry(array.omission).or_default().push(format!("'{}'", array.variable));
-        }
-        let mut texts = Vec::new();
-        if self.computation.protection() == Some(Protection::Nothing) {
-            texts.push("unprotected: no specification covers the neighbours that this statement reads".to_owned());
-        }
-        for (omission, names) in names {
-            texts.push(format!("{} left alone: {}: {}", names.join(", "), omission.name(), omission.explanation()));
-        }
-        texts
     }
 
     fn is_covered(&self, variable: &str) -> bool {
@@ -102,33 +83,11 @@ impl Entry for ListedComputation<'_> {
             let subscripts = subscripts.filter(|subscript| !self.is_covered(&subscript.variable));
             lines.extend(subscripts.map(|subscript| format!("{faint}= {}{faint:#}", boundary_text(texts, subscript))));
         }
-
-        if self.selection.reasons {
-            lines.extend(self.omission_texts().into_iter().map(|text| format!("{faint}={faint:#} {text}")));
-            let numbers: Vec<String> =
-                self.computation.part_spans.iter().map(|&part| texts.locate(part).1.line.to_string()).collect();
-            if !numbers.is_empty() {
-                lines.push(format!("{faint}= includes the reads in line {}{faint:#}", numbers.join(", ")));
-            }
-            let causes = group_by_cause(&self.computation.unspecified);
-            let reasons = causes.iter().map(|arrays| reason_text(texts, arrays, palette));
-            lines.extend(reasons.map(|text| format!("{faint}={faint:#} {text}")));
-        }
         lines
     }
 
     fn sentences(&self) -> Vec<(Span, String)> {
-        let mut sentences: Vec<_> = self.texts().into_iter().map(|text| (self.computation.span, text)).collect();
-        if self.selection.reasons {
-            sentences.extend(self.omission_texts().into_iter().map(|text| (self.computation.span, text)));
-            let part_text = || "its reads also count in the statement that uses its value".to_owned();
-            sentences.extend(self.computation.part_spans.iter().map(|&part| (part, part_text())));
-            sentences.extend(self.computation.unspecified.iter().map(|array| {
-                let (name, explanation) = (array.reason.name(), array.reason.explanation());
-                (array.span, format!("no specification for '{}': {name}: {explanation}", array.variable))
-            }));
-        }
-        sentences
+        self.texts().into_iter().map(|text| (self.computation.span, text)).collect()
     }
 
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e {
@@ -143,38 +102,16 @@ fn boundary_text(texts: &SourceTexts, subscript: &BoundarySubscript) -> String {
     format!("the specification of '{array}' covers interior points only: {index} differs at the boundary")
 }
 
-/// Groups the arrays without a specification by their reason and its location, in order.
-fn group_by_cause(arrays: &[UnspecifiedArray]) -> Vec<Vec<&UnspecifiedArray>> {
-    let mut groups: Vec<Vec<&UnspecifiedArray>> = Vec::new();
-    for array in arrays {
-        let same_cause =
-            |group: &&mut Vec<&UnspecifiedArray>| (group[0].reason, group[0].span) == (array.reason, array.span);
-        match groups.iter_mut().find(same_cause) {
-            Some(group) => group.push(array),
-            None => groups.push(vec![array]),
-        }
+/// Returns a line for each unprotected statement, with the array and the reason.
+pub fn unprotected_lines(texts: &SourceTexts, inference: &Inference) -> String {
+    let mut lines = String::new();
+    for (_, computation) in inference.stencils() {
+        let Some(UnspecifiedArray { variable, reason, .. }) = computation.unprotected_array() else { continue };
+        let location = Location::from_span(texts, computation.span);
+        let position = position_text(&location.path, location.start);
+        lines += &format!("{position}: '{variable}': {}: {}\n", reason.name(), reason.explanation());
     }
-    groups
-}
-
-/// Formats the reasons why arrays got no specification, with the source text that caused each.
-fn reason_text(texts: &SourceTexts, arrays: &[&UnspecifiedArray], palette: &Palette) -> String {
-    let Some(first) = arrays.first() else { return String::new() };
-    let names: Vec<String> = arrays.iter().map(|array| format!("'{}'", array.variable)).collect();
-    let (reason, explanation) = (first.reason.name(), first.reason.explanation());
-    let Palette { strong, faint, .. } = palette;
-    let location = Location::from_span(texts, first.span);
-    let position = if texts.is_in_root(first.span) {
-        format!("{}:{}", location.start.line, location.start.column)
-    } else {
-        position_text(&location.path, location.start)
-    };
-    let cause = match quoted(texts.bytes(first.span)) {
-        Some(source) => format!("{source} at {position}"),
-        None => format!("at {position}"),
-    };
-    let names = names.join(", ");
-    format!("no specification for {names}: {strong}{reason}{strong:#}: {explanation} {faint}({cause}){faint:#}")
+    lines
 }
 
 /// An assignment, a condition or a CALL that reads arrays.
@@ -307,6 +244,8 @@ struct TermRecord {
     offsets: Vec<Vec<i64>>,
     /// The weight of each of these offsets as an exact fraction, such as `-2/3`.
     weights: Vec<String>,
+    /// Whether the term allows no other weights. If its order is lower than its points allow, these are an example.
+    unique: bool,
 }
 
 impl TermRecord {
@@ -314,7 +253,8 @@ impl TermRecord {
         let weights = term.weights(rank).unwrap_or_default();
         let (offsets, weights) = weights.entries().map(|(point, weight)| (point.to_vec(), weight.to_string())).unzip();
         let factors = term.names.powers().map(|(name, power)| (name.to_owned(), power)).collect();
-        TermRecord { text: OperatorSum { terms: vec![term.clone()] }.to_string(), factors, offsets, weights }
+        let text = OperatorSum { terms: vec![term.clone()] }.to_string();
+        TermRecord { text, factors, offsets, weights, unique: !term.has_free_weights() }
     }
 }
 
@@ -333,6 +273,6 @@ struct UnspecifiedRecord<'i> {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "OmittedRecord"))]
 struct OmittedRecord<'i> {
     variable: &'i str,
-    #[cfg_attr(feature = "schema", schemars(extend("enum" = Omission::ALL.map(Omission::name))))]
+    #[cfg_attr(feature = "schema", schemars(extend("enum" = super::Omission::ALL.map(super::Omission::name))))]
     reason: &'static str,
 }

@@ -28,7 +28,7 @@ fn is_undone(body: &str, right: &str, faulty_text: &str) {
 
 #[test]
 fn a_variable_that_the_slip_took_out_of_the_statement_is_brought_back() {
-    is_undone("x(i) = f(i+1,j,k)", "f(i+1,j,k)", "f(i+1,i,k)");
+    is_undone("x(i) = f(i+1,j,k) - f(i,j,k)", "f(i+1,j,k)", "f(i+1,i,k)");
 }
 
 #[test]

@@ -107,7 +107,7 @@ fn no_comment_has_a_name_with_two_meanings() {
     let shadowed = procedure("t = q(i+1)\nblock\nreal :: q(n)\nq = 1\nd(i) = t - q(i)\nend block");
     let with_macro = format!("#define diff(x) (x(i+1) - x(i))\n{}", procedure("d(i) = diff(q)"));
     for text in [shadowed, with_macro] {
-        let ran = Folder::with(&[("a.F90", &text)]).run(&["infer", "--all", "--report", "--why", "a.F90"]);
+        let ran = Folder::with(&[("a.F90", &text)]).run(&["infer", "--all", "--report", "--format", "json", "a.F90"]);
         assert!(ran.output.contains("name-clash") && !ran.output.contains("stencil diff"), "{}", ran.output);
     }
 }
@@ -130,7 +130,7 @@ fn a_symbolic_factor_leaves_no_number_or_sign_in_the_comment() {
 fn json_and_explain_know_the_operators() {
     let report: Value =
         serde_json::from_str(&run(FOURTH_ORDER, &["infer", "--report", "--format", "json"]).output).unwrap();
-    let term = json!({"text": "diff(dim=1, order=4)/dx", "factors": {"dx": -1}, "offsets": [[-2], [-1], [1], [2]], "weights": ["1/12", "-2/3", "2/3", "-1/12"]});
+    let term = json!({"text": "diff(dim=1, order=4)/dx", "factors": {"dx": -1}, "offsets": [[-2], [-1], [1], [2]], "weights": ["1/12", "-2/3", "2/3", "-1/12"], "unique": true});
     assert_eq!(report["computations"][0]["specifications"][0]["operator"], json!([term]));
     for word in ["diff", "diff2", "interp", "grid", "widths", "pointed", "readOnce"] {
         let ran = run("", &["explain", word]);

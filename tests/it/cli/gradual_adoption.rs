@@ -29,7 +29,7 @@ fn a_report_on_many_files_prints_counts() {
     ");
     let listing = folder.run(&["infer", "--report", "--list", "src"]).output;
     assert!(listing.contains("= stencil 2*interp(dim=1, at=-1/2) :: a"), "{listing}");
-    for options in [&["--why"][..], &["--procedure", "step"], &["--array", "a"], &["--format", "concise"]] {
+    for options in [&["--procedure", "step"][..], &["--array", "a"], &["--format", "concise"]] {
         let outcome = folder.run(&[&["infer", "--report", "src"], options].concat());
         assert!(outcome.output.contains("at=-1/2) :: a"), "{options:?}: {}", outcome.output);
     }

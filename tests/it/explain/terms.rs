@@ -18,7 +18,7 @@ fn the_terms_of_the_output_are_explained() {
     assert_explains("no-neighbour", 0, "--all");
     assert_explains("not compared", 0, "G015");
     assert_explains("could not be compared", 0, "G004");
-    assert_explains("could not be specified", 0, "--why");
+    assert_explains("could not be specified", 0, "--statistics");
     assert_explains("along=", 0, "`along=`");
     assert_explains("pointwize", 2, "did you mean 'pointwise'?");
 }

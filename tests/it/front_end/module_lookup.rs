@@ -41,7 +41,7 @@ end subroutine
 
 /// Returns the specifications that a run with these arguments infers for `src/step.f90`.
 fn inferred(folder: &Folder, arguments: &[&str]) -> String {
-    let mut command_line = vec!["infer", "--report", "--why", "--format", "json"];
+    let mut command_line = vec!["infer", "--report", "--format", "json"];
     command_line.extend(arguments);
     let document: serde_json::Value = serde_json::from_str(&folder.run(&command_line).output).expect("a document");
     let is_step = |value: &&serde_json::Value| value["path"].as_str().is_some_and(|path| path.ends_with("step.f90"));

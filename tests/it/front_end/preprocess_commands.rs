@@ -66,7 +66,8 @@ fn the_commands_of_a_configuration_that_was_found_are_not_run() {
 #[test]
 fn expanded_text_is_read_and_the_file_is_edited() {
     let folder = folder();
-    let report = folder.run(&["infer", "--report", "--why", "src", "--allow-commands", "--format", "concise"]).output;
+    let report =
+        folder.run(&["infer", "--report", "--list", "--why", "src", "--allow-commands", "--format", "concise"]).output;
     assert!(report.contains("src/a.fypp:7:5: stencil 2*interp(dim=1, at=-1/2) :: a"), "{report}");
     assert!(report.contains("src/a.fypp:11:5:") && report.contains("inside-macro"), "{report}");
     let outcome = folder.run(&["infer", "src", "--allow-commands"]);

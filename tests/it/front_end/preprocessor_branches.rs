@@ -162,7 +162,7 @@ end subroutine
 #[test]
 fn infer_annotates_the_statements_on_which_all_configurations_agree() {
     let folder = Folder::with(&[("s.F90", SCHEMES), ("smooth.h", "do i = 1, n\n  b(i) = a(i-1) + a(i)\nend do\n")]);
-    let report = folder.run(&["infer", "--all", "--report", "--why"]);
+    let report = folder.run(&["infer", "--all", "--report", "--format", "json"]);
     assert_eq!(report.output.matches("configurations-differ").count(), 1, "{}", report.output);
     assert_eq!(folder.run(&["infer", "--all"]).status, 0);
     let mut expected = SCHEMES.to_owned();
@@ -206,9 +206,10 @@ fn a_callee_may_read_an_included_array_that_its_caller_never_mentions() {
     let text = "subroutine get(i)\ninclude 'c.h'\nt = a(i+1) + a(i)\nend\n\
                 subroutine s(b)\ninclude 'c.h'\nreal b(9)\ndo i = 1, 8\ncall get(i)\nb(i) = t + b(i+1)\nend do\nend\n";
     let header = "common /ca/ a(9)\ncommon /ct/ t\n";
-    let report = |text: &str| Folder::with(&[("s.f90", text), ("c.h", header)]).run(&["infer", "--report", "--why"]);
+    let report =
+        |text: &str| Folder::with(&[("s.f90", text), ("c.h", header)]).run(&["infer", "--report", "--statistics"]);
     for text in [text, &text.replace("include 'c.h'\n", header)] {
-        assert!(report(text).output.contains("'a': procedure-in-flow"), "{}", report(text).output);
+        assert!(report(text).notes.contains("1  procedure-in-flow"), "{}", report(text).notes);
     }
 }
 

@@ -74,20 +74,27 @@ fn a_report_shows_specifications_under_their_statements() {
 }
 
 #[test]
-fn why_names_the_arrays_without_a_specification() {
-    let folder = Folder::with(&[("a.f90", &KERNEL.replace("a(i-1)", "a(2*i)"))]);
-    let outcome = folder.run(&["infer", "--report", "--why", "a.f90"]);
+fn why_lists_only_the_unprotected_stencils() {
+    let source = "subroutine s(a, b, c, first, next, n, side, width)\n\
+        integer :: first(n), next(n), side, width\nreal :: a(n), b(n), c(n)\ndo i = 2, n\n\
+        b(i) = a(i) + a(2*i)\n\
+        b(i) = a(next(i)) - a(i)\n\
+        slope = a(i+side) - a(i-side)\nb(i) = 2*slope\nc(i) = 3*slope\n\
+        do m = -width, width\nb(i) = b(i) + c(m)*a(i+m)\nend do\n\
+        b(i) = a(i) - a(i-1)\n\
+        b(i) = a(i+side)\n\
+        b(i+side) = a(i)*c(i)\n\
+        first(i) = first(i-side) + next(i)\n\
+        print *, a(i-1), a(i)\nend do\nend\n";
+    let outcome = Folder::with(&[("a.f90", source)]).run(&["infer", "--why", "a.f90"]);
     insta::assert_snapshot!(outcome.output, @r"
-    a.f90:5:5  step
-       5 | b(i) = a(i) + a(2*i)
-         = unprotected: no specification covers the neighbours that this statement reads
-         = no specification for 'a': non-neighbour-index: an index is neither i + c nor fixed in the loop ('2*i' at 5:21)
+    a.f90:5:1: 'a': non-neighbour-index: an index is neither i + c nor fixed in the loop
+    a.f90:6:1: 'a': indirect-index: an index is itself read from an array or computed by a function
+    a.f90:8:1: 'a': symbolic-offset: an offset is not known at compile time
+    a.f90:11:1: 'a': non-neighbour-index: an index is neither i + c nor fixed in the loop
     ");
-    insta::assert_snapshot!(outcome.notes, @r"
-    1 array could not be specified:
-           1  non-neighbour-index  an index is neither i + c nor fixed in the loop
-    1 file: 0 specifications for 0 of 1 array computation; 1 statement reads a neighbour: 0 with an operator, 0 with a region only, 1 unprotected
-    ");
+    let counts = "5 stencils: 1 with an operator, 0 with a region only, 4 unprotected; 1 copy\n";
+    assert!(outcome.notes.ends_with(counts), "{}", outcome.notes);
 }
 
 #[test]
@@ -148,7 +155,7 @@ fn statistics_show_the_share_of_fully_specified_computations() {
     2 arrays could not be specified:
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
            1  symbolic-offset      an offset is not known at compile time
-    1 file: 1 specification for 1 of 3 array computations; 3 statements read a neighbour: 1 with an operator, 0 with a region only, 2 unprotected (see --why)
+    1 file: 1 specification for 1 of 3 array computations; 3 stencils: 1 with an operator, 0 with a region only, 2 unprotected (see --why)
     ");
 }
 

@@ -217,16 +217,17 @@ fn a_comment_on_the_last_statement_still_covers_its_scalars() {
 }
 
 #[test]
-fn an_operator_is_written_unless_its_name_would_be_contrived() {
+fn weights_are_named_one_by_one_if_a_name_would_be_contrived() {
     for (specification, statement) in [
         ("-value(dim=1, at=1) :: a", "b(i) = h - a(i+1)"),
         ("value + value(dim=1, at=-1) :: b", "b(i) = b(i) + b(i-1)"),
         ("(value + h*diff2(dim=1))*value(dim=2, at=-1) :: p", "p(i,j+1) = p(i,j) + h*(p(i-1,j) - 2*p(i,j) + p(i+1,j))"),
         ("interp(dim=1, order=2, points=-2..-1) :: a", "b(i) = 2*a(i-1) - a(i-2)"),
-        ("pointed(dim=1) + shifted(by=2, dim=1) :: a", "b(i) = (a(i) + a(i+2))/2"),
+        ("1/2*value + 1/2*value(dim=1, at=2) :: a", "b(i) = (a(i) + a(i+2))/2"),
+        ("value + 1/2*value(dim=1, at=1) :: a", "b(i) = a(i) + a(i+1)/2"),
         ("value(dim=1, at=1) :: a", "b(i) = a(i+1)"),
         ("shifted(by=1, dim=1) :: a", "b(i) = 1 + h/a(i+1)"),
-        ("backward(depth=2, dim=1) :: a", "b(i) = -2*a(i-2) + 3*a(i-1) - a(i)"),
+        ("diff(dim=1, order=1, points=-2..0) :: a", "b(i) = -2*a(i-2) + 3*a(i-1) - a(i)"),
     ] {
         assert_inferred(&[], &format!("!= stencil {specification}\n{statement}"));
     }
@@ -325,8 +326,8 @@ fn check_says_if_comments_hold_only_as_in_the_paper() {
 #[test]
 fn every_array_that_is_left_out_has_a_reason_and_is_counted() {
     let folder = Folder::with(&[("a.f90", &procedure("t = p(i,j)\nb(i) = t*c(i+32)*(a(i+1) - a(i))"))]);
-    let ran = folder.run(&["infer", "--report", "--why", "--statistics"]);
-    for part in ["'c' left alone: table-offset", "'p' left alone: no-neighbour"] {
+    let ran = folder.run(&["infer", "--report", "--format", "jsonl", "--statistics"]);
+    for part in [r#""c","reason":"table-offset""#, r#""p","reason":"no-neighbour""#] {
         assert!(ran.output.contains(part), "{}", ran.output);
     }
     assert!(ran.notes.contains("2 arrays left alone"), "{}", ran.notes);

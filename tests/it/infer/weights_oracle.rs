@@ -397,13 +397,17 @@ fn records(sources: &[String], arguments: &[&str], list: &str) -> Vec<Vec<Value>
     records
 }
 
-/// Returns the weights of each term of the operator that `infer` found for the sum of the terms, if it found one.
+/// Returns the weights of each term of the operator that `infer` found for the sum of the terms, if it found one
+/// that fixes them. `check` judges the others.
 fn inferred_weights(source: &str, computations: &[Value]) -> Option<Vec<BTreeMap<[i64; 2], f64>>> {
     let line = source.lines().position(|line| line.contains("s0*"))? + 1;
     let computation = computations.iter().find(|computation| computation["span"]["start"]["line"] == line)?;
     let specifications = computation["specifications"].as_array()?;
     let is_of_q = |specification: &&Value| specification["variables"].as_array().unwrap().contains(&"q".into());
     let terms = specifications.iter().filter(is_of_q).find_map(|specification| specification["operator"].as_array())?;
+    if terms.iter().any(|term| term["unique"] == false) {
+        return None;
+    }
     let entry = |(offsets, weight): (&Value, &Value)| {
         let text = weight.as_str().unwrap();
         let (numerator, denominator) = text.split_once('/').unwrap_or((text, "1"));

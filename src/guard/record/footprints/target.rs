@@ -148,7 +148,7 @@ fn written_indices(values: &UnitValues<'_>, position: FlowPosition, array: &Arra
         (None, SubscriptKind::Index(indices)) => {
             SymbolicSubscript::Index(values.choice(position, indices, subscript.exact.as_deref()))
         }
-        (None, SubscriptKind::Window(indices)) if let [first, .., last] = &indices[..] => {
+        (None, SubscriptKind::Range(indices)) if let [first, .., last] = &indices[..] => {
             triplet(sum(first), sum(last), None)
         }
         (None, _) => {

@@ -149,6 +149,13 @@ pub(super) fn reference_changes(
     let sections = |axis| aligned_sections(input, statement, axis, span);
     let candidates = subscript_changes(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &sections);
     for new in candidates.into_iter().chain(based::based_subscript_changes(statement, &pattern.subscripts, &texts)) {
+        // Renaming a loop variable may change the order of the further axes, and then the code is right.
+        let is_further = |axis: Axis| statement.computation.left.further_axes.contains(&axis);
+        let mut edited = (0..texts.len()).filter(|&dimension| texts[dimension] != new.texts[dimension]);
+        if new.mistake == Mistake::Swap && edited.all(|index| pattern.coordinates[index].axis().is_some_and(is_further))
+        {
+            continue;
+        }
         // With `a(0:n,1:m)`, the `:` of `a(:,j)` would start at another index in `a(j,:)`, and so have another offset.
         if moves_lower_bound(input, statement.key(array), &texts, &new.texts) {
             continue;

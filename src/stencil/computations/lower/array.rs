@@ -151,7 +151,11 @@ impl Lowering<'_, '_> {
         let subscript = |ReferenceDimension { kind, span }| match kind {
             DimensionKind::Section(range, triplet) => {
                 let subscript = self.section_subscript(triplet, &range, &alignment(), span);
-                Subscript { section: self.values().is_comparing.then(|| Box::new(range)), ..subscript }
+                let is_unrelated = matches!(subscript.kind, SubscriptKind::Aligned { offset: Err(_), .. });
+                Subscript {
+                    section: (self.values().is_comparing || is_unrelated).then(|| Box::new(range)),
+                    ..subscript
+                }
             }
             DimensionKind::Vector(index) => {
                 self.collect_expression(index, &Alignments::PerDimension(vec![alignment()]));

@@ -175,12 +175,12 @@ impl Lowering<'_, '_> {
 
     /// Converts a subscript that contains the implied DO variable `symbol` to an offset along an axis of the left side.
     fn align(&self, subscript: &mut Subscript, axis: usize, symbol: SymbolId) {
-        let (SubscriptKind::Index(values) | SubscriptKind::Window(values)) = &subscript.kind else { return };
+        let (SubscriptKind::Index(values) | SubscriptKind::Range(values)) = &subscript.kind else { return };
         if !values.iter().any(|value| value.inside.variables.contains(&symbol)) {
             return;
         }
 
-        let is_window = matches!(subscript.kind, SubscriptKind::Window(_));
+        let is_window = matches!(subscript.kind, SubscriptKind::Range(_));
         let axis_atom = axis_index(axis, symbol);
         let offset = match values.as_slice() {
             _ if values.iter().any(|value| value.inside.indirect) => Err(Reason::IndirectIndex),

@@ -21,6 +21,8 @@ pub struct SectionRange {
     pub has_unknown_lower_bound: bool,
     /// The lower bound of the dimension, if it is a known constant.
     pub declared_lower: Option<i64>,
+    /// Whether both bounds are written as numbers.
+    pub has_literal_bounds: bool,
 }
 
 impl SectionRange {
@@ -30,7 +32,7 @@ impl SectionRange {
     }
 
     /// Returns the stride if it is a constant.
-    pub(super) fn step(&self) -> Option<i64> {
+    pub(in crate::computations) fn step(&self) -> Option<i64> {
         self.stride.as_ref().map_or(Some(1), |stride| stride.form.as_constant())
     }
 

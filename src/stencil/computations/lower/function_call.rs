@@ -498,7 +498,7 @@ fn substitute_subscript<'s>(
                 values.iter().map(|value| substitute_index(value, actual_values)).collect();
             Ok(match (indices, are_all_read) {
                 (None, _) => SubscriptKind::Other(Reason::NonNeighbourIndex),
-                (Some(indices), true) => SubscriptKind::Window(indices.into_iter().flatten().collect()),
+                (Some(indices), true) => SubscriptKind::Range(indices.into_iter().flatten().collect()),
                 (Some(indices), false) => SubscriptKind::Index(indices.into_iter().flatten().collect()),
             })
         }
@@ -531,7 +531,7 @@ fn actual_subscript(kind: SubscriptKind, lower: Option<i64>, start: &SectionRang
         |values: Vec<Index>| values.iter().map(|value| value.plus_scaled(&shift, 1)).collect::<Option<Vec<Index>>>();
     let shifted_kind = match kind {
         SubscriptKind::Index(values) => shift_all(values).map(SubscriptKind::Index),
-        SubscriptKind::Window(values) => shift_all(values).map(SubscriptKind::Window),
+        SubscriptKind::Range(values) => shift_all(values).map(SubscriptKind::Range),
         unchanged @ (SubscriptKind::Aligned { .. } | SubscriptKind::Other(_) | SubscriptKind::Unaligned(_)) => {
             Some(unchanged)
         }

@@ -40,7 +40,7 @@ pub use dimension::SectionRange;
 pub use operands::has_specifiable_operands;
 pub(super) use operands::{is_in_association, lower_operands, operands};
 pub(super) use subroutine_call::{SubroutineCall, defined_by_functions, passed_reads};
-pub(super) use unrolled::{MAX_UNROLLED, Position, lower_element, lower_unrolled};
+pub(super) use unrolled::{Position, lower_element, lower_unrolled};
 
 use std::collections::BTreeMap;
 use std::mem::take;

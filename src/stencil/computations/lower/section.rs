@@ -13,14 +13,12 @@ use super::alignment::Alignment;
 use super::designator::Dimensions;
 use super::dimension::{DimensionKind, ReferenceDimension, SectionRange};
 use crate::computations::Reason;
+use crate::computations::ranges::indices_between;
 use crate::computations::subscript::{Subscript, SubscriptKind, spelling};
 use crate::indices::{
     Bindings, Evaluator, Index, IndexAtom, IndexSum, LowerBound, OpaqueDependencies, OpaqueKey, TrackedArray,
     TrackedArrayKey, computed,
 };
-
-/// The maximum length of an array section that is expanded into individual reads.
-const MAX_WINDOW_LENGTH: i64 = 64;
 
 impl Lowering<'_, '_> {
     /// Returns the array dimensions of all parts of a reference, in order. The parts must already be classified.
@@ -95,7 +93,10 @@ impl Lowering<'_, '_> {
     fn section_range(&self, section: &Section, whole: SectionRange) -> SectionRange {
         let value = |bound: &Option<Box<Expression>>| bound.as_deref().map(|bound| self.evaluator.exact(bound));
         let stride = value(&section.stride).filter(|stride| !is_one(stride));
-        let range = SectionRange { upper: value(&section.upper), stride, ..whole };
+        let is_literal = |bound: &Expression| ShiftedExpression::new(bound).base.is_none();
+        let has_literal_bounds =
+            [&section.lower, &section.upper].iter().all(|end| end.as_deref().is_some_and(is_literal));
+        let range = SectionRange { upper: value(&section.upper), stride, has_literal_bounds, ..whole };
         let from =
             |lower, range| SectionRange { lower, is_lower_omitted: false, has_unknown_lower_bound: false, ..range };
         match value(&section.lower) {
@@ -208,6 +209,7 @@ impl Lowering<'_, '_> {
                 });
                 let kind = SubscriptKind::Aligned { axis: axis as u32, offset, value };
                 return Subscript {
+                    has_literal_bounds: range.has_literal_bounds || left.is_ok_and(|left| left.has_literal_bounds),
                     has_other_length: self.has_other_length(axis, range),
                     ..Subscript::new(kind, span)
                 };
@@ -228,8 +230,9 @@ impl Lowering<'_, '_> {
 
     /// Returns whether a section seems not to conform with the first section on its axis that has both bounds.
     ///
-    /// Different names may stand for the same length, as in `a(2:n1)` beside `b(3:n2)`. That is not assumed if the
-    /// names would have to be equal, if only one limit is a constant, or if the limit is that of another axis.
+    /// Different names may stand for the same length, as in `a(2:n1)` beside `b(3:n2)`. That is not assumed if two
+    /// names would have to be equal, or if the limit is that of another axis. A name may equal a number, as `n` does in
+    /// `b(4:9) = a(4:n)`.
     fn has_other_length(&mut self, axis: usize, range: &SectionRange) -> bool {
         let (Some(lower), Some(upper), None) = (&range.lower, &range.upper, &range.stride) else { return false };
         let (lower, upper) = (&lower.form, &upper.form);
@@ -243,11 +246,14 @@ impl Lowering<'_, '_> {
 
         let is_limit = |(_, limit): &(IndexSum, IndexSum)| limit.as_constant().is_none() && limit.has_same_terms(upper);
         let Some(shift) = lower.distance_from(&model_lower) else { return false };
-        // Beside `b(1:n)`, both `a(1:m)` and `a(2:m+1)` conform only if `m` equals `n`.
-        let needs_equal_names =
-            shift == 0 || upper.constant_term().checked_sub(model_upper.constant_term()) == Some(shift);
-        let has_one_constant = upper.as_constant().is_some() != model_upper.as_constant().is_some();
-        needs_equal_names || has_one_constant || self.limits.iter().flatten().any(is_limit)
+        let is_suspect = if upper.as_constant().is_some() == model_upper.as_constant().is_some() {
+            // Beside `b(1:n)`, both `a(1:m)` and `a(2:m+1)` conform only if `m` equals `n`.
+            shift == 0 || upper.constant_term().checked_sub(model_upper.constant_term()) == Some(shift)
+        } else {
+            // With another first index, as in `b(2:9) = a(1:n)`, one of the bounds has probably not been shifted.
+            shift != 0
+        };
+        is_suspect || self.limits.iter().flatten().any(is_limit)
     }
 
     /// Returns the constant offset between the section `read` and the section `left` on the left side, such as 1 for
@@ -295,8 +301,8 @@ impl Lowering<'_, '_> {
         };
         let first = interior(triplet.and_then(|section| section.lower.as_deref()), lower);
         let last = interior(triplet.and_then(|section| section.upper.as_deref()), range.upper.as_ref());
-        if let Some(elements) = first.zip(last).and_then(|(first, last)| window(&first, &last)) {
-            return SubscriptKind::Window(elements);
+        if let Some(elements) = first.zip(last).and_then(|(first, last)| indices_between(&first, &last)) {
+            return SubscriptKind::Range(elements);
         }
 
         // Any other section is its first index plus an unknown position. Sections of one length share that position, so
@@ -329,13 +335,4 @@ fn first_offset_by(range: &SectionRange, position: &Index, step: i64) -> Option<
 
 pub(super) fn is_one(value: &Index) -> bool {
     value.form.as_constant() == Some(1)
-}
-
-/// Returns every index from `lower` to `upper`, if the two are variable and differ by a small constant.
-fn window(lower: &Index, upper: &Index) -> Option<Vec<Index>> {
-    let last = upper.form.distance_from(&lower.form).filter(|last| (0..MAX_WINDOW_LENGTH).contains(last))?;
-    if lower.form.as_constant().is_some() {
-        return None;
-    }
-    (0..=last).map(|step| lower.plus_scaled(&Index::constant(step), 1)).collect()
 }

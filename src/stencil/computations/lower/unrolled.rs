@@ -11,12 +11,10 @@ use smallvec::smallvec;
 use super::alignment::{Alignment, Alignments};
 use super::dimension::DimensionKind;
 use super::{LoweredStatement, Lowering};
+use crate::computations::ranges::MAX_UNROLLED;
 use crate::computations::unit::UnitContext;
 use crate::formula::{Function, NodeId, Operation};
 use crate::indices::{Bindings, Index};
-
-/// The maximum number of terms of a sum or a loop that is written out.
-pub(crate) const MAX_UNROLLED: i64 = 64;
 
 /// The place of an element in one dimension of an array expression.
 #[derive(Clone, Copy, Debug)]

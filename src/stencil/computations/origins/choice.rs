@@ -1,63 +1,37 @@
 //! Chooses the interpretations that `infer` uses.
 
-use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_semantics::flow::assignment_of;
-use camfort_semantics::names::Resolved;
+use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::values::ArrayKey;
-use camfort_syntax::forms::ShiftedExpression;
-use camfort_syntax::visit::walk_references;
-use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Tree};
-use rustc_hash::FxHashSet;
 
 use super::measure::{common_level, has_unrelated_constants, origin_on_left};
-use super::{BaseKind, BasedIndex, DimensionUse, Interpretation};
-use crate::computations::{ClassifiedRead, LeftSide};
+use super::windows::is_small;
+use super::{BaseKind, BasedIndex, DimensionUse, Interpretation, ShiftedDimensions, Windows};
+use crate::computations::{ClassifiedRead, Coordinate, LeftSide};
 use crate::indices::{IndexSum, MAX_BOUNDARY_WIDTH};
 
-/// The largest constant extent of a dimension that is taken to number components, and not grid points.
-const MAX_COMPONENTS: u64 = 4;
-
-/// Distinguishes the grid dimensions of a file's arrays from the dimensions that number components.
-pub(crate) struct GridDimensions<'t> {
-    tree: &'t Tree,
-    resolved: &'t Resolved,
-    /// The result of `shifted_dimensions`, computed on first use.
-    shifted: OnceCell<FxHashSet<(Name, usize)>>,
+/// Distinguishes the grid dimensions of the arrays in one computation from the dimensions that number components.
+pub(crate) struct GridDimensions<'g> {
+    pub context: ExpressionContext<'g>,
+    pub shifted: &'g ShiftedDimensions,
+    pub windows: &'g Windows,
 }
 
-impl<'t> GridDimensions<'t> {
-    pub(crate) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
-        GridDimensions { tree, resolved, shifted: OnceCell::new() }
-    }
-
-    /// Returns whether the file indexes a dimension with an offset, as in `a(i+1)` or `a(1:n-1)`.
+impl GridDimensions<'_> {
+    /// Returns whether a dimension is a window here, or the file indexes it with an offset.
     fn has_offsets(&self, array: &ArrayKey, dimension: usize) -> bool {
-        let shifted_dimensions = self.shifted.get_or_init(|| shifted_dimensions(self.tree));
-        let name = array.components.last().copied().unwrap_or(self.resolved.symbol(array.symbol).name);
-        shifted_dimensions.contains(&(name, dimension))
-    }
-
-    /// Returns whether a dimension has a small constant extent. An extent of 1 is the old way to write `*`.
-    fn is_small(&self, array: &ArrayKey, dimension: usize) -> bool {
-        let symbol = self.resolved.symbol(array.symbol);
-        let components = array.components.iter().scan(symbol.type_, |type_, &name| {
-            let component = self.resolved.component(type_.as_ref()?.derived()?, self.tree.names.text(name))?;
-            *type_ = component.type_;
-            Some(&component.shape)
-        });
-        let shapes = symbol.shape.iter().chain(components.flatten());
-        let mut bounds = shapes.flat_map(|shape| (0..usize::from(shape.rank)).map(|index| shape.bounds.get(index)));
-        let ends = bounds.nth(dimension).flatten().and_then(|bounds| bounds.lower.zip(bounds.upper));
-        ends.is_some_and(|(lower, upper)| (1..MAX_COMPONENTS).contains(&upper.abs_diff(lower)))
+        let ExpressionContext { tree, resolved, statement } = self.context;
+        let name = array.components.last().copied().unwrap_or(resolved.symbol(array.symbol).name);
+        self.windows.contains(array, dimension)
+            || self.shifted.contains(tree, (name, dimension), tree.statements[statement].span)
     }
 
     /// Returns whether a dimension of an array and one of the left side are on the grid.
     fn is_row(&self, left: &LeftSide, left_dimension: usize, array: &ArrayKey, dimension: usize) -> bool {
         left.array.as_ref().is_some_and(|target| {
-            !self.is_small(target, left_dimension)
-                && !self.is_small(array, dimension)
+            !is_small(self.context, target, left_dimension)
+                && !is_small(self.context, array, dimension)
                 && (self.has_offsets(target, left_dimension) || self.has_offsets(array, dimension))
         })
     }
@@ -109,7 +83,7 @@ impl<'t> GridDimensions<'t> {
         let is_transposed = is_number && rank == left_rank && left_dimension != dimension;
         rows.contains(&left_dimension)
             && !is_transposed
-            && !self.is_small(array, dimension)
+            && !is_small(self.context, array, dimension)
             && (is_like_left || self.has_offsets(array, dimension))
     }
 
@@ -122,18 +96,21 @@ impl<'t> GridDimensions<'t> {
         array: &ArrayKey,
         reads: &[ClassifiedRead],
     ) -> (Interpretation, bool) {
+        let needs_frame = may_exchange_free_variables(left, reads);
         let mut is_boundary_rule = false;
         let mut dimensions = Vec::with_capacity(reads[0].coordinates.len());
         for dimension in 0..reads[0].coordinates.len() {
-            if reads.iter().any(|read| read.moves_in(dimension)) {
-                dimensions.push(DimensionUse { uses_offsets: true, ..DimensionUse::default() });
+            let is_window = self.windows.contains(array, dimension);
+            if is_window || reads.iter().any(|read| read.moves_in(dimension)) {
+                let usage = DimensionUse { uses_offsets: true, is_window, ..DimensionUse::default() };
+                dimensions.push(DimensionUse { uses_frame: needs_frame, ..usage });
                 continue;
             }
 
             // The subscripts in `f(m-1) + f(m)` and in `d(m) = f(m-1)` are offsets, although they do not move.
             let indices: Vec<&BasedIndex> = reads.iter().filter_map(|read| read.based_index(dimension)).collect();
             let is_point = indices.iter().any(|index| index.kind == BaseKind::Point);
-            let is_small = self.is_small(array, dimension);
+            let is_small = is_small(self.context, array, dimension);
             let has_neighbours =
                 !is_small && (!common_parts_in(reads, dimension).is_empty() || common_level(&indices).is_some());
             let may_be_row = left.array.as_ref() == Some(array) || !has_unrelated_constants(left, reads, dimension);
@@ -166,7 +143,7 @@ impl<'t> GridDimensions<'t> {
                 ..DimensionUse::default()
             });
         }
-        (Interpretation { dimensions, ..Interpretation::default() }, is_boundary_rule)
+        (Interpretation { dimensions, has_free_origin: needs_frame, ..Interpretation::default() }, is_boundary_rule)
     }
 }
 
@@ -183,6 +160,18 @@ impl Interpretation {
         };
         Interpretation { dimensions: (0..reads[0].coordinates.len()).map(usage).collect(), ..Interpretation::default() }
     }
+}
+
+/// Returns whether `free` would let two subscripts of a neighbour be exchanged, as `j` and `k` in
+/// `right(:) = w(:,i+1,j,k)`. A second reference would no longer agree with the first.
+fn may_exchange_free_variables(left: &LeftSide, reads: &[ClassifiedRead]) -> bool {
+    let [read] = reads else { return false };
+    let offsets = read.coordinates.iter().filter_map(|coordinate| match *coordinate {
+        Coordinate::Relative(axis, offset) => Some((axis, offset.saturating_sub(left.origin(axis)))),
+        Coordinate::Absolute(_) | Coordinate::Other(..) => None,
+    });
+    let further = offsets.clone().filter(|(axis, _)| left.further_axes.contains(axis));
+    further.count() > 1 && offsets.clone().any(|(_, offset)| offset != 0)
 }
 
 /// Returns each sum to which the reads of an array add different small constants in one dimension.
@@ -205,42 +194,4 @@ fn common_parts_in(reads: &[ClassifiedRead], dimension: usize) -> Vec<IndexSum> 
             .any(|(lower, upper)| lower.abs_diff(*upper) <= 2 * MAX_BOUNDARY_WIDTH)
     };
     constants.into_iter().filter_map(|(base, constants)| has_neighbours(&constants).then_some(base)).collect()
-}
-
-/// Returns the names of the arrays that an assignment indexes with an offset, each with the dimension (from 0). A
-/// scalar such as `km` counts as an offset after `km = k - 1`.
-fn shifted_dimensions(tree: &Tree) -> FxHashSet<(Name, usize)> {
-    let mut dimensions = FxHashSet::default();
-    let mut scalars = FxHashSet::default();
-    for statement in &tree.statements {
-        let Some((target, value, _)) = assignment_of(&statement.kind) else { continue };
-        let scalar = target.as_name().map(|scalar| scalar.name);
-        // `k = k + 1` counts, and does not name a neighbour.
-        if is_shifted(value) && ShiftedExpression::new(value).name != scalar {
-            scalars.extend(scalar);
-        }
-
-        walk_references(&tree.names, &statement.kind, &mut |reference, _| {
-            let Some(last) = reference.parts.last() else { return };
-            let subscripts = reference.parts.iter().filter_map(|part| part.lists.first()).flat_map(|list| &list.items);
-            let shifted_subscripts = subscripts.enumerate().filter(|(_, subscript)| has_offset(subscript, &scalars));
-            dimensions.extend(shifted_subscripts.map(|(dimension, _)| (last.name.name, dimension)));
-        });
-    }
-    dimensions
-}
-
-/// Returns whether a subscript adds a constant, or uses one of the `scalars` whose definitions do.
-fn has_offset(subscript: &Argument, scalars: &FxHashSet<Name>) -> bool {
-    if let ArgumentValue::Section(section) = &subscript.value {
-        return section.lower.iter().chain(&section.upper).any(|bound| is_shifted(bound));
-    }
-    subscript.expression().is_some_and(|index| {
-        is_shifted(index) || ShiftedExpression::new(index).name.is_some_and(|name| scalars.contains(&name))
-    })
-}
-
-pub(crate) fn is_shifted(expression: &Expression) -> bool {
-    matches!(expression.kind, ExpressionKind::Binary(_))
-        && matches!(ShiftedExpression::new(expression), ShiftedExpression { base: Some(_), offset, .. } if offset != 0)
 }

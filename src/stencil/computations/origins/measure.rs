@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::region::DecodedIndex;
 
+use super::windows::literal_points;
 use super::{BaseKind, BasedIndex, DimensionUse};
 use crate::computations::coordinate::encode_fixed_index;
 use crate::computations::{Axis, ClassifiedRead, Coordinate, LeftSide, Reason};
@@ -23,6 +24,15 @@ pub(crate) enum Measure {
     Fixed(i64, Option<Box<str>>),
     /// An unknown index with the reason, or `None` if the whole dimension is read, as in a sum.
     Open(Option<Reason>),
+}
+
+impl Measure {
+    pub(crate) fn offset(&self) -> Option<i64> {
+        match *self {
+            Measure::Left(_, offset) | Measure::Row(_, offset) | Measure::Free(offset) => Some(offset),
+            Measure::Fixed(..) | Measure::Open(_) => None,
+        }
+    }
 }
 
 /// Returns the measure of each read in one dimension (from 0). `is_related` is whether its constants are offsets from
@@ -110,6 +120,11 @@ fn measure_as_used(
         Some(if any_moves { Measure::Left(left_dimension, offset) } else { Measure::Row(left_dimension, offset) })
     };
     let measures: Vec<Option<Measure>> = reads.iter().map(from_left).collect();
+    if usage.is_window
+        && let Some(points) = literal_points(reads, dimension)
+    {
+        return window_measures(&points, &measures);
+    }
 
     // The other reads may share an origin that is not on the left side, as in `s = f(m-1) + f(m)`.
     let others = || reads.iter().zip(&measures).filter_map(|(read, measure)| measure.is_none().then_some(read));
@@ -141,6 +156,18 @@ fn measure_as_used(
         _ => fixed_index(read, dimension, usage),
     };
     reads.iter().zip(&measures).map(|(read, measure)| measure.clone().unwrap_or_else(|| other_measure(read))).collect()
+}
+
+/// Measures the points of a window from the row on the left side that some of them follow, or else from 0.
+fn window_measures(points: &[i64], from_left: &[Option<Measure>]) -> Vec<Measure> {
+    let row = points.iter().zip(from_left).find_map(|(point, measure)| {
+        let Some(Measure::Row(dimension, offset)) = *measure else { return None };
+        Some((dimension, point.saturating_sub(offset)))
+    });
+    let measure = |&point: &i64| {
+        row.map_or(Measure::Free(point), |(dimension, row)| Measure::Row(dimension, point.saturating_sub(row)))
+    };
+    points.iter().map(measure).collect()
 }
 
 /// Returns the known value of a name to which some subscripts add different constants. In `t(k-1) - 2*t(k) + t(k+1)`,

@@ -11,9 +11,13 @@
 mod base;
 mod choice;
 mod measure;
+mod shifted;
+mod windows;
 
-pub(super) use choice::{GridDimensions, common_parts, is_shifted};
+pub(super) use choice::{GridDimensions, common_parts};
 pub(super) use measure::{Measure, has_unrelated_constants, measure, numbered_rows, origin_on_left};
+pub(super) use shifted::{ShiftedDimensions, is_shifted};
+pub(super) use windows::{Windows, is_small};
 
 use super::coordinate::encode_fixed_index;
 use super::{AbsoluteIndex, Coordinate, Reason};
@@ -58,15 +62,29 @@ pub struct DimensionUse {
     pub uses_fixed: bool,
     /// Whether a fixed index such as `m-1` is distinguished by its name.
     pub uses_names: bool,
+    /// Whether three or more literal subscripts are offsets in any case: from a row of the left side, or else from 0.
+    pub is_window: bool,
+    /// Whether a loop variable that the left side lacks is one of its [further axes](super::LeftSide::further_axes),
+    /// and not free.
+    pub uses_frame: bool,
     /// The encoded fixed indices that a specification lists. They decide between the names of one index.
     pub listed_indices: Vec<i64>,
 }
 
 impl Interpretation {
-    /// Returns the interpretation of an operator, or of `pointed` without arguments, for an array of the given rank.
-    pub fn all_offsets(rank: usize) -> Self {
-        let usage = DimensionUse { uses_offsets: true, uses_names: true, ..DimensionUse::default() };
-        Interpretation { dimensions: vec![usage; rank], ..Interpretation::default() }
+    /// Returns the interpretation of an operator, or of `pointed` without arguments, for an array of the given rank. It
+    /// has the windows and the frame of this one.
+    pub fn with_all_offsets(&self, rank: usize) -> Self {
+        let usage = |&DimensionUse { is_window, uses_frame, .. }| DimensionUse {
+            uses_offsets: true,
+            uses_names: true,
+            is_window,
+            uses_frame,
+            ..DimensionUse::default()
+        };
+        let dimensions = (0..rank).map(|dimension| usage(self.dimension(dimension))).collect();
+        let Interpretation { has_free_origin, ignores_frame, .. } = *self;
+        Interpretation { dimensions, has_free_origin, ignores_frame, ..Interpretation::default() }
     }
 
     /// Returns the use of a dimension (from 0).
@@ -76,6 +94,8 @@ impl Interpretation {
             relates_constants: false,
             uses_fixed: false,
             uses_names: false,
+            is_window: false,
+            uses_frame: false,
             listed_indices: Vec::new(),
         };
         self.dimensions.get(dimension).unwrap_or(&UNUSED)
@@ -88,6 +108,8 @@ impl Interpretation {
             usage.uses_offsets |= other.uses_offsets;
             usage.uses_fixed |= other.uses_fixed;
             usage.uses_names |= other.uses_names;
+            usage.is_window |= other.is_window;
+            usage.uses_frame |= other.uses_frame;
         }
     }
 }

@@ -9,7 +9,8 @@ use camfort_syntax::StatementKind;
 use smallvec::smallvec;
 
 use super::Splice;
-use crate::computations::lower::{LoweredStatement, MAX_UNROLLED, ScalarUse, lower_unrolled};
+use crate::computations::lower::{LoweredStatement, ScalarUse, lower_unrolled};
+use crate::computations::ranges::{MAX_UNROLLED, loop_values};
 use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind};
 use crate::formula::{Node, NodeId, Operation, Symbol};
 use crate::indices::{Bindings, Distance, Evaluator, Index, IndexAtom};
@@ -82,7 +83,7 @@ impl Splice<'_, '_> {
         root.reads.iter().flat_map(|read| &read.subscripts).any(|subscript| match &subscript.kind {
             SubscriptKind::Aligned { value, .. } => value.iter().any(|index| index.variables().any(is_counter)),
             SubscriptKind::Index(_)
-            | SubscriptKind::Window(_)
+            | SubscriptKind::Range(_)
             | SubscriptKind::Other(_)
             | SubscriptKind::Unaligned(_) => subscript.values().iter().any(is_added),
         })
@@ -182,20 +183,12 @@ impl Splice<'_, '_> {
         if !do_loop.is_sequential {
             return None;
         }
-        let (first, limit) = values.loop_control(id, counter.symbol)?;
-        let evaluator = Evaluator { bindings: Some(&*bindings), ..Evaluator::new(values, do_loop.first_position) };
-        let (first, limit) = (evaluator.exact(first).form.as_constant()?, evaluator.exact(limit).form.as_constant()?);
-        let step = counter.step?;
-        // This is the standard's iteration count of a DO loop.
-        let iteration_count = limit.checked_sub(first)?.checked_add(step)?.checked_div(step)?;
-
-        for number in 0..iteration_count {
+        for value in loop_values(values, id, counter, bindings)? {
             // The iterations of the outer loops of a nest add to the count, at most as many again.
             let count = steps.iter().filter(|step| matches!(step, Step::Count(..))).count();
-            if limits::exceeds!(number + 1, MAX_UNROLLED) || limits::exceeds!(count as i64, 2 * MAX_UNROLLED) {
+            if limits::exceeds!(count as i64, 2 * MAX_UNROLLED) {
                 return None;
             }
-            let value = first + number * step;
             bindings.insert(counter.symbol, vec![Index::constant(value)]);
             steps.push(Step::Count(id, value));
             self.list_body(id, root, bindings, steps)?;
