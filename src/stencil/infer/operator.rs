@@ -15,6 +15,7 @@ use camfort_project::workspace::OnceMap;
 use super::convert::ArrayWriter;
 use super::short_form::{allows_all, codes, has_two_references, is_implied, measured_as, offsets};
 use crate::computations::{ArrayAccess, Computation, GridAssignment};
+use crate::computations::{LeftSide, WrittenForm};
 use crate::formula::{ArrayWeights, Dependence, MAX_WEIGHT_STEPS, NamedWeights, StatedNames, operator_rank};
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, Region, RegionEnvironment, denote};
 
@@ -70,6 +71,9 @@ impl ArrayWriter<'_> {
         } else {
             NeighbourSite::SeveralParts
         };
+        if !shows_neighbour && has_hidden_origin(&computation.left) {
+            return None;
+        }
         let name =
             |formula: &GridAssignment, measured: &ArrayAccess| best_operator(formula, measured, site, &cache.operators);
         let plain = derived_operator(computation, index, access, name);
@@ -80,6 +84,15 @@ impl ArrayWriter<'_> {
         let operator = with_set_up.into_iter().chain(plain).min_by_key(|operator| operator_rank(&operator.sum))?;
         (shows_neighbour || !operator.needs_region).then_some(operator)
     }
+}
+
+/// Returns whether a reader cannot see the point from which the offsets count. After `m = i - 1`, the statement
+/// `g(m) = slope` would show another position than the comment on `slope` does.
+fn has_hidden_origin(left: &LeftSide) -> bool {
+    let subscripts = left.written.iter().flat_map(|target| &target.subscripts).zip(&left.subscripts);
+    let mut axes =
+        subscripts.filter(|(written, _)| written.form == WrittenForm::Computed).filter_map(|(_, axis)| *axis);
+    axes.any(|axis| left.origin(axis) != 0)
 }
 
 /// Returns the position and the description of an array in a computation, if that has the same reads as `access`. The
