@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use num_traits::Signed;
 
-use super::{CheckedArithmetic, Operator, OperatorSum, Point, Rational, Term, WeightGroup, Weights};
+use super::{CheckedArithmetic, MAX_TERMS, Operator, OperatorSum, Point, Rational, Term, WeightGroup, Weights};
 
 /// The terms that the name of an array's weights may have. Each value includes the earlier ones.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -42,6 +42,9 @@ impl OperatorSum {
                 Vocabulary::Orders => Self::from_weights(weights).or_else(|| Self::from_order(weights, rounding))?,
                 Vocabulary::Sums => Self::shortest(weights),
             };
+            if terms.len() + name.terms.len() > MAX_TERMS {
+                return None;
+            }
             for term in name.terms {
                 if terms.iter().any(|other| other.operators == term.operators && other.names == *names) {
                     return None;

@@ -75,7 +75,8 @@ impl<'f> ArrayWeights<'f> {
         // The definition of `r = k*dt/dx**2` shows the spacing, but that of `w = mod(x, 1.0)` has only the name `w`.
         let mut whole_scalars = self.names.clone();
         self.scalar_coefficients().into_iter().for_each(|name| whole_scalars.add_factor(name, 1));
-        [sum.into(), whole_scalars].into_iter().find_map(|names| self.with_stated_names(names).name_terms(sum))
+        let budget = &mut Budget::new(MAX_SEARCH_STEPS);
+        [sum.into(), whole_scalars].into_iter().find_map(|names| self.with_stated_names(names).name_terms(sum, budget))
     }
 
     /// Returns the entries of tables that multiply or divide the weights, such as `c(2)`, each with its power, 1 or -1.
@@ -110,8 +111,7 @@ impl<'f> ArrayWeights<'f> {
     }
 
     /// Like [`Self::with_coefficients`], but replaces each scalar whose name is not among the stated ones.
-    fn name_terms(&self, sum: &OperatorSum) -> Option<OperatorSum> {
-        let budget = &mut Budget::new(MAX_SEARCH_STEPS);
+    fn name_terms(&self, sum: &OperatorSum, budget: &mut Budget) -> Option<OperatorSum> {
         let unnamed = sum.without_names();
         for reading in self.readings() {
             let weights = self.groups_in(reading, &Setting::default(), budget).ok()?;
