@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
 use camfort_diagnostics::counts::abridged_list;
+use camfort_diagnostics::render::quotation::printable;
 use camfort_diagnostics::{Contents, FindingCounts, Format, Report};
 use camfort_inputs::namelists::{Catalogue, reference_markdown, reference_schema, reference_text};
 use camfort_inputs::{
@@ -13,7 +14,7 @@ use camfort_inputs::{
     split_argument, validate,
 };
 use camfort_project::analysis::Session;
-use camfort_project::workspace::FileView;
+use camfort_project::workspace::{FileView, Project};
 use camfort_source::{SourceText, SourceTexts};
 use clap::{Args, ValueEnum};
 
@@ -35,7 +36,6 @@ Examples:
   camfort-rs inputs src/main.f90                        show the input that the program expects
   camfort-rs inputs --check '*=in.txt' --check 10=grades.txt src/
                                                         name the units; '*' is standard input
-  camfort-rs inputs --approximate src/main.f90          also show partly known conditions
 
 Exit status: 0 no error found, 1 an error in the data, 2 a file could not be checked or the run itself failed.";
 
@@ -53,10 +53,6 @@ pub(super) struct InputsArguments {
     /// only one file at all
     #[arg(long, value_name = "[NAME=]FILE")]
     pub check: Vec<String>,
-    /// Also show conditions on the input that could be derived only in part, and warn about invalid data even if the
-    /// program may never reach the READ statement
-    #[arg(long)]
-    pub approximate: bool,
     /// Print the namelist groups with the type, default and comment of each variable; `schema` is JSON Schema
     #[arg(
         long,
@@ -134,7 +130,8 @@ impl Task for InputsTask {
         let text = match (self.reference, plans.as_slice()) {
             (Some(format), _) => session.query(|inputs, _| namelist_reference(inputs.catalogue(), format)),
             _ if !self.files.is_empty() => {
-                return session.query(|inputs, _| self.validate_data_files(inputs.catalogue(), &plans));
+                return session
+                    .query(|inputs, context| self.validate_data_files(inputs.catalogue(), context.project, &plans));
             }
             (None, []) => String::new(),
             (None, [(path, plan)]) => self.plan_text(path, plan),
@@ -159,12 +156,18 @@ impl InputsTask {
     }
 
     /// Validates the data files that were passed to `--check`.
-    fn validate_data_files(&self, catalogue: &Catalogue, programs: &[(PathBuf, Plan)]) -> FileOutcome<()> {
+    fn validate_data_files(
+        &self,
+        catalogue: &Catalogue,
+        project: &Project,
+        programs: &[(PathBuf, Plan)],
+    ) -> FileOutcome<()> {
         let plans: Vec<&Plan> = programs.iter().map(|(_, plan)| plan).collect();
-        let validation = validate(Some(catalogue), &plans, &self.files);
+        let mut validation = validate(Some(catalogue), &plans, &self.files);
+        let runs = validation.run_programs(project, programs, &self.files, &self.options.failures);
         let candidates = BTreeSet::from_iter(validation.files.iter().flat_map(|file| file.candidate_plans.clone()));
-        let (mut outcome, coverage) =
-            render_validations(&self.files, validation.files, &self.output_settings, self.options.approximate);
+        let (mut outcome, mut coverage) = render_validations(&self.files, validation.files, &self.output_settings);
+        coverage.lines.extend(runs.iter().map(|run| format!("{}\n", printable(&run.to_string()))));
         // One of several programs may read other files.
         for index in validation.skipped_plans {
             let (path, plan) = &programs[index];
@@ -212,7 +215,7 @@ impl DataCoverage {
     }
 
     /// Records the validation result of a data file. Returns the reason if no part of the file could be checked.
-    fn add(&mut self, file: &InputFile, result: &FileValidation, is_approximate: bool) -> Option<String> {
+    fn add(&mut self, file: &InputFile, result: &FileValidation) -> Option<String> {
         let path = file.path.to_string_lossy().replace(char::is_control, "?");
         self.has_gaps |= result.unchecked_from.is_some();
         if let Some(reason) = &result.failure {
@@ -247,8 +250,7 @@ impl DataCoverage {
                 Some(format!("none of the programs reads '{path}', so nothing was checked in it"))
             }
             (None, _) if !result.is_checked() => {
-                let hint = if is_approximate { "" } else { " (--approximate assumes that the file is read)" };
-                Some(format!("'{path}' is not checked: it is unknown whether or how the program reads it{hint}"))
+                Some(format!("'{path}' is not checked: it is unknown whether or how the program reads it"))
             }
             (None, Some(line)) => {
                 let reason = "it is unknown whether or how the program reads that part";
@@ -265,7 +267,6 @@ fn render_validations(
     files: &[InputFile],
     results: Vec<FileValidation>,
     settings: &OutputSettings,
-    is_approximate: bool,
 ) -> (FileOutcome<()>, DataCoverage) {
     let (mut outcome, mut coverage) = (FileOutcome::default(), DataCoverage::default());
     let (mut findings, mut texts) = (Vec::new(), None::<SourceTexts>);
@@ -273,7 +274,7 @@ fn render_validations(
     for (file, result) in files.iter().zip(results) {
         let reasons =
             if result.has_plan && result.failure.is_none() { &mut unreached_reasons } else { &mut outcome.failures };
-        reasons.extend(coverage.add(file, &result, is_approximate));
+        reasons.extend(coverage.add(file, &result));
         // The lines of a large file are not quoted.
         if !result.findings.is_empty()
             && let Some(bytes) = &file.bytes
@@ -322,7 +323,7 @@ fn describe_read_files(plan: &Plan) -> String {
 }
 
 pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    let InputsArguments { paths, check, approximate, namelists, source, output_options } = arguments;
+    let InputsArguments { paths, check, namelists, source, output_options } = arguments;
     let data_files = check.iter().map(|argument| split_argument(argument));
     let files: Vec<InputFile> = data_files.map(|(name, path)| InputFile::load(name, path.into())).collect();
     // Plans follow the primary configuration, but a namelist group may be read in any branch.
@@ -343,7 +344,6 @@ pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyho
         files,
         reference: namelists.map(|format| if is_json { ReferenceFormat::Schema } else { format }),
         options: InputOptions {
-            approximate: *approximate,
             collects_namelists: needs_groups,
             caches_plans: !check.is_empty(),
             ..settings.input_options()

@@ -407,7 +407,7 @@ impl<T: Task> Run<'_, T> {
         });
         progress.finish();
         interruption.unwrap_or(Ok(()))?;
-        self.print(task.finish(&session))?;
+        self.print(driver.install(|| task.finish(&session)))?;
         task.complete_plan(&project, &mut plan, self.failed)?;
         let result = plan.carry_out(destination, driver, self.terminal)?;
         self.print_edits(result, waiting_outcomes)

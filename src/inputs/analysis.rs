@@ -26,8 +26,6 @@ use super::rules;
 pub struct InputOptions {
     /// The statements and calls that count as a failure.
     pub failures: FailureOptions,
-    /// Whether a reading plan includes conditions that are partly unknown.
-    pub approximate: bool,
     /// Whether the namelist groups of the project are collected.
     pub collects_namelists: bool,
     /// Whether the reading plans of all programs are built in advance and cached. This saves time when only the data
@@ -95,7 +93,7 @@ impl Analysis for Inputs {
             self.catalogue = Catalogue::new(collector, &self.options.failures);
         }
         if self.options.caches_plans {
-            let options = (&self.options.failures, self.options.approximate, self.program.digests());
+            let options = (&self.options.failures, self.program.digests());
             let StoredPlans(files) =
                 collector.cached_program_result(&options, &|collector| self.build_plans(collector));
             // A plan that JSON cannot represent is built again when its file is analysed.
@@ -128,7 +126,7 @@ impl Analysis for Inputs {
         let plans = main_programs.map(|main_program| {
             let mut program = inline_program(main_program, &sources);
             thread_statuses(&mut program);
-            build_plan(&main_program.name, &ProgramFlow::new(&program), self.options.approximate)
+            build_plan(&main_program.name, &ProgramFlow::new(&program))
         });
         InputsOutcome { plans: plans.collect() }
     }

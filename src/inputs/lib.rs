@@ -1,12 +1,14 @@
 //! `inputs`: finds the assumptions that a program makes about its input, and validates data files against them.
 //!
-//! This crate uses `camfort-project` and the crates below it, but no other analysis. Read its modules in this order:
+//! This crate uses `camfort-project`, the crates below it and the interpreter, but no other analysis. Read its modules
+//! in this order:
 //!
 //! 1. `lower` turns each procedure into a graph of assignments, branches, loops, READs and failures (`code`).
 //! 2. `inline` inlines the callees of a main program into one graph.
 //! 3. `infer` finds the file of each READ and the conditions that must hold after it, and builds the [`Plan`].
 //! 4. `check` executes a plan on data files. [`data`] reads the values and `evaluate` evaluates the conditions.
 //! 5. [`namelists`] checks namelist groups against their declarations, without a plan. `validate` combines both checks.
+//! 6. `run` executes the program on the files in the interpreter. It gets further than a plan, but finds one fault.
 //!
 //! Entry points: [`Inputs`] → [`InputsOutcome`]; [`validate`](validate()) → [`Validation`].
 //!
@@ -35,6 +37,7 @@ pub mod namelists;
 mod plan;
 mod reasons;
 mod rules;
+mod run;
 mod startup;
 mod validate;
 
@@ -50,6 +53,7 @@ pub use plan::{
     Branch, Caught, Count, FailurePoint, Plan, PlanFile, PlanGroupVariable, PlanItem, PlanNeed, PlanSite, PlannedForm,
     ReadStep, Repeat, Step, is_complete, plan_text, reads_nothing,
 };
+pub use run::RunSummary;
 pub use validate::{FileValidation, InputFile, Validation, validate};
 
 /// The identifiers of the reasons that can lower a finding of the I rules.

@@ -13,6 +13,12 @@ camfort_diagnostics::reasons! {
         SwitchedOff => Warning: "The other values in this file keep the program from reading this group",
         UnsetSwitch => Warning: "Whether this group is read depends on a variable that this file does not set",
 
+        // A run has reached a STOP or a failure.
+        PlainStop => Warning: "The program ends with the status 0, so this may be what you intend",
+        QuietStop => Note: "The program ends with the status 0, and prints no complaint",
+        IndependentFailure => Note: "No value in the data decides this, so the cause may be the build or the command line",
+        PreprocessorBranch => Note: "The statement is in a preprocessor branch, which your build may not have",
+
         // The READ succeeds, but the values are not those in the file.
         SilentOverflow => Warning: "The READ succeeds, but the variable does not get the value that is written here",
         SkippedValue => Warning: "The gfortran runtime skips this value without an error, so the variable is not set",

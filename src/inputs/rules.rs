@@ -45,8 +45,9 @@ several values is reported at one of them.
 
 **Why it matters.** The run would stop with an error, or overwrite memory.
 
-**Options.** A violation in a namelist file is a warning if the program may not reach the check. In other data files,
-a check that the program may not reach is applied only with `--approximate`.",
+**Options.** A violation in a namelist file is a warning if the program may not reach the check. A STOP that is
+not known to be a failure is a warning if its branch prints a message, and otherwise a note. So is a failure that depends
+on no value in the data.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of -9\n"),
     good_example: Example::Sketch("$ camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of 9\n"),
     ..INPUT_RULE_DEFAULTS

@@ -22,7 +22,7 @@ use super::plan::{Plan, PlannedForm, ReadStep, all_reads, site_text};
 use super::rules;
 
 /// The maximum size of a file that is held in memory. A larger file is not searched for namelist groups.
-const MAX_LOADED_BYTES: u64 = 8 << 20;
+pub(crate) const MAX_LOADED_BYTES: u64 = 8 << 20;
 
 /// A file to validate.
 #[derive(Clone, Debug)]
@@ -106,6 +106,8 @@ pub struct Validation {
     /// The indices of the reading plans that were skipped. A plan is skipped if a file without namelist groups matches
     /// none of the plan's input files.
     pub skipped_plans: Vec<usize>,
+    /// For each file and each reading plan, the input file of the plan that it is matched to.
+    pub(crate) inputs: Vec<Vec<Option<usize>>>,
 }
 
 /// The result of validating one file.
@@ -120,7 +122,9 @@ pub struct FileValidation {
     /// The indices of the reading plans that may read the file, if there are several and nothing decides among them.
     pub candidate_plans: Vec<usize>,
     /// Whether the READ statements of some program actually read from the file during the check.
-    is_read_by_plan: bool,
+    pub(crate) is_read: bool,
+    /// The `file:line` of each statement that fails because of a finding.
+    pub(crate) failing_statements: Vec<String>,
     /// Whether the programs read only namelist groups from the file, but the file contains no group.
     pub lacks_groups: bool,
     /// The first line that was not checked against the READ statements of any program. In a namelist file, only lines
@@ -133,7 +137,7 @@ pub struct FileValidation {
 impl FileValidation {
     /// Returns whether any part of the file was checked.
     pub fn is_checked(&self) -> bool {
-        self.is_read_by_plan || self.namelists.as_ref().is_some_and(|coverage| coverage.checked_groups > 0)
+        self.is_read || self.namelists.as_ref().is_some_and(|coverage| coverage.checked_groups > 0)
     }
 }
 
@@ -175,7 +179,7 @@ pub fn validate(catalogue: Option<&Catalogue>, plans: &[&Plan], files: &[InputFi
     for (file, candidates) in validation.files.iter_mut().zip(candidates) {
         file.candidate_plans = candidates;
     }
-    validation
+    Validation { inputs, ..validation }
 }
 
 /// Removes the matches between data files and plans that are only guesses. `inputs` holds the matched input for each
@@ -292,7 +296,7 @@ fn combine_outcomes(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: V
     let furthest_line = outcomes.iter().map(|outcome| outcome.unchecked_from.unwrap_or(u32::MAX)).max();
     let mut result = FileValidation {
         has_plan: !outcomes.is_empty(),
-        is_read_by_plan: furthest_line > Some(1) || outcomes.iter().any(|outcome| !outcome.faults.is_empty()),
+        is_read: furthest_line > Some(1) || outcomes.iter().any(|outcome| !outcome.faults.is_empty()),
         unchecked_from: Some(furthest_line.unwrap_or(1)).filter(|&line| line < u32::MAX),
         failure: outcomes.iter().find_map(|outcome| outcome.failure.clone()).or(file.failure.clone()),
         ..FileValidation::default()
@@ -331,6 +335,9 @@ fn combine_outcomes(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: V
             }
         }
     }
+    let faults = outcomes.iter().flat_map(|outcome| outcome.faults.iter().map(move |(fault, _)| (outcome.plan, fault)));
+    let statements = faults.filter_map(|(plan, fault)| Some(site_text(plan, fault.failure.as_ref()?.at)));
+    result.failing_statements = failing_values.into_iter().map(|(_, statement)| statement).chain(statements).collect();
     result.findings.sort_by_key(|finding| finding.location.start);
     result
 }
@@ -387,7 +394,7 @@ fn merge_violation(
             .position(|candidate| candidate.rule == finding.rule && candidate.location.start == start)
     };
     let is_replaced =
-        !fault.is_approximate && values.all(|other_value| other_value == value) && index_at(fault.position).is_none();
+        !fault.is_uncertain && values.all(|other_value| other_value == value) && index_at(fault.position).is_none();
     if is_replaced && let Some(index) = index_at(value) {
         namelist_findings[index] = finding.clone();
     }
@@ -405,7 +412,7 @@ fn adds_information(
     finding: &Finding,
 ) -> bool {
     let is_in_group = outcome.group_reads.iter().any(|read| read.at == fault.read_site);
-    let is_certain = fault.reaction == ErrorReaction::Fails && (!fault.is_approximate || outcome.plan.is_approximate);
+    let is_certain = fault.reaction == ErrorReaction::Fails && !fault.is_uncertain;
     match fault.kind {
         DataFaultKind::ViolatesCondition(_) => !namelist_findings
             .iter()
@@ -414,7 +421,7 @@ fn adds_information(
         _ if !is_in_group => true,
         DataFaultKind::Overflows(.., false) => false,
         // An unclosed group or string makes the runtime read past the groups that follow.
-        DataFaultKind::EndsEarly(..) => {
+        DataFaultKind::EndsEarly(..) | DataFaultKind::LineEndsEarly(_) => {
             let mut assignments = file.outline.iter().flat_map(|group| &group.assignments);
             is_certain
                 && namelist_findings.iter().all(|candidate| candidate.rule != &rules::DATA_ENDS_EARLY)

@@ -7,10 +7,19 @@ use crate::value::Data;
 /// The maximum length of the output of one statement, and so of any width or repeat count.
 const MAX_LENGTH: usize = 1 << 20;
 
-/// Returns the record that `print *` writes.
-pub(super) fn list_directed(items: &[Data]) -> Vec<u8> {
+/// Parses a format, if it is a defined string.
+pub(super) fn parsed(format: &Data) -> Option<FormatSpecification> {
+    let Data::Text(text) = format else { return None };
+    FormatSpecification::parse(&String::from_utf8_lossy(text))
+}
+
+/// Returns the record that `print *` writes, unless it is too long.
+pub(super) fn list_directed(items: &[Data]) -> Option<Vec<u8>> {
     let mut record = Vec::new();
     for (index, item) in items.iter().enumerate() {
+        if record.len() > MAX_LENGTH {
+            return None;
+        }
         let field = match *item {
             Data::Text(ref text) => {
                 // Adjacent strings have no blank between them, as in `print *, 'a', 'b'`.
@@ -32,7 +41,7 @@ pub(super) fn list_directed(items: &[Data]) -> Vec<u8> {
         };
         record.extend(format!(" {field}").bytes());
     }
-    record
+    Some(record)
 }
 
 fn list_directed_real(value: f64, kind: u8) -> String {
@@ -80,18 +89,15 @@ fn scientific(value: f64, digits: usize, has_leading_digit: bool, exponent_digit
 }
 
 /// Returns the records that a format writes, separated by line ends. Returns `None` if the format is not supported.
-pub(super) fn formatted(format: &FormatSpecification, items: &[Data]) -> Option<Vec<u8>> {
+/// `steps` counts the format items that are processed.
+pub(super) fn formatted(format: &FormatSpecification, items: &[Data], steps: &mut usize) -> Option<Vec<u8>> {
     // A complex item takes two edit descriptors, one for each part.
     let parts = |item: &Data| match *item {
         Data::Complex(parts, kind) => parts.map(|part| Data::Real(part, kind)).to_vec(),
         _ => vec![item.clone()],
     };
-    let mut writer = Writer {
-        items: Vec::from_iter(items.iter().flat_map(parts)).into_iter(),
-        text: Vec::new(),
-        blanks: 0,
-        steps: 0,
-    };
+    let mut writer =
+        Writer { items: Vec::from_iter(items.iter().flat_map(parts)).into_iter(), text: Vec::new(), blanks: 0, steps };
     let mut start = 0;
     loop {
         let has_reached_end = writer.group(&format.items[start..])?;
@@ -109,15 +115,15 @@ pub(super) fn formatted(format: &FormatSpecification, items: &[Data]) -> Option<
     Some(writer.text)
 }
 
-struct Writer {
+struct Writer<'s> {
     items: std::vec::IntoIter<Data>,
     text: Vec<u8>,
     /// The columns that were skipped. They become blanks only if something follows them.
     blanks: usize,
-    steps: usize,
+    steps: &'s mut usize,
 }
 
-impl Writer {
+impl Writer<'_> {
     fn next_record(&mut self) {
         self.text.push(b'\n');
         self.blanks = 0;
@@ -133,8 +139,8 @@ impl Writer {
             // The unlimited count in `*(i5)` repeats until the items run out. Counting steps ends a group such as
             // `*(:)`, which takes no item and writes nothing.
             for _ in 0..repeat.unwrap_or(u32::MAX) {
-                self.steps += 1;
-                if self.steps.max(self.text.len() + self.blanks) > MAX_LENGTH {
+                *self.steps += 1;
+                if (*self.steps).max(self.text.len() + self.blanks) > MAX_LENGTH {
                     return None;
                 }
                 match edit {

@@ -5,7 +5,8 @@
 //! deterministic. Code that it does not model ends a run with [`HaltKind::NotModelled`]. It invents the inputs of a
 //! procedure, and the reals that a callee may change if that callee is not executed.
 //!
-//! Entry points: [`run_program`] and [`run_procedure`]. Read the modules in this order:
+//! Entry points: [`run_program`], [`whole_program::run_on_files`] and [`run_procedure`]. Read the modules in this
+//! order:
 //!
 //! 1. [`program`]: the files, declarations and procedures, loaded on demand.
 //! 2. [`hash`], `forms` and [`value`]: an integer carries its dependence on the inputs, and a real is a pair of its
@@ -15,7 +16,7 @@
 //! 5. [`probe`]: watches operands and statements.
 //! 6. [`execution`]: the result of a run.
 //! 7. `machine`: the language. It leaves everything else to a *world*.
-//! 8. `trial`: the world of one procedure on invented inputs. `whole_program` is the world of a complete program.
+//! 8. `trial`: the world of one procedure on invented inputs. [`whole_program`] is the world of a complete program.
 //!
 //! # Design
 //!
@@ -41,7 +42,7 @@ pub mod program;
 pub mod trace;
 mod trial;
 pub mod value;
-mod whole_program;
+pub mod whole_program;
 
 pub use execution::{Execution, Fault, Halt, HaltKind};
 pub use label::Label;

@@ -1,5 +1,8 @@
 //! The dynamic dependence graph of a run: the inputs, operations and statements from which each value comes.
 
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
 use camfort_source::Span;
 
 use crate::probe::ExpressionId;
@@ -288,6 +291,72 @@ impl Traces {
             }
             Some((step, effect))
         })
+    }
+
+    /// Returns the inputs that decide a value most directly, the nearest first, each with the condition that tested it,
+    /// or else [`Trace::NONE`]. The executions of the statements that `is_ignored` accepts do not count.
+    ///
+    /// The operands of a value are nearer than the subscripts and branches that led to it. So from
+    /// `if (errors > 0) stop`, the search reaches the test that counted an error before any other branch.
+    pub fn causes(&self, root: Trace, is_ignored: &dyn Fn(Site) -> bool) -> Vec<(u32, Trace)> {
+        let mut is_visited = vec![false; self.nodes.len()];
+        // Each entry has the distance of a node, its depth, the node and the last condition on the path to it.
+        let mut queue = BinaryHeap::from([Reverse((0, 0, root, Trace::NONE))]);
+        let mut causes = Vec::new();
+        let mut least_distance = u32::MAX;
+        while let Some(Reverse((distance, depth, trace, test))) = queue.pop() {
+            if distance > least_distance {
+                break;
+            }
+            if trace == Trace::NONE || std::mem::replace(&mut is_visited[trace.0 as usize], true) {
+                continue;
+            }
+            let (step, operands) = *self.node(trace);
+            let (lengths, test) = match step {
+                Step::Input(input) => {
+                    causes.push((input, test));
+                    least_distance = distance;
+                    continue;
+                }
+                Step::Statement(site) if is_ignored(site) => continue,
+                Step::Statement(_) if operands[0] != Trace::NONE => ([0, 4], trace),
+                Step::Outweighed => ([1, 1], test),
+                Step::Selection => ([0, 1], test),
+                _ => ([0, u32::from(step.site().is_some())], test),
+            };
+            let next = operands.into_iter().zip(lengths);
+            queue.extend(next.map(|(operand, length)| Reverse((distance + length, depth + 1_u32, operand, test))));
+        }
+        causes
+    }
+
+    /// Returns the conditions, loops and calls that led to some decisions, the latest first.
+    pub fn decisions(&self, control: Trace) -> impl Iterator<Item = (Trace, Site)> {
+        let mut pending = BinaryHeap::from([control]);
+        std::iter::from_fn(move || {
+            loop {
+                let trace = pending.pop().filter(|&trace| trace != Trace::NONE)?;
+                match *self.node(trace) {
+                    _ if pending.peek() == Some(&trace) => {}
+                    (Step::Join, operands) => pending.extend(operands),
+                    (Step::Statement(site), [_, context]) => {
+                        pending.push(context);
+                        return Some((trace, site));
+                    }
+                    _ => {}
+                }
+            }
+        })
+    }
+
+    /// Returns whether a node is the test of a condition that is not constant.
+    pub fn is_test(&self, trace: Trace) -> bool {
+        matches!(*self.node(trace), (Step::Statement(_), [condition, _]) if condition != Trace::NONE)
+    }
+
+    /// Returns the steps that are younger than a node.
+    pub fn steps_after(&self, trace: Trace) -> impl ExactSizeIterator<Item = &Step> {
+        self.nodes[trace.0 as usize + 1..].iter().map(|(step, _)| step)
     }
 
     /// Returns the inputs among the `limit` nodes on which a value depends most directly, the nearest first.

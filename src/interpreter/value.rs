@@ -54,7 +54,8 @@ pub struct Number {
 }
 
 impl Number {
-    pub(crate) fn from_float(float: f64) -> Number {
+    /// Returns the number that has no rounding error.
+    pub fn from_float(float: f64) -> Number {
         Number { float, exact: Exact::from_float(float) }
     }
 

@@ -142,7 +142,7 @@ const TERMS: &[(&[&str], &str)] = &[
         "A condition that the callers of a procedure must satisfy, such as `1 <= k <= n` for `x(k)`."),
     (&["undecided"],
         "A check or a requirement for which the analysis found no answer. `requires --all` lists such requirements."),
-    (&["requirement", "exact", "approx.", "approx", "approximate"],
+    (&["requirement", "exact", "approximate"],
         "A condition on arguments or settings that keeps the program from stopping. It is exact if the program \
         stops there exactly when it is false, and approximate if some step could not be modelled."),
     (&["reading plan", "plan"],

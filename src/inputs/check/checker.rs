@@ -136,10 +136,9 @@ pub fn check_data_files(plan: &Plan, data_files: &[DataPath]) -> CheckedData {
         format: None,
         loop_depth: 0,
         loop_limits: Vec::new(),
-        guessed_conditions: Vec::new(),
-        is_guessing: false,
+        may_have_ended: false,
     };
-    if checker.execute_top_level(&plan.steps) && !checker.is_guessing {
+    if checker.execute_top_level(&plan.steps) && !checker.may_have_ended {
         checker.report_unread_data();
     }
     for file in checker.files.iter_mut().flatten() {
@@ -179,10 +178,8 @@ pub(super) struct Checker<'p, 'd> {
     loop_depth: usize,
     /// The variable and the upper limit of each enclosing counted loop and implied DO.
     pub(super) loop_limits: Vec<(DataVariableId, &'p DataExpression)>,
-    /// The branch conditions that were assumed to be true although their values are unknown.
-    guessed_conditions: Vec<&'p DataExpression>,
-    /// Whether the checker took a branch with an unknown condition, so that the real program may follow another path.
-    is_guessing: bool,
+    /// Whether the program may have ended before the current step, after it began to read.
+    may_have_ended: bool,
 }
 
 impl<'p> Checker<'p, '_> {
@@ -198,7 +195,8 @@ impl<'p> Checker<'p, '_> {
                 Continuation::Next => {}
                 Continuation::AbortSequence => {
                     // The check assumes a run that starts reading the files. Whether that run continues is unknown.
-                    self.is_guessing |= self.has_begun_reading() && may_leave(step, 0);
+                    let has_begun_reading = self.files.iter().flatten().any(|file| file.was_ever_read);
+                    self.may_have_ended |= has_begun_reading && may_leave(step, 0);
                     self.forget_effects(step);
                 }
                 Continuation::End | Continuation::Exit(_) | Continuation::Cycle(_) => return true,
@@ -295,7 +293,6 @@ impl<'p> Checker<'p, '_> {
             match self.evaluator(false).evaluate_condition(&branch.when) {
                 Some(true) => return self.execute_steps(&branch.of),
                 Some(false) => {}
-                None if self.guess_branch(branch) => return self.execute_steps(&branch.of),
                 None => {
                     let branch_steps = || branches.iter().flat_map(|branch| &branch.of);
                     if branch_steps().any(may_read) {
@@ -307,24 +304,6 @@ impl<'p> Checker<'p, '_> {
             }
         }
         Continuation::Next
-    }
-
-    /// Returns whether to take a branch whose condition is unknown. The branch is taken if it starts reading one of the
-    /// data files being checked, or if an earlier branch with the same condition was taken for that reason.
-    fn guess_branch(&mut self, branch: &'p Branch) -> bool {
-        let is_again = self.guessed_conditions.contains(&&branch.when) && !branch.when.has_unknown();
-        let is_first = !is_again
-            && self.plan.is_approximate
-            && self.loop_depth == 0
-            && all_reads(&branch.of).any(|read| self.is_untouched(read.file));
-        self.guessed_conditions.extend(is_first.then_some(&branch.when));
-        self.is_guessing |= is_first;
-        is_again || is_first
-    }
-
-    /// Returns whether anything has been read from the data files being checked.
-    fn has_begun_reading(&self) -> bool {
-        self.files.iter().flatten().any(|file| file.was_ever_read)
     }
 
     /// Returns whether the input file with this index in the reading plan is being checked and has certainly not been
@@ -401,7 +380,6 @@ impl<'p> Checker<'p, '_> {
             Step::Rewind(file) | Step::Reopen(file) if self.is_untouched(*file) => {}
             Step::Rewind(file) | Step::Back(file) => self.forget_position(*file),
             Step::Move(file) | Step::Reopen(file) => self.forget_contents(*file),
-            Step::Lost(_) if self.plan.is_approximate && !self.has_begun_reading() => self.is_guessing = true,
             // Unmodelled code may read any of the files.
             Step::Lost(_) => (0..self.files.len()).for_each(|file| self.forget_contents(file)),
             Step::Exit(..) | Step::Cycle(..) => {}
@@ -473,7 +451,7 @@ impl<'p> Checker<'p, '_> {
 
     pub(super) fn add_fault(&mut self, fault: DataFault) {
         if !limits::reached!(MAX_FAULTS, self.faults.len() >= MAX_FAULTS) {
-            self.faults.push(DataFault { is_approximate: fault.is_approximate || self.is_guessing, ..fault });
+            self.faults.push(DataFault { is_uncertain: self.may_have_ended, ..fault });
         }
     }
 }

@@ -13,35 +13,31 @@ impl<'p> Checker<'p, '_> {
     pub(super) fn check_conditions(&mut self, read: &'p ReadStep) {
         for requirement in &read.needs {
             // Several elements of an array may violate a condition, and each is reported.
-            for _ in 0..if requirement.is_approximate { 1 } else { MAX_FAULTS } {
+            for _ in 0..MAX_FAULTS {
                 let evaluator = self.evaluator(false);
                 if evaluator.evaluate_condition(&requirement.condition) != Some(false) {
                     break;
                 }
                 let Some(origin) = evaluator.witness(&requirement.condition) else { break };
                 let in_string = self.item_in_string(&requirement.condition, origin);
-                let value_text = self.blame_value(&requirement.condition, origin, requirement.is_approximate);
+                let value_text = self.blame_value(&requirement.condition, origin);
                 let (position, value_text, fault) = in_string.unwrap_or((origin.position, value_text, None));
                 let text = || expression_text(&requirement.condition, &self.plan.variables, true);
                 let kind = fault.unwrap_or_else(|| DataFaultKind::ViolatesCondition(text()));
                 let fault = DataFault::new(read.at, origin.file as usize, position, value_text, kind);
-                self.add_fault(DataFault {
-                    failure: Some(requirement.failure.clone()),
-                    is_approximate: requirement.is_approximate,
-                    ..fault
-                });
+                self.add_fault(DataFault { failure: Some(requirement.failure.clone()), ..fault });
             }
         }
     }
 
     /// Returns the text of the value that was read at `origin` into a variable of the violated condition. Marks that
-    /// value as invalid unless `keeps_value` is set.
-    fn blame_value(&mut self, condition: &DataExpression, origin: ReadOrigin, keeps_value: bool) -> String {
+    /// value as invalid.
+    fn blame_value(&mut self, condition: &DataExpression, origin: ReadOrigin) -> String {
         let mut variables = Vec::new();
         condition.for_each_variable(&mut |variable| variables.push(variable));
         for variable in variables {
             if let Some(cell) = self.store.find_by_origin(variable, origin) {
-                cell.violated_condition |= !keeps_value;
+                cell.violated_condition = true;
                 return cell.value.as_ref().map_or(String::new(), ToString::to_string);
             }
         }
@@ -115,7 +111,7 @@ impl<'p> Checker<'p, '_> {
         let message = format!("a subscript of '{}' is out of bounds", plan.variables[array.index()].name);
         let kind =
             DataFaultKind::ViolatesCondition(format!("{} <= {upper}", expression_text(cause, &plan.variables, true)));
-        let value_text = self.blame_value(cause, origin, false);
+        let value_text = self.blame_value(cause, origin);
         let fault = DataFault::new(read.at, origin.file as usize, origin.position, value_text, kind);
         self.add_fault(DataFault { failure: Some(FailurePoint { at: read.at, message }), ..fault });
     }

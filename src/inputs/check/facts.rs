@@ -31,8 +31,8 @@ pub struct DataFault {
     pub failure: Option<FailurePoint>,
     /// The program's reaction to the failed READ.
     pub reaction: ErrorReaction,
-    /// Whether the fault depends on an unknown value.
-    pub is_approximate: bool,
+    /// Whether the program may have ended before it reads the data.
+    pub is_uncertain: bool,
 }
 
 impl DataFault {
@@ -52,7 +52,7 @@ impl DataFault {
             read_site: read,
             failure: None,
             reaction: ErrorReaction::Fails,
-            is_approximate: false,
+            is_uncertain: false,
         }
     }
 
@@ -104,6 +104,8 @@ pub enum DataFaultKind {
     /// I003: the data ends before a variable or namelist group that the program reads. Holds a description of that
     /// item, and the line at which the READ starts.
     EndsEarly(String, u32),
+    /// I003: a line that the program reads as an internal file ends before the item that this describes.
+    LineEndsEarly(String),
     /// I004: data remains unread.
     UnreadData,
     /// I005: a name is not in the namelist group. Holds the group's name and the most similar valid name.
@@ -123,12 +125,15 @@ impl DataFaultKind {
             | DataFaultKind::UnknownName(name, _)
             | DataFaultKind::Subscript(name, _)
             | DataFaultKind::Overflows(name, ..) => Some(name),
-            DataFaultKind::ViolatesCondition(_) | DataFaultKind::EndsEarly(..) | DataFaultKind::UnreadData => None,
+            DataFaultKind::ViolatesCondition(_)
+            | DataFaultKind::EndsEarly(..)
+            | DataFaultKind::LineEndsEarly(_)
+            | DataFaultKind::UnreadData => None,
         }
     }
 
     /// Classifies an invalid value for the variable `name`.
-    pub(super) fn from_value_fault(fault: &ValueFault, name: String, data_type: DataType) -> Self {
+    pub(crate) fn from_value_fault(fault: &ValueFault, name: String, data_type: DataType) -> Self {
         match fault.kind {
             ValueFaultKind::Overflow => DataFaultKind::Overflows(name, Some(data_type), true),
             ValueFaultKind::Malformed

@@ -31,6 +31,9 @@ pub(crate) fn fault_message(kind: &DataFaultKind, text: &str) -> (&'static Rule,
         DataFaultKind::EndsEarly(expected_item, _) => {
             (&rules::DATA_ENDS_EARLY, format!("The file ends before {expected_item} can be read"))
         }
+        DataFaultKind::LineEndsEarly(expected_item) => {
+            (&rules::DATA_ENDS_EARLY, format!("The line ends before {expected_item} can be read"))
+        }
         DataFaultKind::UnreadData => (&rules::DATA_LEFT_OVER, "The program ends without reading this data".to_owned()),
         DataFaultKind::UnknownName(group, _) => {
             (&rules::UNKNOWN_NAMELIST_VARIABLE, format!("'{text}' is not a variable of the namelist group '{group}'"))
@@ -73,7 +76,7 @@ fn finding(plan: &Plan, data_file: &DataPath, fault: &DataFault) -> Finding {
     if let Some(failure) = &fault.failure {
         finding.add_remark(failure_text(plan, failure, fault.read_site));
     }
-    if fault.is_approximate {
+    if fault.is_uncertain {
         finding.lower_severity(InputReason::UncertainPath);
     }
     match fault.reaction {
@@ -91,7 +94,7 @@ fn finding(plan: &Plan, data_file: &DataPath, fault: &DataFault) -> Finding {
     finding
 }
 
-fn quoted(text: &str) -> String {
+pub(crate) fn quoted(text: &str) -> String {
     if text.starts_with('\'') { text.to_owned() } else { format!("'{text}'") }
 }
 

@@ -48,6 +48,9 @@ impl<'p> Checker<'p, '_> {
                 self.check_conditions(read);
                 self.execute_steps(&read.then)
             }
+            Err(ReadEnd::EndOfFile) if self.files.iter().flatten().any(|file| file.formatted_reader.has_given_up()) => {
+                Continuation::AbortCheck
+            }
             Err(ReadEnd::EndOfFile) => self.handle_end_of_file(read, first_line),
             Err(ReadEnd::Failed) => match &read.error {
                 Some(Caught::Steps(steps) | Caught::Perhaps(steps)) => self.execute_steps(steps),

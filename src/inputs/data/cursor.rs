@@ -49,6 +49,11 @@ impl<'r> Cursor<'r> {
         }
     }
 
+    /// Creates a cursor whose reader is at the start of the line with this number.
+    pub fn at_line(reader: impl Read + Send + 'r, line: u32) -> Self {
+        Cursor { line, ..Cursor::new(reader) }
+    }
+
     /// Retains the previous line from now on, for [`Self::backspace`].
     pub fn keep_lines(&mut self) {
         self.keeps_lines = true;

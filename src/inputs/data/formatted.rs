@@ -1,6 +1,7 @@
 //! Formatted input (Fortran 2023, 13.3 to 13.8): reads the fields of records by edit descriptors, as gfortran's runtime
 //! does.
 
+use camfort_source::limits;
 use camfort_syntax::format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
 use camfort_syntax::intrinsics::largest_integer;
 
@@ -80,7 +81,11 @@ pub struct FormattedReader {
     /// Whether the READ has requested at least one input item.
     has_begun: bool,
     scale: i32,
+    control_count: usize,
 }
+
+/// The maximum number of control descriptors and repetitions in one READ.
+const MAX_CONTROLS: usize = 1 << 24;
 
 /// The largest exponent that a field may hold.
 const MAX_EXPONENT: i64 = 9999;
@@ -98,6 +103,22 @@ impl FormattedReader {
         self.decimal_comma = decimal_comma;
         self.has_begun = false;
         self.scale = 0;
+        self.control_count = 0;
+    }
+
+    /// Returns the column of the record, from 1, at which the last field has ended.
+    pub fn end_column(&self) -> u32 {
+        self.position(self.column).column
+    }
+
+    /// Returns the number of control descriptors that the reader has executed.
+    pub fn control_count(&self) -> usize {
+        self.control_count
+    }
+
+    /// Returns whether the format has too many repetitions to be executed.
+    pub fn has_given_up(&self) -> bool {
+        self.control_count > MAX_CONTROLS
     }
 
     pub fn read_item(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps, data_type: DataType) -> Scanned {
@@ -217,7 +238,12 @@ impl FormattedReader {
 
     /// Executes a control edit descriptor, or the start or end of a group. Returns false at the end of the file.
     fn execute_control(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps, step: &FormatAction) -> bool {
+        self.control_count += 1;
         match step {
+            _ if limits::exceeds!(self.control_count, MAX_CONTROLS) => {
+                self.step = format.steps.len();
+                return false;
+            }
             FormatAction::BeginGroup(0) => self.skip_group(format),
             FormatAction::BeginGroup(repeat_count) => self.remaining_repeats.push(*repeat_count),
             FormatAction::EndGroup(group_start) => self.close_group(*group_start),

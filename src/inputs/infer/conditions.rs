@@ -164,9 +164,8 @@ impl<'p> ProgramFlow<'p> {
         reachable
     }
 
-    /// Returns the conditions that must hold after each READ. With `allows_approximate`, partly unknown conditions are
-    /// included.
-    pub(crate) fn conditions_by_read(&self, allows_approximate: bool) -> ConditionsByRead {
+    /// Returns the conditions that must hold after each READ.
+    pub(crate) fn conditions_by_read(&self) -> ConditionsByRead {
         let mut by_read = ConditionsByRead::default();
         let is_read = |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Read(_));
         let after_reads = self.downstream_nodes(self.order.iter().copied().filter(is_read).collect(), usize::MAX);
@@ -174,18 +173,16 @@ impl<'p> ProgramFlow<'p> {
             if !nodes.iter().any(|&node| after_reads.contains(node)) {
                 continue;
             }
-            for (read, conditions) in FailurePropagation::propagate(self, &nodes, &after_reads, allows_approximate) {
+            for (read, conditions) in FailurePropagation::propagate(self, &nodes, &after_reads) {
                 let requirements = by_read.entry(read).or_default();
-                for condition in conditions {
-                    let is_approximate = !may_evaluate_to(&condition, false);
-                    let condition = if is_approximate { known_part(&condition) } else { Some(condition) };
-                    let condition = condition
-                        .filter(|condition| !is_approximate || allows_approximate && may_evaluate_to(condition, false));
-                    let condition = condition.map(|condition| simplified(&condition, &self.program.variables));
-                    let Some(condition) = condition.filter(|condition| !always_holds(condition)) else { continue };
+                for condition in conditions.iter().filter(|condition| may_evaluate_to(condition, false)) {
+                    let condition = simplified(condition, &self.program.variables);
+                    if always_holds(&condition) {
+                        continue;
+                    }
                     let text = expression_text(&condition, &self.program.variables, false);
                     let failure = FailurePoint { at: site, message: message.to_owned() };
-                    let requirement = PlanNeed { text, condition, failure, is_approximate };
+                    let requirement = PlanNeed { text, condition, failure };
                     if !requirements.contains(&requirement) {
                         requirements.push(requirement);
                     }
@@ -194,9 +191,7 @@ impl<'p> ProgramFlow<'p> {
         }
         for requirements in by_read.values_mut() {
             // The simplest conditions come first, because a value that violates one becomes unknown for the others.
-            requirements.sort_by_key(|requirement| {
-                (requirement.is_approximate, variable_count(&requirement.condition), requirement.failure.at)
-            });
+            requirements.sort_by_key(|requirement| (variable_count(&requirement.condition), requirement.failure.at));
         }
         by_read
     }
@@ -221,7 +216,6 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         flow: &'f ProgramFlow<'p>,
         targets: &'f [CodeNodeId],
         after_reads: &FixedBitSet,
-        is_approximate: bool,
     ) -> BTreeMap<CodeNodeId, Vec<DataExpression>> {
         let always_true = Rc::new(DataExpression::logical(true));
         let (conditions, read_conditions) = Default::default();
@@ -231,7 +225,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
             let mut pending = std::mem::take(&mut next_pass);
             while let Some(position) = pending.pop_last() {
                 let node = flow.order[position];
-                if after_reads.contains(node) && propagation.update(node, is_approximate) {
+                if after_reads.contains(node) && propagation.update(node) {
                     for predecessor in flow.dependent_nodes(node).map(|predecessor| flow.position[predecessor]) {
                         let worklist = if predecessor < position { &mut pending } else { &mut next_pass };
                         worklist.insert(predecessor);
@@ -243,12 +237,10 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     }
 
     /// Recomputes the condition that must hold before a node, and returns whether that condition changed.
-    fn update(&mut self, node: CodeNodeId, is_approximate: bool) -> bool {
+    fn update(&mut self, node: CodeNodeId) -> bool {
         let mut condition = self.compute_condition_before(node);
         let is_new = Rc::strong_count(&condition) == 1;
-        if is_new
-            && (limits::exceeds!(condition.size(), MAX_SIZE) || !is_approximate && !may_evaluate_to(&condition, false))
-        {
+        if is_new && (limits::exceeds!(condition.size(), MAX_SIZE) || !may_evaluate_to(&condition, false)) {
             condition = Rc::clone(&self.always_true);
         }
         let has_changed = condition != self.condition_before(node);
@@ -471,22 +463,6 @@ fn for_all_iterations(do_loop: &DoLoop, step: i64, condition: DataExpression) ->
         step,
         condition: Box::new(condition),
     }))
-}
-
-/// Drops the unknown alternatives and conjuncts of a condition. Returns `None` if nothing remains.
-fn known_part(condition: &DataExpression) -> Option<DataExpression> {
-    match condition {
-        DataExpression::Or(disjuncts) => disjuncts.iter().filter_map(known_part).reduce(DataExpression::or),
-        DataExpression::And(conjuncts) => conjuncts.iter().filter_map(known_part).reduce(DataExpression::and),
-        DataExpression::All { variable, lower, upper, step, condition } => Some(DataExpression::All {
-            variable: *variable,
-            lower: lower.clone(),
-            upper: upper.clone(),
-            step: *step,
-            condition: Box::new(known_part(condition)?),
-        }),
-        atom => (!atom.has_unknown()).then(|| atom.clone()),
-    }
 }
 
 /// Returns whether a condition can evaluate to `truth` for some values.

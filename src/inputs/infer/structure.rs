@@ -64,8 +64,8 @@ pub(super) enum SharedNodes {
     WithoutReads(FxHashSet<CodeNodeId>),
 }
 
-pub(crate) fn build_plan(name: &str, flow: &ProgramFlow<'_>, is_approximate: bool) -> Plan {
-    let (program, requirements) = (flow.program, flow.conditions_by_read(is_approximate));
+pub(crate) fn build_plan(name: &str, flow: &ProgramFlow<'_>) -> Plan {
+    let (program, requirements) = (flow.program, flow.conditions_by_read());
     let names = FileNames::new(program);
     let states = constants::constant_states(flow, &names);
     let files = DataFiles::new(flow, &states, &names);
@@ -94,7 +94,6 @@ pub(crate) fn build_plan(name: &str, flow: &ProgramFlow<'_>, is_approximate: boo
         variables: program.variables.clone(),
         steps,
         not_given: program.missing_procedures.clone(),
-        is_approximate,
     }
 }
 

@@ -26,10 +26,6 @@ pub struct Plan {
     /// The procedures that it calls and that are not among the files.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_given: Vec<String>,
-    /// Whether it was built with `--approximate`. A check then takes a branch to a READ even if its condition is
-    /// unknown.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_approximate: bool,
 }
 
 /// A file that a program reads.
@@ -367,7 +363,4 @@ pub struct PlanNeed {
     pub condition: DataExpression,
     /// The failure that occurs if it does not hold.
     pub failure: FailurePoint,
-    /// Whether unknown parts were dropped, so that the program may continue anyway.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_approximate: bool,
 }

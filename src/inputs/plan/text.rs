@@ -339,8 +339,7 @@ impl PlanWriter<'_> {
         for requirement in &read.needs {
             let (condition, failure) =
                 (self.expression_text(&requirement.condition), self.failure_text(&requirement.failure));
-            let label = if requirement.is_approximate { "approx." } else { "needs" };
-            self.write_line(&format!("{label} {condition:<40}  {failure}"));
+            self.write_line(&format!("needs {condition:<40}  {failure}"));
         }
         self.depth -= 1;
         if self.concerns_file(&read.then) {

@@ -199,7 +199,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Kind::Allocate { type_spec, objects, options } => self.allocate(type_spec.as_deref(), objects, options)?,
             Kind::Deallocate { objects, options } => self.deallocate(objects, options)?,
             Kind::Nullify(objects) => self.nullify(objects)?,
-            Kind::InputOutput(statement) => W::input_output(self, statement)?,
+            Kind::InputOutput(statement) => {
+                if let Some(label) = W::input_output(self, statement)? {
+                    return self.jump_to(id, label);
+                }
+            }
             Kind::Stop { is_error_stop, code, .. } => {
                 let code = code.as_ref().map(|code| self.scalar(code)).transpose()?;
                 self.stop(*is_error_stop, code)?;
@@ -282,14 +286,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.control = self.decide(holds, trace);
         let flow = if holds { self.execute(id, action, open)? } else { Flow::After(id) };
         // The statements after a conditional jump depend on it, even if it was not taken.
-        if !matches!(action, jump!() | StatementKind::Return(_)) {
+        if !matches!(action, jump!() | StatementKind::Return(_)) && !matches!(flow, Flow::Jump(_)) {
             self.control = outer;
         }
         Ok(flow)
     }
 
     fn execute_jump(&mut self, id: StatementId, kind: &'p StatementKind) -> Result<Flow> {
-        let tree = &*self.file.tree;
         let label = match kind {
             StatementKind::Return(None) => return Ok(Flow::Return),
             StatementKind::GoTo(label) => *label,
@@ -318,7 +321,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             _ => return self.not_modelled("an assigned GO TO or an alternate return"),
         };
-        let target = tree.unit_of[id].and_then(|unit| self.file.labelled_statement(unit, label));
+        self.jump_to(id, label)
+    }
+
+    /// Returns the jump from a statement to a label in its unit.
+    fn jump_to(&self, id: StatementId, label: u32) -> Result<Flow> {
+        let target = self.file.tree.unit_of[id].and_then(|unit| self.file.labelled_statement(unit, label));
         target.map_or_else(|| self.not_modelled(format!("the missing label {label}")), |target| Ok(Flow::Jump(target)))
     }
 

@@ -122,6 +122,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         span: Span,
     ) -> Result<Value> {
         if let Some(operation) = ArithmeticOperation::from_operator(operator) {
+            if operation == Divide {
+                self.observe_division(left, right);
+            }
             return self.arithmetic(operation, left, right, span);
         }
         let data = match (operator, &left.data, &right.data) {
@@ -259,6 +262,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Value { data, trace }
     }
 
+    /// Reports a division of an integer by zero.
+    pub(crate) fn observe_division(&mut self, dividend: &Value, divisor: &Value) {
+        if let (Data::Integer(..), Data::Integer(Integer { value: 0, .. }, _)) = (&dividend.data, &divisor.data) {
+            W::observe(self, Event::DivisionByZero(divisor.trace));
+        }
+    }
+
     fn integer_operation(&mut self, operation: ArithmeticOperation, left: Integer, right: Integer, kind: u8) -> Data {
         let value = match operation {
             Add => Some(left.value.wrapping_add(right.value)),
@@ -273,9 +283,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Multiply => self.forms.product(left, right).form,
             Divide | Power if left.form == Form::CONSTANT && right.form == Form::CONSTANT => Form::CONSTANT,
             Divide => {
-                if right.value == 0 {
-                    W::observe(self, Event::DivisionByZero);
-                }
                 W::observe(self, Event::Modulus(left, right));
                 // `n/2` is not linear in the inputs, but still depends on the inputs of `n`.
                 left.form.approximate()

@@ -365,7 +365,15 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let mut dimensions = Vec::new();
         let mut vectors = Vec::new();
         let mut is_valid = true;
+        // `a(:,k)` refers to no element if the first dimension is empty, so compilers accept any `k`.
+        let is_empty = |(item, bounds): (&Argument, &Dimension)| {
+            matches!(item.value, ArgumentValue::Section(_)) && bounds.length() == 0
+        };
+        let is_checked = W::CHECKS_ARGUMENT_SIZES || !list.items.iter().zip(&view.dimensions).any(is_empty);
         for (position, (item, bounds)) in list.items.iter().zip(&view.dimensions).enumerate() {
+            if !is_checked && item.expression().is_some() {
+                continue;
+            }
             let (selection, is_in_bounds) = self.selection(view, position, item, name)?;
             is_valid &= is_in_bounds;
             let distance = |index: i64| index.saturating_sub(bounds.lower.value).saturating_mul(bounds.stride);

@@ -60,8 +60,8 @@ pub(crate) enum Event<'e> {
     SignTest,
     /// An integer is converted to a real of single precision.
     SinglePrecision(Integer),
-    /// An integer is divided by zero.
-    DivisionByZero,
+    /// An integer is divided by a zero with this origin.
+    DivisionByZero(Trace),
     /// A variable with initial values or a constant has been created, or a module or saved variable.
     Static(Entity<'e>, SlotId),
 }
@@ -77,8 +77,8 @@ pub(crate) trait World<'p>: Sized {
 
     fn observe(_: &mut Machine<'p, Self>, _: Event<'_>) {}
 
-    /// Executes an input/output statement.
-    fn input_output(machine: &mut Machine<'p, Self>, statement: &'p InputOutput) -> Result<()>;
+    /// Executes an input/output statement. Returns the label of its ERR= or END=, if it jumps there.
+    fn input_output(machine: &mut Machine<'p, Self>, statement: &'p InputOutput) -> Result<Option<u32>>;
 
     /// Reacts to a STOP statement with its code, before the run ends.
     fn stop(_: &mut Machine<'p, Self>, _: Option<&Value>) {}

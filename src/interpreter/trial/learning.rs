@@ -65,7 +65,7 @@ impl Machine<'_> {
             Event::RealTest(difference, operands) => self.record_comparison(difference, operands),
             Event::Truncation(hash) => _ = self.world.execution.truncations.insert(hash),
             Event::SignTest => inputs.observe_threshold(Number::from_float(0.0)),
-            Event::DivisionByZero => self.record_hazard(|| "an integer is divided by zero".to_owned()),
+            Event::DivisionByZero(_) => self.record_hazard(|| "an integer is divided by zero".to_owned()),
             Event::SinglePrecision(integer) => {
                 // The number of cells in a real grid may exceed 2**24, but never does in a run.
                 let is_product = !integer.form.is_exact && self.forms.terms(integer.form).len() > 1;

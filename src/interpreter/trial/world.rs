@@ -33,8 +33,8 @@ impl<'p> World<'p> for Invention<'p> {
         machine.learn(event);
     }
 
-    fn input_output(machine: &mut Machine<'p>, statement: &'p InputOutput) -> Result<()> {
-        machine.transfer(statement)
+    fn input_output(machine: &mut Machine<'p>, statement: &'p InputOutput) -> Result<Option<u32>> {
+        machine.transfer(statement).map(|()| None)
     }
 
     fn stop(machine: &mut Machine<'p>, code: Option<&Value>) {

@@ -1,32 +1,84 @@
-//! Runs a whole program, which may only print, and evaluates the values with which it starts.
+//! Runs a whole program, and evaluates the values with which it starts.
 
-use camfort_syntax::format::FormatSpecification;
-use camfort_syntax::*;
+mod files;
+mod system;
+mod transfers;
 
-use crate::execution::{Budget, Halt};
+use std::collections::VecDeque;
+
+use camfort_semantics::procedures::unit_may_lack_code;
+use camfort_syntax::{Expression, InputOutput, UnitId, UnitKind};
+
+pub use self::files::{Files, GroupValue, IoFailure, IoResult, Item, Member, OpenRequest, STANDARD_INPUT, Source};
+use crate::execution::{Budget, Fault, Halt, HaltKind};
 use crate::format;
-use crate::machine::loops::IndexScope;
-use crate::machine::memory::{SlotId, Storage};
+use crate::machine::calls::{Actual, Callee};
+use crate::machine::control::Flow;
+use crate::machine::memory::{Slot, SlotId, Storage};
 use crate::machine::references::Referent;
-use crate::machine::{Machine, Result, World};
+use crate::machine::{Event, Machine, Result, World};
 use crate::program::{DerivedType, Entity, File, Program, ProgramUnit};
-use crate::trace::Traces;
-use crate::value::{Data, RecordId, Type, Value};
+use crate::trace::{Trace, Traces};
+use crate::value::{Data, Integer, RecordId, Type, Value};
 
-/// The number of the unit for standard output.
-const STANDARD_OUTPUT: i64 = 6;
-/// The budget of a whole program.
+/// The budget of a program without files.
 const BUDGET: Budget = Budget { steps: 100_000_000, bytes: 400 << 20 };
+/// The number of the latest messages that a run with files remembers.
+const MAX_MESSAGES: usize = 64;
+/// The number of the items that it remembers of each message.
+const MAX_ITEMS: usize = 32;
 
-/// Runs the main program of a file, with every callee executed. Returns its standard output, and the reason why it
-/// ended early, if it did. Returns `None` if the file has no main program.
+/// Runs the main program of a file, which may only print. Returns its standard output, and the reason why it ended
+/// early, if it did. Returns `None` if the file has no main program.
 pub fn run_program<'p>(program: &'p Program<'p>, file: &'p File) -> Option<(Vec<u8>, Option<Halt>)> {
+    let (machine, halt) = run_main(program, file, Console::new(None), Traces::default(), BUDGET)?;
+    Some((machine.world.printed, halt))
+}
+
+/// The run of a whole program on some files.
+#[derive(Debug)]
+pub struct ProgramRun {
+    /// The reason why the run ended before the end of the main program, if it did.
+    pub halt: Option<Halt>,
+    /// Whether the halt is an unhandled failure of input/output, a broken bound or an integer division by zero. Its
+    /// trace is then that of the cause.
+    pub has_crashed: bool,
+    /// The dependences of all values on the inputs.
+    pub traces: Traces,
+    /// The latest texts that the program has written or stopped with, each with the decisions that led to it.
+    pub messages: Vec<(Trace, String)>,
+}
+
+/// Runs the main program of a file on some files, and discards its output. Returns `None` if there is no main program.
+pub fn run_on_files<'p>(
+    program: &'p Program<'p>,
+    file: &'p File,
+    files: &mut dyn Files,
+    budget: Budget,
+) -> Option<ProgramRun> {
+    let (machine, halt) = run_main(program, file, Console::new(Some(files)), Traces::recording(), budget)?;
+    let Machine { world: Console { messages, crash, .. }, traces, .. } = machine;
+    let messages = messages.iter().map(|message| (message.control, message.text())).collect();
+    Some(ProgramRun { has_crashed: crash.is_some(), halt: crash.or(halt), traces, messages })
+}
+
+fn run_main<'p, 'f>(
+    program: &'p Program<'p>,
+    file: &'p File,
+    world: Console<'f>,
+    traces: Traces,
+    budget: Budget,
+) -> Option<(Machine<'p, Console<'f>>, Option<Halt>)> {
     let is_main = |&id: &UnitId| file.tree.units[id].kind == UnitKind::MainProgram && !file.tree.is_fragment(id);
     let main = ProgramUnit { file, id: file.tree.units.indices().find(is_main)? };
-    let mut machine = Machine::new(program, main, Console::default(), Traces::default(), BUDGET);
+    let mut machine = Machine::new(program, main, world, traces, budget);
     machine.frames[0].unit = Some(main.id);
-    let result = machine.apply_block_data().and_then(|()| machine.run_statements(main));
-    Some((machine.world.printed, result.err().map(|halt| *halt)))
+    let result = if Console::executes(&machine, main) {
+        machine.apply_block_data().and_then(|()| machine.run_statements(main))
+    } else {
+        machine.not_modelled("a missing include file")
+    };
+    Some((machine, result.err().map(|halt| *halt)))
 }
 
 /// Something that has initial values.
@@ -55,7 +107,7 @@ pub fn initial_values<'p>(
         Holder::Variable(entity) => entity.owner()?,
         Holder::Type(type_) => type_.owner(),
     };
-    let mut machine = Machine::new(program, owner, Console::default(), Traces::default(), BUDGET);
+    let mut machine = Machine::new(program, owner, Console::new(None), Traces::default(), BUDGET);
     let mut values = Vec::new();
     let result = match holder {
         Holder::Variable(entity) => {
@@ -69,81 +121,117 @@ pub fn initial_values<'p>(
     result.ok().map(|()| (0..).zip(values).filter_map(|(position, bits)| Some((position, bits?))).collect())
 }
 
-/// The world of a whole program.
-#[derive(Default)]
-struct Console {
-    printed: Vec<u8>,
+/// The items of an output statement, which are formatted only if they are needed.
+struct Message {
+    control: Trace,
+    /// The format, unless the output is list-directed.
+    format: Option<Data>,
+    items: Vec<Data>,
 }
 
-impl<'p> World<'p> for Console {
-    fn input_output(machine: &mut Machine<'p, Self>, statement: &'p InputOutput) -> Result<()> {
-        machine.print(statement)
+impl Message {
+    /// Returns the output, unless an item is undefined or the format is not supported. `steps` counts the work.
+    fn record(&self, steps: &mut usize) -> Option<Vec<u8>> {
+        if self.items.iter().any(|item| matches!(item, Data::Undefined(_))) {
+            return None;
+        }
+        match &self.format {
+            None => format::list_directed(&self.items),
+            Some(format) => format::formatted(&format::parsed(format)?, &self.items, steps),
+        }
+    }
+
+    /// Returns the output, or else the strings of the statement.
+    fn text(&self) -> String {
+        let strings = || {
+            Vec::from_iter(self.format.iter().chain(&self.items).filter(|item| matches!(item, Data::Text(_))).cloned())
+        };
+        let record = self.record(&mut 0).or_else(|| format::list_directed(&strings()));
+        String::from_utf8_lossy(&record.unwrap_or_default()).into_owned()
     }
 }
 
-impl<'p> Machine<'p, Console> {
-    /// Executes a statement of a whole program, which may only write to standard output or to a string.
-    fn print(&mut self, statement: &'p InputOutput) -> Result<()> {
-        let (unit, is_internal) = self.unit_of(statement)?;
-        let mut format = None;
-        let mut advances = true;
-        for (keyword, value) in statement.specifiers(&self.file.tree.names) {
-            match keyword {
-                "unit" => {}
-                "fmt" if self.namelist(value).is_none() => format = Some(self.format_text(value)?),
-                "advance" => {
-                    let answer = self.scalar(value)?.data;
-                    advances = !matches!(answer, Data::Text(text) if text.trim_ascii_end().eq_ignore_ascii_case(b"no"));
-                }
-                _ => return self.not_modelled("this form of input/output"),
-            }
+/// The world of a whole program.
+struct Console<'f> {
+    /// The files of the program. Without them, it may only print.
+    files: Option<&'f mut dyn Files>,
+    /// The standard output of a program without files.
+    printed: Vec<u8>,
+    /// The latest output of a program with files.
+    messages: VecDeque<Message>,
+    /// The unit that NEWUNIT= gave last.
+    last_new_unit: i64,
+    /// The first failure that ends a compiled program too, if that checks its bounds.
+    crash: Option<Halt>,
+}
+
+impl<'f> Console<'f> {
+    fn new(files: Option<&'f mut dyn Files>) -> Self {
+        Console { files, printed: Vec::new(), messages: VecDeque::new(), last_new_unit: -9, crash: None }
+    }
+
+    fn remember(&mut self, mut message: Message) {
+        if self.messages.len() == MAX_MESSAGES {
+            self.messages.pop_front();
         }
+        message.items.truncate(MAX_ITEMS);
+        self.messages.push_back(message);
+    }
+}
 
-        let is_standard = match &unit {
-            Some(unit) if !is_internal => {
-                let number = self.value_of(unit.clone())?.element(0);
-                matches!(number.data, Data::Integer(number, _) if number.value == STANDARD_OUTPUT)
-            }
-            _ => true,
-        };
-        let is_output = matches!(statement.operation, IoOperation::Write | IoOperation::Print);
-        let format = match format {
-            Some(format) if is_standard && is_output => format,
-            _ => return self.not_modelled("input, or output to a file,"),
-        };
-
-        let mut items = Vec::new();
-        self.for_each_item(&statement.items, IndexScope::Unit, &mut |machine, item| {
-            let value = machine.evaluate(item)?;
-            machine.add_items(value.elements(), &mut items)
-        })?;
-        if items.iter().any(|item| matches!(item, Data::Undefined(_))) {
-            return self.fault("an undefined value is printed");
+impl<'p> World<'p> for Console<'_> {
+    fn observe(machine: &mut Machine<'p, Self>, event: Event<'_>) {
+        if let Event::DivisionByZero(divisor) = event {
+            machine.crash("an integer is divided by zero".into(), divisor);
         }
+    }
 
-        let text = match format {
-            None => Some(format::list_directed(&items)),
-            Some(Value { data: Data::Text(text), .. }) => FormatSpecification::parse(&String::from_utf8_lossy(&text))
-                .and_then(|format| format::formatted(&format, &items)),
-            Some(_) => None,
-        };
-        let Some(text) = text else { return self.not_modelled("this format") };
-        self.reserve(text.len())?;
+    fn input_output(machine: &mut Machine<'p, Self>, statement: &'p InputOutput) -> Result<Option<u32>> {
+        machine.transfer(statement)
+    }
 
-        match unit {
-            Some(string) if is_internal && self.describe(&string).is_some_and(|(_, rank)| rank == 0) => {
-                let view = self.view_of(&string)?;
-                self.store(&view, 0, Data::Text(text.into()).into())
-            }
-            Some(_) if is_internal => self.not_modelled("output to an array of strings"),
-            _ => {
-                self.world.printed.extend(text);
-                if advances {
-                    self.world.printed.push(b'\n');
-                }
-                Ok(())
-            }
+    fn stop(machine: &mut Machine<'p, Self>, code: Option<&Value>) {
+        if let Some(Value { data: text @ Data::Text(_), .. }) = code {
+            machine.world.remember(Message { control: machine.control, format: None, items: vec![text.clone()] });
         }
+    }
+
+    fn violation(machine: &mut Machine<'p, Self>, _: Integer, fault: Fault) -> Result<()> {
+        // The subscript that broke its bound is the latest selector, and so becomes the nearest cause.
+        let cause = machine.join_all(machine.selectors.clone());
+        let cause = if cause == Trace::NONE { machine.control } else { cause };
+        Err(machine.crash(fault, cause))
+    }
+
+    fn executes(_: &Machine<'p, Self>, unit: ProgramUnit<'p>) -> bool {
+        !unit_may_lack_code(&unit.file.tree, unit.id)
+    }
+
+    fn call_outside(
+        machine: &mut Machine<'p, Self>,
+        callee: &Callee<'p>,
+        actuals: &[Actual<'p>],
+        result: Option<Slot<'p>>,
+    ) -> Result<Option<Referent<'p>>> {
+        machine.call_system(callee, actuals, result)
+    }
+
+    /// Ends the run after a division by zero.
+    fn replace_statement(machine: &mut Machine<'p, Self>) -> Result<Option<Flow>> {
+        machine.world.crash.clone().map_or(Ok(None), |halt| Err(Box::new(halt)))
+    }
+
+    /// A compiler may skip the second operand of `n > 0 .and. mod(i, n) == 0`, so it causes no failure.
+    fn skips_operand(machine: &mut Machine<'p, Self>, _: &'p Expression, _: &mut Value) -> bool {
+        machine.world.files.is_some()
+    }
+}
+
+impl<'p> Machine<'p, Console<'_>> {
+    /// Records a failure that ends a compiled program too, and returns the halt.
+    fn crash(&mut self, fault: Fault, cause: Trace) -> Box<Halt> {
+        let halt = Halt { trace: cause, ..*self.halt(HaltKind::Fault(fault)) };
+        Box::new(self.world.crash.get_or_insert(halt).clone())
     }
 
     /// Adds the hashes of the scalars in a variable, or only of those to which some components lead.
@@ -170,22 +258,6 @@ impl<'p> Machine<'p, Console> {
             if components.first().is_none_or(|&name| name == component.name) {
                 let slot = self.component(record, position)?;
                 self.nested(|machine| machine.add_values(slot, components.get(1..).unwrap_or_default(), values))?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Adds the scalars of an output item to a list, with the components of each object in their order.
-    fn add_items(&mut self, values: &[Value], items: &mut Vec<Data>) -> Result<()> {
-        for Value { data, .. } in values {
-            let &Data::Record(record, key) = data else {
-                items.push(data.clone());
-                continue;
-            };
-            for position in 0..self.record_type(key)?.components.len() {
-                let component = Referent::Whole(self.component(record, position)?);
-                let value = self.value_of(component)?;
-                self.nested(|machine| machine.add_items(value.elements(), items))?;
             }
         }
         Ok(())

@@ -34,5 +34,8 @@ pub use hidden::{HiddenText, may_lack_code, parse_fragment, unit_may_lack_code};
 pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalArrays};
 pub use namelist::{namelist_symbols, transferred_namelist};
 pub use sharing::{Sharing, common_members, listed_names};
-pub use stops::{Ending, StopReport, format_text, is_error_message, literal_text, opening_message};
+pub use stops::{
+    Ending, StopReport, announces_normal_end, format_text, is_error_message, literal_text, mentions_end_of_file,
+    opening_message,
+};
 pub use summaries::{Dependencies, Summaries};

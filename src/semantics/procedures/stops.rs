@@ -26,6 +26,17 @@ fn has_word(message: &str, phrases: &str) -> bool {
     phrases.split(',').any(|phrase| text.contains(&format!(" {phrase}")))
 }
 
+/// Returns whether the message before a STOP announces a normal end.
+pub fn announces_normal_end(message: &str) -> bool {
+    let names_end = has_word(message, "end of ,ended ,end time,final time,no more ");
+    has_word(message, SUCCESS_WORDS) || names_end && !has_word(message, ERROR_WORDS) && !mentions_end_of_file(message)
+}
+
+/// Returns whether a message speaks of the end of a file.
+pub fn mentions_end_of_file(message: &str) -> bool {
+    has_word(message, "end of file,eof ,premature,unexpected")
+}
+
 /// Returns whether a message reports an error.
 pub fn is_error_message(message: &str) -> bool {
     // `invalid n, using 5` announces a correction, but `Error: n must be even when using FFTs` does not.

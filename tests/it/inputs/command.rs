@@ -60,31 +60,13 @@ fn values_that_declarations_give_are_known() {
     }
 }
 
-/// With `--approximate`, the known part of a partly unknown condition gives a warning.
 #[test]
-fn the_known_part_of_a_condition_gives_a_warning() {
-    let directory = tempfile::tempdir().unwrap();
-    let file = |name: &str, text: &str| {
-        std::fs::write(directory.path().join(name), text).unwrap();
-        directory.path().join(name).display().to_string()
-    };
+fn a_partly_unknown_condition_gives_no_finding() {
     let program = "integer :: n, m\nlogical, external :: is_strict\nread (*, *) n, m\nif (is_strict((m))) then\n  \
                    if (n < 1) stop 'n'\nend if\nif (m < 1) stop 'm'\nprint *, n, m\nend\n";
-    let sources = [file("p.f90", program)];
-    let check = format!("--check=*={}", file("in.txt", "0 0\n"));
-    let check_with = |options: &[&str]| {
-        let outcome = command(&[&["inputs", "--format", "concise", &check], options].concat(), &sources);
-        (outcome.status.code(), String::from_utf8(outcome.stdout).unwrap())
-    };
-    let (status, exact) = check_with(&[]);
-    assert!(status == Some(1) && exact.contains("m >= 1") && !exact.contains("n >= 1"), "{exact}");
-    let (_, approximate_output) = check_with(&["--approximate"]);
-    let warned = approximate_output.lines().find(|line| line.contains("n >= 1")).unwrap();
-    assert!(warned.contains("warning") && approximate_output.lines().count() == 2, "{approximate_output}");
-    std::fs::write(directory.path().join("in.txt"), "0 1\n").unwrap();
-    assert_eq!(check_with(&["--approximate"]).0, Some(0));
-    let plan = String::from_utf8(command(&["inputs", "--approximate"], &sources).stdout).unwrap();
-    assert!(plan.contains("needs m >= 1") && plan.contains("approx. n >= 1"), "{plan}");
+    let folder = crate::common::Folder::with(&[("p.f90", program), ("in.txt", "0 0\n")]);
+    let output = folder.run(&["inputs", "--format", "concise", "--check=*=in.txt"]).output;
+    assert!(output.contains("m >= 1") && output.lines().count() == 1, "{output}");
 }
 
 /// Procedures in `fatal` end the program, and a STOP with a message that may be the normal end is not a failure.
@@ -115,7 +97,7 @@ fn failures_of_the_configuration_count() {
     let stops = "integer :: n\nread (*, *) n\nif (n < 1) call finish\nend\nsubroutine finish\nstop 'halt'\nend\n";
     let sources = [file("q.f90", stops)];
     let check = format!("--check=*={}", file("in.txt", "0\n"));
-    assert!(command(&["inputs", "--format", "concise", &check], &sources).stdout.is_empty());
+    assert_eq!(command(&["inputs", "--format", "concise", &check], &sources).status.code(), Some(0));
 }
 
 /// Two external procedures with the same name are ambiguous, unless one is in the file of another program.
@@ -186,7 +168,7 @@ fn a_format_is_followed_through_a_variable() {
         ("layout = '(6x,i4)'\nlayout = '(6x,i2)'", false),
         ("layout = '(6x,i4)'\nlayout(6:6) = '2'", false),
         ("layout = '(6x,i4)'\nwrite (layout, '(a)') '(6x,i2)'", false),
-        ("layout = '(6x,i4)'\nif (command_argument_count() > 0) layout = '(6x,i2)'", false),
+        ("layout = '(6x,i4)'\ncall system_clock(k)\nif (k > 0) layout = '(6x,i2)'", false),
     ] {
         let source = format!("character(40) :: layout, other\n{definition}\nread (*, layout) n\nprint *, n\nend\n");
         let folder = Folder::with(&[("a.f90", &source), ("atom.inp", "charg= 1.5\n")]);

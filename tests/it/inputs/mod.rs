@@ -10,3 +10,4 @@ mod namelists;
 mod plan_oracle;
 mod reader_oracle;
 mod records;
+mod runs;

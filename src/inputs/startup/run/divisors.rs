@@ -54,7 +54,7 @@ impl SymbolicExecutor<'_, '_> {
 
         let Some(divisor) = self.integer_divisor(expression) else { return };
         let divisor = self.evaluate(state, divisor);
-        if !self.trace.builder.has_input(divisor) || !self.trace.builder.is_near_input(divisor) {
+        if !self.trace.builder.has_input(divisor) {
             return;
         }
         let mut is_evaluated = SymbolicValue::TRUE;

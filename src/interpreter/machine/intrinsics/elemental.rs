@@ -39,6 +39,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     .iter()
                     .try_fold(values[0].clone(), |best, value| machine.extremum(name == "max", &best, value));
             }
+            if let ("mod" | "modulo", [dividend, divisor]) = (name, values) {
+                machine.observe_division(dividend, divisor);
+            }
             let arguments: smallvec::SmallVec<[&Data; 3]> = values.iter().map(|value| &value.data).collect();
             if let ("index" | "scan", [text, Value { data: Data::Text(pattern), trace }, ..]) = (name, values)
                 && machine.traces.is_constant(*trace)
@@ -221,9 +224,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             _ if BIT_FUNCTIONS.contains(&name) => Some(bit_function(name, &values, kind)?),
             _ => return None,
         };
-        if let ("mod" | "modulo", [_, 0]) = (name, &values[..]) {
-            W::observe(self, Event::DivisionByZero);
-        }
         // `mod(i, 8)` and `iand(i, 7)` may give the position within a tile.
         if let ("mod" | "modulo" | "iand", &[index, size]) = (name, &integers[..]) {
             W::observe(self, Event::Modulus(index, size));

@@ -1,0 +1,96 @@
+//! The intrinsic procedures through which a whole program asks about its command line, the time and its machine.
+
+use super::Console;
+use crate::machine::calls::{Actual, Callee};
+use crate::machine::memory::Slot;
+use crate::machine::references::Referent;
+use crate::machine::{Machine, Result};
+use crate::value::{Data, Type};
+
+/// The procedures that only return values which differ from run to run.
+const UNPREDICTABLE: &[&str] = &[
+    "cpu_time",
+    "ctime",
+    "date_and_time",
+    "dtime",
+    "etime",
+    "fdate",
+    "get_command",
+    "get_environment_variable",
+    "getcwd",
+    "getenv",
+    "getlog",
+    "getpid",
+    "hostnm",
+    "idate",
+    "itime",
+    "mclock",
+    "omp_get_wtime",
+    "rand",
+    "random_number",
+    "random_seed",
+    "secnds",
+    "second",
+    "system_clock",
+    "time",
+];
+
+impl<'p> Machine<'p, Console<'_>> {
+    /// Calls a procedure without source. `result` is an empty slot for the result of a function.
+    pub(super) fn call_system(
+        &mut self,
+        callee: &Callee<'p>,
+        actuals: &[Actual<'p>],
+        result: Option<Slot<'p>>,
+    ) -> Result<Option<Referent<'p>>> {
+        let mut value = result.map(|result| Data::Undefined(result.declared_type));
+        match &*callee.name {
+            name if callee.body.is_some() => return self.not_modelled(format!("a missing include file in '{name}'")),
+            "command_argument_count" | "iargc" => value = Some(Data::integer(self.files()?.arguments().len() as i64)),
+            "get_command_argument" | "getarg" => self.get_argument(actuals)?,
+            "flush" | "sleep" | "srand" => {}
+            name if UNPREDICTABLE.contains(&name) => {
+                for actual in actuals.iter().filter(|actual| actual.is_definable) {
+                    self.assign_data(actual, Data::Undefined(Type::Unknown))?;
+                }
+            }
+            name => return self.not_modelled(format!("the procedure '{name}'")),
+        }
+        Ok(value.map(|value| Referent::Value(value.into())))
+    }
+
+    /// Executes GET_COMMAND_ARGUMENT. The argument 0, which is the name of the program, is unknown.
+    fn get_argument(&mut self, actuals: &[Actual<'p>]) -> Result<()> {
+        let named = |position: usize, keyword: &str| {
+            let by_keyword = actuals.iter().find(|actual| actual.keyword == Some(keyword));
+            by_keyword.or(actuals.get(position).filter(|actual| actual.keyword.is_none()))
+        };
+        let Some(number) = named(0, "number") else { return self.not_modelled("this GET_COMMAND_ARGUMENT") };
+        let number = self.value_of(number.referent.clone())?.element(0);
+        let number = self.as_integer(&number)?.value;
+        let arguments = self.files()?.arguments();
+        let results = match usize::try_from(number - 1).ok().map(|index| arguments.get(index)) {
+            Some(Some(text)) => {
+                [Data::Text(text.as_bytes().into()), Data::integer(text.len() as i64), Data::integer(0)]
+            }
+            Some(None) if arguments.is_empty() => [Data::Text([].into()), Data::integer(0), Data::integer(1)],
+            Some(None) | None => [const { Data::Undefined(Type::Unknown) }; 3],
+        };
+        for ((position, keyword), data) in (1..).zip(["value", "length", "status"]).zip(results) {
+            if let Some(actual) = named(position, keyword) {
+                self.assign_data(actual, data)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Gives every element of an argument one value.
+    fn assign_data(&mut self, actual: &Actual<'p>, data: Data) -> Result<()> {
+        if !self.is_present(&actual.referent) {
+            return Ok(());
+        }
+        let view = self.view_of(&actual.referent)?;
+        self.spend(view.length())?;
+        (0..view.length()).try_for_each(|index| self.store(&view, index, data.clone().into()))
+    }
+}
