@@ -32,8 +32,8 @@
   language: system
   pass_filenames: false
   always_run: true
-# These are optional. They refuse warnings too, because pre-commit hides the output of a hook that passes. They
-# leave the specifications (the rules S) to the hook for `check`.
+# These refuse warnings too, because pre-commit hides the output of a hook that passes. They leave the
+# specifications (the rules S) to the hook for `check`.
 - id: camfort-rs-lint
   name: camfort-rs lint
   description: Find new bugs in Fortran code (builds the program; needs Rust and libz3)

@@ -13,9 +13,6 @@ inputs:
   same-results:
     description: Whether the change is a refactoring, which must keep all results apart from rounding
     default: "false"
-  lint:
-    description: Whether to report the new findings of `lint`
-    default: "false"
 runs:
   using: composite
   steps:
@@ -47,7 +44,7 @@ runs:
         PATHS: ${{ inputs.paths }}
       run: camfort-rs guard --base "$BASE" --same-results=algebraic --format github $PATHS
     - name: Find new bugs
-      if: ${{ !cancelled() && inputs.base != '' && inputs.lint == 'true' }}
+      if: ${{ !cancelled() && inputs.base != '' }}
       shell: bash
       env:
         BASE: ${{ inputs.base }}

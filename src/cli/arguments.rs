@@ -79,8 +79,8 @@ pub(super) struct SourceArguments {
     /// Set the source form; `auto` detects it from the extension and the contents [default: auto]
     #[arg(long, value_parser = FormChoice::parser())]
     pub form: Option<FormChoice>,
-    /// Set the length of fixed-form lines (72, 80, 132, or `none` for no limit); `auto` uses 72, or 132 if the file
-    /// does not parse with 72 [default: auto]
+    /// Set the length of fixed-form lines (72, 80, 132, or `none` for no limit); `auto` chooses between 72 and long
+    /// lines by the text after column 72 in the project's files [default: auto]
     #[arg(long, value_name = "N|none|auto", value_parser = parse_line_length)]
     pub fixed_line_length: Option<FixedLineLength>,
     /// Define a preprocessor macro
@@ -161,6 +161,14 @@ pub(super) enum AnalysedBranches {
     All,
     Primary,
 }
+
+/// The defaults of `--fix`: `--fix-code` implies it, unless `--diff` is given.
+pub(super) const FIX_CODE_IMPLIES_FIX: [(&str, &str, &str); 2] =
+    [("diff", "true", "false"), ("fix_code", "true", "true")];
+
+/// The error for `--staged` with `--fix-code`, but without `--diff`.
+pub(super) const STAGED_FILES_ARE_NOT_EDITED: &str =
+    "--fix-code cannot edit staged files; omit --staged, or add --diff";
 
 /// Parses the value of `--fixed-line-length`. The error describes the valid values.
 pub(super) fn parse_line_length(text: &str) -> Result<FixedLineLength, String> {

@@ -1,6 +1,7 @@
 //! `camfort-rs check PATH…`, and the task that `check` shares with `lint`: analyse a file, remove the findings that are
 //! turned off or already known, and apply fixes.
 
+use anyhow::ensure;
 use camfort_diagnostics::counts::{Additive, counted};
 use camfort_diagnostics::{Contents, Finding, RenderedFile, Report, Severity, rules};
 use camfort_project::analysis::{Analysis, Session};
@@ -14,7 +15,9 @@ use clap::Args;
 use serde::{Deserialize, Serialize};
 
 use super::Exit;
-use super::arguments::{OutputArguments, PathArguments, SourceArguments};
+use super::arguments::{
+    FIX_CODE_IMPLIES_FIX, OutputArguments, PathArguments, STAGED_FILES_ARE_NOT_EDITED, SourceArguments,
+};
 use super::fixing::{FileFixes, FixScope};
 use super::flags::Flags;
 use super::narrowing::{FindingFilter, NarrowingArguments};
@@ -45,13 +48,14 @@ pub(super) struct CheckArguments {
     pub paths: PathArguments,
 
     /// Apply fixes; by default, only safe changes to comments
-    #[arg(long, group = "mode", conflicts_with_all = ["write_baseline", "staged"])]
+    #[arg(long, group = "mode", conflicts_with_all = ["write_baseline", "staged"], default_value_ifs = FIX_CODE_IMPLIES_FIX)]
     pub fix: bool,
     /// Show the fixes as a diff, without modifying any file
     #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub diff: bool,
-    /// With --fix or --diff, also correct the code where a finding suggests exactly one replacement; review the result
-    #[arg(long, requires = "mode")]
+    /// Like --fix, but also correct the code where a finding suggests exactly one replacement; review the result, or
+    /// preview it with --diff
+    #[arg(long, conflicts_with = "write_baseline")]
     pub fix_code: bool,
     /// Also fail if a statement such as `b(i) = a(i+1)` lacks its specification, or could not be parsed
     #[arg(long)]
@@ -199,6 +203,7 @@ impl<C: FindingCommand> CheckTask<C> {
     /// Builds the task from the arguments. It is an error if they contradict each other.
     fn new(checker: C, arguments: &CheckArguments, settings: &Settings) -> anyhow::Result<Self> {
         let from_stdin = arguments.paths.reads_stdin()?;
+        ensure!(!(arguments.fix && arguments.narrowing.staged), STAGED_FILES_ARE_NOT_EDITED);
         let destination = match Destination::for_fixes(arguments.diff, arguments.fix, settings.format) {
             Destination::InPlace { .. } if from_stdin => Destination::StandardOutput,
             destination => destination,

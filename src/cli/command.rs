@@ -90,8 +90,9 @@ pub(super) enum Command {
     /// Show the input that a program expects, and validate data files against it
     ///
     /// Prints a reading plan: the READ statements of a main program and its callees, in order, with the conditions that
-    /// the values must satisfy. With --check, reads data files and namelists as the program would, and reports the
-    /// problems. Namelist groups are matched by name, however the program opens the file.
+    /// the values must satisfy. With --check, validates data files and namelists against the plan, and runs the
+    /// program's set-up on them in an interpreter. Namelist groups are matched by name, however the program opens the
+    /// file.
     #[command(after_help = INPUTS_EXAMPLES)]
     Inputs(InputsArguments),
     /// Run the language server on standard input and output

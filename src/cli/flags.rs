@@ -15,7 +15,6 @@ pub(super) struct Flags {
     pub exclude: Vec<String>,
     pub all: bool,
     pub require: bool,
-    pub fixed: bool,
     pub regions: bool,
     pub format: Option<Format>,
     pub error_on_warning: bool,

@@ -333,6 +333,8 @@ pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyho
     let mut settings: Settings = Settings::load(&paths.named_paths(), flags)?;
     let is_json = settings.format == Format::Json;
     if check.is_empty() {
+        let is_for_findings = output_options.format.is_some() && !is_json && !settings.format.is_human_readable();
+        anyhow::ensure!(!is_for_findings, "without --check, there are no findings; use `--format json` for the plan");
         // A plan or a table is printed as it is, with nothing around it.
         settings.format = Format::Full;
     }

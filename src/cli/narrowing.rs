@@ -32,7 +32,7 @@ pub(super) struct NarrowingArguments {
     ///
     /// REV is a tag, a branch or a commit of the repository that contains the first path. Write `REV..` to compare with
     /// the revision itself, and not with the last commit that it shares with HEAD.
-    #[arg(long, visible_alias = "base", value_name = "REV", conflicts_with_all = ["write_baseline", "staged"])]
+    #[arg(long, value_name = "REV", conflicts_with_all = ["write_baseline", "staged"])]
     pub since: Option<String>,
     /// Report only findings that the changes staged in git introduce
     #[arg(long, conflicts_with_all = ["write_baseline", "stdin_filename"])]

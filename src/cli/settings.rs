@@ -166,7 +166,6 @@ impl Settings {
             stencils: StencilOptions {
                 paper,
                 annotates_all: flags.all || paper,
-                fixed: flags.fixed,
                 regions,
                 lists_reads,
                 finds_hints: true,

@@ -42,7 +42,10 @@ fn correction(rule: &Rule) -> String {
         _ => None,
     };
     let whole = code_block(rule.good_example);
-    change.map(|lines| format!("```diff\n{lines}```")).filter(|block| block.len() < whole.len()).unwrap_or(whole)
+    // Two equal versions have nothing to show.
+    let is_empty = matches!(rule.good_example, Example::Versions { before, after } if before == after);
+    let change = change.map(|lines| format!("```diff\n{lines}```"));
+    change.filter(|block| is_empty || block.len() < whole.len()).unwrap_or(whole)
 }
 
 /// Returns the changed lines of a text, each with `context` lines before and after it.
@@ -62,7 +65,7 @@ fn diff(old: &str, new: &str, context: usize) -> String {
 fn fix_paragraph(rule: &Rule) -> String {
     let Some(description) = rule.fix else { return String::new() };
     let means = if rule.is_reported_by("lint") && !rule.is_reported_by("check") {
-        "--fix --fix-code"
+        "--fix-code"
     } else if rule.is_fix_safe || !rule.is_reported_by("check") {
         "--fix"
     } else {

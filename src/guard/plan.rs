@@ -117,7 +117,7 @@ fn plan_within_border(
     }
 
     let (followers, others): (Vec<_>, Vec<_>) = reports()
-        .filter(|(_, report)| edits_bounds(report))
+        .filter(|(_, report)| report.edits_bounds())
         .partition(|(array, report)| is_about_follower(array, report));
     let mut planner = Planner {
         sources,
@@ -133,10 +133,6 @@ fn plan_within_border(
             return plan;
         }
     }
-}
-
-fn edits_bounds(report: &ComparedUse) -> bool {
-    report.edits().iter().any(|edit| matches!(edit.purpose, Purpose::Bounds))
 }
 
 /// Returns whether a report about bounds asks an array to take the layout of another.
@@ -266,7 +262,7 @@ impl Planner<'_> {
             let is_wanted = faults.contains(&location) && !report.edits().is_empty();
             if is_wanted && !(self.limits.is_editable)(&location.path) {
                 self.skipped_paths.insert(location.path.clone());
-            } else if is_wanted && (!edits_bounds(report) || planned.contains(&location)) {
+            } else if is_wanted && (!report.edits_bounds() || planned.contains(&location)) {
                 repairs.push(report.clone());
             }
             reported.insert(location);

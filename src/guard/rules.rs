@@ -81,10 +81,12 @@ pub(crate) static LAYOUT_CHANGED: Rule = Rule {
     level: Level::Note,
     explanation: "\
 **What it does.** Reports an array whose layout has changed: its rank, the order of its dimensions, a bound, or the
-kind of its declaration. The findings about the array's uses follow this note. Old dimensions are paired with new ones
-by their extents. If several extents are equal, the pairing that fits most uses of the array is chosen.
+kind of its declaration. Old dimensions are paired with new ones by their extents. If several extents are equal, the
+pairing that fits most uses of the array is chosen.
 
-**Why it matters.** Every use of the array must be updated to the new layout. The note itself is not a fault.",
+**Why it matters.** Every use of the array must be updated to the new layout. The note itself is not a fault.
+
+**Options.** By default, the arrays that need nothing share one line. `--verbose` describes each of them.",
     bad_example: UPDATED_LOOP,
     good_example: Example::Versions { before: OLD_LOOP, after: OLD_LOOP },
     commands: &["guard"],
@@ -104,7 +106,7 @@ them. It also reports a procedure that still takes a variable from COMMON after 
 **Why it matters.** The use accesses the wrong element. Compilers catch a wrong rank if the declaration is visible,
 but they do not catch swapped dimensions or shifted bounds.
 
-**Options.** `--fix --fix-code` rewrites the uses that were not edited, and the bounds of the arrays that must follow.
+**Options.** `--fix-code` rewrites the uses that were not edited, and the bounds of the arrays that must follow.
 `--keep NAME` stops the change at an array. Each use that is left says why.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j)") },
     good_example: UPDATED_LOOP,
@@ -185,7 +187,7 @@ address is used after the call, as by MPI_IRECV.
 **Why it matters.** The procedure accesses the wrong elements. Without an explicit interface, the compiler cannot
 detect this.
 
-**Options.** `--fix --fix-code` changes the array that was not updated, or passes the old section.",
+**Options.** `--fix-code` changes the array that was not updated, or passes the old section.",
     bad_example: Example::Versions {
         before: call!("(nx,ny)", "(nx,ny)", "(1,1)"),
         after: call!("(nx,ny,nz)", "(nx,ny)", "(1,1)"),

@@ -129,6 +129,7 @@ impl Scope {
             comparison,
             groups,
             causes: _,
+            repairable_uses: _,
             footprints,
             origins: _,
             comments,

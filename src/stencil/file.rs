@@ -37,8 +37,6 @@ pub struct StencilOptions {
     /// Whether `infer` also annotates the statements that show no neighbour. This is the default, but not that of the
     /// command.
     pub annotates_all: bool,
-    /// Whether to infer `fixed` regions even for a dimension in which every read has a fixed index.
-    pub fixed: bool,
     /// Whether to infer only regions, and no operators.
     pub regions: bool,
     /// Whether the reads of every computation are listed.
@@ -60,7 +58,6 @@ impl Default for StencilOptions {
         StencilOptions {
             paper: false,
             annotates_all: true,
-            fixed: false,
             regions: false,
             lists_reads: false,
             finds_hints: true,

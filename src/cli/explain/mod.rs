@@ -80,7 +80,8 @@ fn topic_page(topic: &str) -> anyhow::Result<String> {
         return Ok(explanation::wrapped_page(&page));
     }
 
-    let topics = [RULES.codes_and_names(), WORDS.map(|entry| entry.word).to_vec(), term_names()].concat();
+    let topics =
+        [RULES.codes_and_names(), WORDS.map(|entry| entry.word).to_vec(), vec!["operator"], term_names()].concat();
     match nearest_word(topic, &topics) {
         Some(suggestion) => bail!("unknown rule or term '{topic}'; did you mean '{suggestion}'?"),
         None => bail!("unknown rule or term '{topic}'; `camfort-rs explain` lists the rules"),

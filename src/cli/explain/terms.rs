@@ -8,9 +8,6 @@ const TERMS: &[(&[&str], &str)] = &[
     (&["specification", "annotation"],
         "A comment such as `!= stencil diff(dim=1) :: q`, which states how the next statement reads an array. \
         `infer` writes it, and `check` verifies it. Pass one to `explain`, in single quotes, to see its meaning."),
-    (&["operator"],
-        "A specification that states the weights of an array, such as `diff2(dim=1)`. See `camfort-rs explain \
-        diff`."),
     (&["weight"],
         "The number that multiplies an element in a formula: 1, -2 and 1 in `t(i-1) - 2*t(i) + t(i+1)`."),
     (&["offset"],
@@ -26,7 +23,7 @@ const TERMS: &[(&[&str], &str)] = &[
         `a(east(i)) - a(i)`, the offset is not known. `infer --why` gives the reason."),
     (&["copy", "copies"],
         "A statement that reads one element and assigns another place, such as `u(0,j) = -u(1,j)`. `infer` comments it \
-        if the offset is known, but does not count it among the stencils."),
+        if the file reads that dimension at an offset, but does not count it among the stencils."),
     (&["array computation", "computation"],
         "A statement whose array reads `infer` examines, such as an assignment to an element in a loop. It includes \
         the reads that reach it through scalars."),
@@ -90,8 +87,8 @@ const TERMS: &[(&[&str], &str)] = &[
         layout, stale if it still follows the old one (G002), and changed unexpectedly if it follows neither \
         (G003)."),
     (&["could not be compared"],
-        "A use that `guard` cannot judge after a change of layout (G004), such as one in an OpenACC directive. It may \
-        be stale, and `--fix-code` does not repair it, so read it."),
+        "A use that `guard` cannot judge after a change of layout (G004), such as an argument of a procedure without \
+        source. It may be stale, so read it unless `--fix-code` repairs it."),
     (&["read", "range", "formula", "stencil formula"],
         "Without running the code, `guard` compares the offsets that a statement reads (G008), the range of \
         elements that it writes (G009), and its formula if it reads a neighbour (G010)."),

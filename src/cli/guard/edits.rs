@@ -127,7 +127,10 @@ impl EditedFiles {
     ) -> anyhow::Result<EditSummary> {
         let PlanResult { edits, failures } = self.plan.carry_out(destination, driver, terminal)?;
         failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
-        ensure!(failures.is_empty(), "the fixes are incomplete; repeat the command without --fix to see what is left");
+        ensure!(
+            failures.is_empty(),
+            "the fixes are incomplete; repeat the command without the fixes to see what is left"
+        );
         Ok(EditSummary { file_count: edits.len(), skipped_paths: self.skipped_paths })
     }
 }

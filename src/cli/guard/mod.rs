@@ -15,11 +15,11 @@ mod same_results;
 
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_diagnostics::render::quotation::printable;
-use camfort_diagnostics::{Contents, Severity};
+use camfort_diagnostics::{Contents, Format, Severity};
 use camfort_equivalence::ComparedResults;
 use camfort_guard::{Goal, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, Scope};
 use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
@@ -31,7 +31,10 @@ use clap::{Args, ValueEnum};
 use self::edits::{EditSummary, EditedFiles};
 use self::same_results::{ResultOutcome, Sameness};
 use super::Exit;
-use super::arguments::{ExcludeArguments, OutputArguments, PathArguments, SourceArguments};
+use super::arguments::{
+    ExcludeArguments, FIX_CODE_IMPLIES_FIX, OutputArguments, PathArguments, STAGED_FILES_ARE_NOT_EDITED,
+    SourceArguments,
+};
 use super::baseline::{BaselineArguments, BaselineUse};
 use super::caching::RunCache;
 use super::plan::Destination;
@@ -57,8 +60,7 @@ Examples:
   camfort-rs guard --base main --fix src/   update the specifications to the new layouts
   camfort-rs guard --base main --diff --fix-code
                                             show the new subscripts of the stale uses as a diff
-  camfort-rs guard --fix --fix-code --keep buffer
-                                            repair them, and let the change stop at one array
+  camfort-rs guard --fix-code --keep buffer repair them, and let the change stop at one array
 
 Exit status: 0 no fault was found, 1 something is wrong or different, 2 the run itself failed,
 3 no error, but something needs a review.";
@@ -72,7 +74,7 @@ pub(super) struct GuardArguments {
     paths: Vec<PathBuf>,
     /// Compare with this directory, or with the merge base of HEAD and this git revision (a tag, a branch, `HEAD~3`);
     /// `REV..` is the revision itself. The repository is the one that contains the first path
-    #[arg(long, visible_alias = "since", value_name = "DIR|REV", default_value = "HEAD")]
+    #[arg(long, value_name = "DIR|REV", default_value = "HEAD")]
     pub base: String,
     /// Compare the files that are staged in git, and not those in the work tree
     #[arg(long, conflicts_with_all = ["fix", "write_baseline"])]
@@ -84,13 +86,13 @@ pub(super) struct GuardArguments {
     #[arg(long, requires = "same_results", hide = true)]
     debug_unchanged: bool,
     /// Apply fixes; by default, only update specification comments to the new layouts
-    #[arg(long, group = "mode", conflicts_with = "write_baseline")]
+    #[arg(long, group = "mode", conflicts_with = "write_baseline", default_value_ifs = FIX_CODE_IMPLIES_FIX)]
     pub fix: bool,
     /// Show the fixes as a diff, without modifying any file
     #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub diff: bool,
-    /// With --fix or --diff, also repair the stale uses, and the bounds of the arrays that must follow
-    #[arg(long, requires = "mode")]
+    /// Like --fix, but also repair the stale uses, and the bounds of the arrays that must follow; --diff previews that
+    #[arg(long, conflicts_with = "write_baseline")]
     pub fix_code: bool,
     /// With --fix-code, leave an array as it is, and convert the values that meet it; NAME may be `procedure::array` or
     /// `type%array`
@@ -113,6 +115,14 @@ pub(super) struct GuardArguments {
     pub output_options: OutputArguments,
 }
 
+impl GuardArguments {
+    /// Returns the command that repairs the uses that this run reports.
+    fn repair_command(&self) -> String {
+        let base = if self.base == "HEAD" { String::new() } else { format!(" --base {}", self.base) };
+        format!("camfort-rs guard{base} --fix-code")
+    }
+}
+
 pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let paths = PathArguments {
         paths: if arguments.paths.is_empty() { vec![PathBuf::from(".")] } else { arguments.paths.clone() },
@@ -125,6 +135,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     if paths.reads_stdin()? {
         bail!("guard compares files, and cannot read standard input");
     }
+    ensure!(!(arguments.fix && arguments.staged), STAGED_FILES_ARE_NOT_EDITED);
     arguments.paths.iter().try_for_each(|path| refuse_option_value(path))?;
     if arguments.same_results.is_some() {
         refuse_partial_selection(&arguments.output_options)?;
@@ -290,11 +301,13 @@ impl GuardRun<'_> {
         let mut closing_lines = self.closing_lines(&outcome, &recordings, results.as_ref(), &edits);
         let accepted = self.apply_baseline(&mut outcome, results.as_mut(), is_incomplete)?;
         outcome.merge_differences();
+        let is_brief = self.settings.format == Format::Full && !output_options.verbose;
+        let overview = is_brief.then(|| outcome.overview(&recordings, &self.arguments.repair_command()));
         if !output_options.verbose {
             outcome.causes.merge(&mut outcome.groups);
         }
         let source = &self.scope.named.new.options;
-        let counts = report::print_findings(outcome, results, &output_settings, source, terminal)?;
+        let counts = report::print_findings(outcome, overview, results, &output_settings, source, terminal)?;
         let error_count = counts.count_with_severity(Severity::Error);
         if let Some(summary) = closing_lines.last_mut() {
             let errors = (error_count > 0).then(|| counted(error_count, "error"));

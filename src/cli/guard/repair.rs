@@ -58,9 +58,12 @@ impl GuardRun<'_> {
         if edits.is_empty() {
             return Ok((recordings, outcome));
         }
+        let edited_stencils = outcome.changed_stencils();
         drop((recordings, outcome));
         self.scope.replace_texts(edits.new_texts());
-        Ok(self.record_and_compare())
+        let (recordings, mut outcome) = self.record_and_compare();
+        outcome.retain_stencils(&edited_stencils);
+        Ok((recordings, outcome))
     }
 
     fn plan(&self, recordings: &RecordedVersions, outcome: &mut GuardOutcome, output: &Output) -> RepairPlan {

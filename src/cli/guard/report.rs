@@ -4,7 +4,8 @@ use std::collections::HashMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use camfort_diagnostics::{Document, Finding, FindingCounts, Output, Report, Severity};
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Document, Finding, FindingCounts, Format, Output, Report, Severity};
 use camfort_equivalence::{ComparedResults, ProcedureResult};
 use camfort_guard::{ArrayFindings, GuardOutcome};
 use camfort_project::workspace::SourceOptions;
@@ -14,9 +15,14 @@ use super::same_results::ResultOutcome;
 use crate::run::OutputSettings;
 use crate::terminal::Terminal;
 
-/// Prints the findings, grouped by array.
+/// The number of examples of the uses that `--fix-code` can repair.
+const MAX_EXAMPLES: usize = 3;
+
+/// Prints the findings, grouped by array. An `overview` takes the place of the headings of the arrays, and of all but
+/// a few of the uses that can be repaired.
 pub(super) fn print_findings(
-    outcome: GuardOutcome,
+    mut outcome: GuardOutcome,
+    overview: Option<Vec<Finding>>,
     results: Option<ResultOutcome>,
     output_settings: &OutputSettings,
     source: &SourceOptions,
@@ -26,19 +32,48 @@ pub(super) fn print_findings(
     let mut printer = FindingPrinter { source, texts: HashMap::new(), counts: FindingCounts::default() };
     let mut document = Document::new(output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
-    output_settings.print(&printer.report(output, outcome.syntax_errors, &mut document)?, terminal)?;
+    let syntax_errors = std::mem::take(&mut outcome.syntax_errors);
+    output_settings.print(&printer.report(output, syntax_errors, &mut document)?, terminal)?;
 
     // Each array's change and the changed reads and ranges are notes, but are shown unless only errors are wanted.
     let lowest_severity = if output.lowest_severity == Severity::Error { Severity::Error } else { Severity::Note };
     let with_notes = Output { lowest_severity, ..output.clone() };
-    for ArrayFindings { heading, uses, is_harmless, .. } in outcome.groups {
+    let one_line = Output { format: Format::Concise, ..with_notes.clone() };
+    let is_brief = overview.is_some();
+    if let Some(lines) = overview.filter(|lines| !lines.is_empty()) {
+        // These lines repeat the headings, which are counted below.
+        let mut uncounted = FindingPrinter { source, texts: HashMap::new(), counts: FindingCounts::default() };
+        let text = uncounted.report(&one_line, lines, &mut Document::new(&one_line, output_settings.contents))?;
+        output_settings.print(&if text.is_empty() { text } else { text + "\n" }, terminal)?;
+    }
+    let (mut examples, mut omitted_uses) = (0, 0);
+    for ArrayFindings { heading, uses, is_harmless, .. } in std::mem::take(&mut outcome.groups) {
         let heading_output = if is_harmless { output } else { &with_notes };
         let mut text = printer.report(heading_output, heading.into_iter().collect(), &mut document)?;
-        text.push_str(&printer.report(output, uses, &mut document)?);
+        if is_brief {
+            text.clear();
+        }
+        for finding in uses {
+            let (is_example, count) = (is_brief && outcome.is_repairable(&finding), 1 + finding.repeats.len());
+            let is_omitted = is_example && examples == MAX_EXAMPLES;
+            match printer.report(if is_omitted { &one_line } else { output }, vec![finding], &mut document)? {
+                shown if shown.is_empty() => {}
+                _ if is_omitted => omitted_uses += count,
+                shown => {
+                    examples += usize::from(is_example);
+                    text.push_str(&shown);
+                }
+            }
+        }
         output_settings.print(&text, terminal)?;
         if terminal.is_output_closed() {
             break;
         }
+    }
+
+    if omitted_uses > 0 {
+        let uses = counted(omitted_uses, "more use");
+        output_settings.print(&format!("`--fix-code` repairs {uses}; --verbose shows all\n\n"), terminal)?;
     }
 
     let (compared, result_findings) = results.map(|results| (results.compared, results.findings)).unzip();

@@ -61,10 +61,6 @@ pub(crate) struct InferArguments {
     /// Write only regions, which state the offsets that are read and `readOnce`, and no operators, which state weights
     #[arg(long)]
     pub regions: bool,
-    /// Also write `fixed` for a dimension in which all reads have a fixed subscript, such as the second dimension of
-    /// `a(i,1) + a(i,2)`; by default, the specification omits that dimension
-    #[arg(long, hide_short_help = true)]
-    pub fixed: bool,
     /// List the unprotected stencils, each with the reason, without modifying any file
     #[arg(long, conflicts_with_all = ["output", "update", "remove"])]
     pub why: bool,

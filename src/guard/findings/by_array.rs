@@ -94,6 +94,8 @@ pub struct ArrayFindings {
     pub heading: Option<Finding>,
     /// The findings about the array's uses, the most suspicious first.
     pub uses: Vec<Finding>,
+    /// Whether the array has changed, and is not only listed for a use that meets a changed one.
+    pub is_edited: bool,
     /// Whether the change requires no edits to the program.
     pub is_harmless: bool,
 }
@@ -123,46 +125,55 @@ fn array_findings(array: &ArrayReport, nests: &[StridedNest], speller: Speller<'
         .or(declaration_location)
         .or(array.uses.first().map(|array_use| &array_use.location))?
         .location();
-    let message = speller.print(&headline(array), &location);
+    let headline = headline(array);
+    let is_edited = headline.is_some();
+    let message =
+        speller.print(&headline.unwrap_or_else(|| message!(quoted(&array.array), " is declared as before")), &location);
     let record = ArrayRecord::new(array, speller, &location);
     let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
     heading.add_remark(use_counts_text(array));
     heading.add_record("array", &record);
-    point_to_strided_loops(&mut heading, nests.iter().filter(|nest| nest.arrays.contains(&array.array)));
+    if let Some(loops) = strided_loops_text(nests.iter().filter(|nest| nest.arrays.contains(&array.array))) {
+        heading.add_remark(loops);
+    }
     let mut uses = Vec::from_iter(array.uses.iter().map(|array_use| use_finding(array, array_use, speller)));
     // A use that is accepted for one change of its array is not accepted for the next.
     uses.iter_mut().for_each(|finding| finding.add_change(digest(&(&heading.message, &finding.message))));
-    Some(ArrayFindings { array: array.array.clone(), heading: Some(heading), uses, is_harmless: array.is_harmless() })
+    Some(ArrayFindings {
+        array: array.array.clone(),
+        heading: Some(heading),
+        uses,
+        is_edited,
+        is_harmless: array.is_harmless(),
+    })
 }
 
-/// Names the loops that run against the new layout of an array in the finding about its change.
-fn point_to_strided_loops<'n>(heading: &mut Finding, nests: impl Iterator<Item = &'n StridedNest>) {
+/// Returns a sentence that names the loops that run against a new layout, if there are any.
+pub(super) fn strided_loops_text<'n>(nests: impl Iterator<Item = &'n StridedNest>) -> Option<String> {
     let headers = BTreeSet::from_iter(nests.map(|nest| nest.innermost().location()));
     let place =
         |Location { path, start, .. }: &Location| format!("{}:{}:{}", paths::text(path), start.line, start.column);
     let mut places = Vec::from_iter(headers.iter().take(MAX_NAMED_PLACES).map(place));
     places.extend((headers.len() > MAX_NAMED_PLACES).then(|| "…".to_owned()));
-    if !headers.is_empty() {
-        let (count, places) = (counted(headers.len(), "inner loop"), places.join(", "));
-        heading.add_remark(format!("The new layout gives {count} a stride in memory, which may be slow: {places}"));
-    }
+    let (count, places) = (counted(headers.len(), "inner loop"), places.join(", "));
+    (!headers.is_empty())
+        .then(|| format!("The new layout gives {count} a stride in memory, which may be slow: {places}"))
 }
 
-fn headline(array: &ArrayReport) -> Message {
+/// Describes the change of an array, if it has one.
+fn headline(array: &ArrayReport) -> Option<Message> {
     let name = &array.array;
     let shape = |declaration: &ArrayDeclaration| fortran(&subscripts_text(&declaration.bounds));
     let change = |old: Message, new: Message| message!(quoted(&name), " changed from ", old, " to ", new);
     // Only arrays have recorded declarations, so a variable without an old one was a scalar.
     if let (None, Some(declaration)) = (&array.old_declaration, &array.new_declaration) {
-        return change(message!("a scalar"), shape(declaration));
+        return Some(change(message!("a scalar"), shape(declaration)));
     }
     if let (Some(declaration), None) = (&array.old_declaration, &array.new_declaration) {
-        return change(shape(declaration), message!("a scalar"));
+        return Some(change(shape(declaration), message!("a scalar")));
     }
     // Without a new declaration there is no change of declaration to describe.
-    let (Some(old_declaration), Some(new_declaration)) = (&array.old_declaration, &array.new_declaration) else {
-        return message!(quoted(&name), " is declared as before");
-    };
+    let (old_declaration, new_declaration) = (array.old_declaration.as_ref()?, array.new_declaration.as_ref()?);
     let mut clauses = Vec::new();
     if old_declaration.array != new_declaration.array {
         clauses.push(message!(quoted(&name), " replaces ", quoted(&old_declaration.array)));
@@ -186,10 +197,8 @@ fn headline(array: &ArrayReport) -> Message {
         } else {
             message!(description)
         });
-    } else if clauses.is_empty() {
-        clauses.push(message!(quoted(&name), " is declared as before"));
     }
-    Message::join(clauses, "; ")
+    (!clauses.is_empty()).then(|| Message::join(clauses, "; "))
 }
 
 /// Formats the number of array uses with each verdict. Verdicts that do not occur are omitted.

@@ -4,19 +4,20 @@
 
 pub(crate) mod by_array;
 pub(crate) mod causes;
+pub(crate) mod overview;
 pub(crate) mod stencils;
 pub(crate) mod withdrawal;
 
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::fingerprint::without_layout;
-use camfort_diagnostics::{Finding, Registry, Severity, Suppressions, sort_findings};
+use camfort_diagnostics::{Finding, Location, Registry, Severity, Suppressions, sort_findings};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Versions;
 use camfort_project::workspace::words::WordCache;
 use camfort_stencil::CheckOptions;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::by_array::{ArrayFindings, findings_by_array};
 use self::causes::Causes;
@@ -24,7 +25,7 @@ use self::stencils::Origins;
 use crate::account::account_for_names;
 use crate::comments::CommentChecker;
 use crate::compare::{Goal, ProgramComparison, compare};
-use crate::layout::array_report::WRONG_HEADER;
+use crate::layout::array_report::{AWAITS_FOLLOWER, Cause, ComparedUse, WRONG_HEADER};
 use crate::other_edits::withhold_shifts;
 use crate::record::affected::Reach;
 use crate::record::spelling::Speller;
@@ -43,6 +44,8 @@ pub struct GuardOutcome {
     /// The findings about changed reads, ranges and formulas.
     pub footprints: Vec<Finding>,
     pub(crate) origins: Origins,
+    /// The locations of the uses that `--fix-code` can repair.
+    pub(crate) repairable_uses: FxHashSet<Location>,
     /// The findings on specification comments that are out of date, with their fixes.
     pub comments: Vec<Finding>,
     /// The syntax errors that only the new version has.
@@ -67,7 +70,8 @@ pub fn compare_versions(
     let speller = Speller { new: &recordings.new.spellings, old: &recordings.old.spellings };
     let suppressions = &mut recordings.new.suppressions;
     let (mut groups, mut causes) = unsuppressed_findings(&comparison, speller, suppressions);
-    add_repairs(&Rewriter::new(driver, &recordings.project, speller), &comparison, goal, &mut groups, &mut causes);
+    let rewriter = Rewriter::new(driver, &recordings.project, speller);
+    let repairable_uses = add_repairs(&rewriter, &comparison, goal, &mut groups, &mut causes);
 
     let mut syntax_errors = new_syntax_errors(&recordings.old.syntax_errors, &recordings.new.syntax_errors);
     // A line beyond column 72 is an error only if nothing shows that the old version was compiled with long lines.
@@ -85,7 +89,17 @@ pub fn compare_versions(
         .unused_findings(|rule| rule.is_reported_by(Guard::NAME) && (rule.options.is_empty() || !rule.is_silenceable))
         .collect();
 
-    GuardOutcome { comparison, groups, causes, footprints, origins, comments, syntax_errors, unused_suppressions }
+    GuardOutcome {
+        comparison,
+        groups,
+        causes,
+        footprints,
+        origins,
+        repairable_uses,
+        comments,
+        syntax_errors,
+        unused_suppressions,
+    }
 }
 
 /// Adds the uses that a comparison has missed, and withholds the repairs that other edits make unsafe.
@@ -111,34 +125,58 @@ pub(crate) fn unsuppressed_findings(
 }
 
 /// Adds a replacement, or a remark that names the obstacle, to each finding whose right text is known. If the goal is
-/// a repair, the other faults get such a remark too.
+/// a repair, the other faults get such a remark too. Returns the locations of the uses that can be repaired.
 fn add_repairs(
     rewriter: &Rewriter<'_>,
     comparison: &ProgramComparison,
     goal: Goal<'_>,
     groups: &mut [ArrayFindings],
     causes: &mut Causes,
-) {
+) -> FxHashSet<Location> {
     let reports = || comparison.arrays.iter().flat_map(|array| &array.uses);
     let is_repair = matches!(goal, Goal::Repair { .. });
-    let explained = reports().filter(|report| report.repair.is_some() || is_repair && report.class.is_fault());
-    let explained = FxHashMap::from_iter(explained.map(|report| (report.location.location(), report)));
     let rewriting = rewriter.write(reports(), &[]);
     let obstacle = rewriting.obstacles(reports());
 
-    for finding in
-        groups.iter_mut().flat_map(|group| &mut group.uses).filter(|finding| finding.rule != &rules::USE_FOLLOWS)
-    {
-        let Some(report) = explained.get(&finding.location) else { continue };
-        match (obstacle(report), rewriting.suggestion(report)) {
-            (Some(obstacle), _) => finding.add_remark(format!("No automatic fix: {obstacle}")),
-            (None, Some(suggestion)) => finding.suggestions.push(suggestion.clone()),
-            (None, None) => finding.set_help("`--fix --fix-code` repairs this use"),
+    // A repair begins with the bounds of the followers. That settles the calls and statements in which they meet.
+    let mut followers = FxHashMap::default();
+    for report in reports().filter(|report| report.edits_bounds()) {
+        if let Some(Cause::Bounds(array)) = &report.cause {
+            *followers.entry(array).or_insert(true) &= obstacle(report).is_none();
+        }
+    }
+    let waiting = reports().filter(|report| matches!(report.repair, Some(Err(AWAITS_FOLLOWER))));
+    let waiting = FxHashSet::from_iter(waiting.map(|report| report.statement_location.location()));
+    let awaits_follower = |report: &ComparedUse| match (&report.repair, &report.cause) {
+        (Some(Ok(_) | Err(AWAITS_FOLLOWER)), _) => waiting.contains(&report.statement_location.location()),
+        (_, Some(Cause::Bounds(array))) => followers.get(array) == Some(&true),
+        (None | Some(Err(_)), _) => false,
+    };
+
+    let is_explained = |report: &&ComparedUse| {
+        report.repair.is_some() || is_repair && report.class.is_fault() || awaits_follower(report)
+    };
+    let explained =
+        FxHashMap::from_iter(reports().filter(is_explained).map(|report| (report.location.location(), report)));
+    let mut repairable_uses = FxHashSet::default();
+    for finding in groups.iter_mut().flat_map(|group| &mut group.uses) {
+        let Some(report) = explained.get(&finding.location).filter(|_| finding.rule != &rules::USE_FOLLOWS) else {
+            continue;
+        };
+        if let Some(obstacle) = obstacle(report).filter(|_| is_repair || !awaits_follower(report)) {
+            finding.add_remark(format!("No automatic fix: {obstacle}"));
+            continue;
+        }
+        repairable_uses.insert(finding.location.clone());
+        match rewriting.suggestion(report).filter(|_| obstacle(report).is_none()) {
+            Some(suggestion) => finding.suggestions.push(suggestion.clone()),
+            None => finding.set_help("`--fix-code` repairs this use"),
         }
     }
     if is_repair {
         causes.headers().for_each(|finding| finding.add_remark(format!("No automatic fix: {WRONG_HEADER}")));
     }
+    repairable_uses
 }
 
 /// Compares only layouts, and repeats that until all users are recorded. Returns unsuppressed findings without fixes.

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::{Finding, Location};
 use camfort_project::workspace::program::Versions;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::GuardOutcome;
 use super::causes::add_places;
@@ -13,6 +13,7 @@ use crate::footprint::edit::EditFinder;
 use crate::footprint::{ComparedUnit, FootprintChange, UnitDifferences};
 use crate::record::spelling::Speller;
 use crate::rules;
+use crate::snapshot::affine::Atom;
 
 /// The origins of the findings about footprints, by their codes and locations.
 #[derive(Default)]
@@ -23,7 +24,12 @@ struct Origin {
     units: Vec<ComparedUnit>,
     /// The indices or arrays that differ.
     difference: Vec<String>,
+    stencils: Vec<ChangedStencil>,
 }
+
+/// A unit with a variable whose stencil differs between the versions. It stays the same when lines move.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct ChangedStencil(ComparedUnit, &'static str, Option<Atom>);
 
 impl Origins {
     /// Returns the findings G008 to G011 in source order. An edit that flows into several statements is reported once.
@@ -38,7 +44,11 @@ impl Origins {
         for unit in &comparison.footprints {
             for change in &unit.changes {
                 let mut finding = change.finding(speller, unit.text_hash);
-                edits.mark_edit(change, &mut finding);
+                if let Some(name) = edits.mark_edit(change, &mut finding) {
+                    let name = speller.spell(&name, &finding.location);
+                    let effect = finding.message.strip_prefix("The ").map(|rest| format!("the {rest}"));
+                    finding.message = format!("'{name}' was edited, so {}", effect.unwrap_or(finding.message));
+                }
                 // Other offsets are also another formula, and one configuration may show the edit as either.
                 let rule = if finding.rule == &rules::FORMULA_CHANGED { &rules::READS_CHANGED } else { finding.rule };
                 by_place.entry((finding.location.clone(), rule)).or_default().push((unit, change, finding));
@@ -46,9 +56,13 @@ impl Origins {
         }
 
         let mut findings = Vec::new();
-        for mut group in by_place.into_values() {
+        for ((_, rule), mut group) in by_place {
             group.sort_by_key(|(_, change, _)| change.rule.code);
             let units = group.iter().map(|(unit, ..)| unit.unit.clone()).collect();
+            let stencils = group
+                .iter()
+                .map(|(unit, change, _)| ChangedStencil(unit.unit.clone(), rule.code, change.target.clone()));
+            let stencils = stencils.collect();
             let (_, first, mut finding) = group.remove(0);
             // Configurations may show different changes here. The finding gets the hash of each, for the baseline.
             let hashes = BTreeSet::from_iter(
@@ -60,7 +74,7 @@ impl Origins {
                 .filter_map(|(_, change, _)| change.statement())
                 .filter(|&statement| Some(statement) != first.statement());
             add_places(&mut finding, "statement", Vec::from_iter(BTreeSet::from_iter(statements.cloned())));
-            self.0.insert(key(&finding), Origin { units, difference: first.difference.clone() });
+            self.0.insert(key(&finding), Origin { units, difference: first.difference.clone(), stencils });
             findings.push(finding);
         }
         findings
@@ -77,6 +91,20 @@ fn key(finding: &Finding) -> (&'static str, Location) {
 }
 
 impl GuardOutcome {
+    /// Returns the stencils that the findings about footprints concern.
+    pub fn changed_stencils(&self) -> FxHashSet<ChangedStencil> {
+        self.origins.0.values().flat_map(|origin| origin.stencils.iter().cloned()).collect()
+    }
+
+    /// Removes the findings about footprints that concern none of some stencils. Given those from before a repair, it
+    /// removes the findings that only describe the repair's own edits. A removed specification stays.
+    pub fn retain_stencils(&mut self, stencils: &FxHashSet<ChangedStencil>) {
+        self.footprints.retain(|finding| {
+            let is_known = |origin: &Origin| origin.stencils.iter().any(|stencil| stencils.contains(stencil));
+            finding.rule == &rules::SPECIFICATION_REMOVED || self.origins.0.get(&key(finding)).is_none_or(is_known)
+        });
+    }
+
     /// Leaves one finding about footprints for each difference in a file, with the others as its repeats.
     pub fn merge_differences(&mut self) {
         let mut groups: Vec<(Finding, Vec<Location>)> = Vec::new();

@@ -37,6 +37,8 @@ pub(crate) struct FootprintChange {
     pub difference: Vec<String>,
     /// For each version, the code that may cause the difference. The statement itself comes first.
     pub(super) sources: [Vec<Location>; 2],
+    /// The variable or procedure whose footprint differs, if it has an old version.
+    pub(crate) target: Option<Atom>,
     /// The hashes of the compared footprints.
     pub(super) digests: Vec<u128>,
 }
@@ -57,6 +59,7 @@ impl FootprintChange {
             citations: Vec::new(),
             difference,
             sources: Default::default(),
+            target: None,
             digests: Vec::new(),
         }
     }
@@ -69,6 +72,7 @@ impl FootprintChange {
             let sources = footprint.sources().take(count).chain(footprint.loops.iter().flatten());
             sources.map(Provenance::location).collect()
         });
+        self.target = Some(new.target.clone());
         self.digests = vec![old.digest(), new.digest()];
         self
     }
@@ -102,7 +106,7 @@ impl FootprintChange {
 }
 
 /// Returns the distinct items in quotes.
-pub(super) fn quoted_list(items: impl Iterator<Item = impl Fortran>) -> Message {
+pub(crate) fn quoted_list(items: impl Iterator<Item = impl Fortran>) -> Message {
     let items: BTreeSet<Code> = items.map(Code::new).collect();
     let text = Message::join(items.iter().take(MAX_LISTED).map(quoted), ", ");
     if items.len() > MAX_LISTED { message!(text, " and ", items.len() - MAX_LISTED, " more") } else { text }

@@ -68,9 +68,10 @@ impl<'v> EditFinder<'v> {
         EditFinder { versions, files: FxHashMap::default() }
     }
 
-    /// Moves the finding for a change to the edited line, and adds a remark with the old and the new text.
-    pub(crate) fn mark_edit(&mut self, change: &FootprintChange, finding: &mut Finding) {
-        let Some(statement) = change.statement() else { return };
+    /// Moves the finding for a change to the edited line, and adds a remark with the old and the new text. Returns
+    /// the variable that the edited statement defines, if the footprint is that of another statement.
+    pub(crate) fn mark_edit(&mut self, change: &FootprintChange, finding: &mut Finding) -> Option<String> {
+        let statement = change.statement()?;
         // The `sources` are the statement, its inputs and its loops. `change.location` is the likeliest edit.
         let old = self.statements(Old, change.sources[Old].iter());
         let new = self.statements(New, [&change.location].into_iter().chain(&change.sources[New]));
@@ -97,7 +98,7 @@ impl<'v> EditFinder<'v> {
             edited[Old].iter().take(1).for_each(|old| {
                 finding.add_remark(format!("The old version also had {}", old.quotation(&old.lines())))
             });
-            return;
+            return None;
         };
         let old = most_similar(new, &edited[Old]);
         finding.add_remark(quote_edit(old, new));
@@ -108,14 +109,16 @@ impl<'v> EditFinder<'v> {
         lines.iter().for_each(|&line| finding.add_change(branches.branch_at(line).into()));
         // A finding that moves to the edited line still cites the statement whose footprint differs.
         let is_marked = finding.location.path == new.file.path && lines.contains(&finding.location.start.line);
+        let is_elsewhere = statement.path != new.file.path || !new.lines().contains(&statement.start.line);
         if !is_marked && let Some(&line) = lines.first() {
             finding.location = Location::whole_line(&new.file, line);
             finding.marks.retain(|mark| mark.location.path != new.file.path || mark.location.start.line != line);
-            let is_elsewhere = statement.path != new.file.path || !new.lines().contains(&statement.start.line);
             if is_elsewhere && finding.marks.iter().all(|mark| mark.location != *statement) {
                 finding.cite(statement.clone(), "the edit affects this statement");
             }
         }
+        let name = String::from_utf8_lossy(edited_name(old, new).filter(|_| is_elsewhere)?);
+        change.target.as_ref().is_none_or(|target| target.path() != name).then(|| name.into_owned())
     }
 
     /// Returns the distinct statements at some locations of one version.
@@ -185,12 +188,29 @@ fn quote_edit(old: Option<&WrittenStatement>, new: &WrittenStatement) -> String 
     format!("The code was {}, and is now {}", old.quotation(&lines[Old]), new.quotation(&lines[New]))
 }
 
+/// Returns the name whose definition an edit has changed: `b` if `a=1,b=2` has become `a=1,b=3`. A loop has none.
+fn edited_name<'s>(old: Option<&WrittenStatement>, new: &'s WrittenStatement) -> Option<&'s [u8]> {
+    let text = new.text();
+    let unchanged = old.map_or(0, |old| old.text().iter().zip(text).take_while(|(old, new)| old == new).count());
+    let name = assigned_names(&text[..unchanged]).last().or_else(|| assigned_names(text).next());
+    name.filter(|_| words(text).next() != Some(b"do"))
+}
+
 /// Returns the names to which the plain text of a statement or a `#define` gives a value.
 fn assigned_names(statement: &[u8]) -> impl Iterator<Item = &[u8]> {
-    let heads = statement.split_inclusive(|&byte| byte == b'=').filter_map(|part| part.strip_suffix(b"="));
-    let names = heads.filter_map(|head| {
-        // `weights(2)=` is the declaration of a table.
-        let head = if head.ends_with(b")") { &head[..head.iter().rposition(|&byte| byte == b'(')?] } else { head };
+    // Inside other parentheses, `=` belongs to a keyword or a comparison.
+    let wanted_depth = i32::from(statement.starts_with(b"parameter("));
+    let (mut depth, mut list_start) = (0, 0);
+    let names = statement.iter().enumerate().filter_map(move |(position, &byte)| {
+        if byte == b'(' && depth == wanted_depth {
+            list_start = position;
+        }
+        depth += i32::from(byte == b'(') - i32::from(byte == b')');
+        if byte != b'=' || depth != wanted_depth || statement.get(position + 1) == Some(&b'=') {
+            return None;
+        }
+        // `weights(2)=` defines a table or its element.
+        let head = &statement[..if statement[..position].ends_with(b")") { list_start } else { position }];
         words(head).last().filter(|name| head.ends_with(name))
     });
     let is_macro = statement.starts_with(b"#") && words(statement).next() == Some(b"define");

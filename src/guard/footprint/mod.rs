@@ -15,7 +15,7 @@
 //! results.
 
 mod copies;
-mod difference;
+pub(crate) mod difference;
 pub(crate) mod edit;
 mod formula;
 mod pairing;
@@ -44,7 +44,7 @@ use crate::snapshot::footprints::{
 };
 
 /// A unit of the new version.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct ComparedUnit {
     /// The [name](camfort_project::workspace::program::SourceFile::name) of its file.
     pub(crate) file: String,

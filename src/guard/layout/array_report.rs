@@ -5,7 +5,7 @@ use camfort_semantics::code::Code;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use rustc_hash::FxHashMap;
 
-use super::repair::{Obstacle, UseEdit, UseRepair};
+use super::repair::{Obstacle, Purpose, UseEdit, UseRepair};
 use crate::align::dimensions::LayoutChange;
 use crate::message::Message;
 use crate::snapshot::affine::SymbolicSubscript;
@@ -111,6 +111,8 @@ camfort_diagnostics::reasons! {
 
 /// The obstacle to the repair of a loop whose header is to blame.
 pub(crate) const WRONG_HEADER: Obstacle = "either the range of the loop or its subscripts must change";
+/// The obstacle of a use whose repair depends on the new bounds of a follower.
+pub(crate) const AWAITS_FOLLOWER: Obstacle = "an array that it meets must follow first";
 
 /// A cause that several reports may share. They then become one finding.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -185,6 +187,11 @@ impl ComparedUse {
     /// Returns the edits of the repair. There are none if it has an obstacle.
     pub(crate) fn edits(&self) -> &[UseEdit] {
         self.repair.iter().flatten().next().map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns whether the repair edits the bounds of an array.
+    pub(crate) fn edits_bounds(&self) -> bool {
+        self.edits().iter().any(|edit| matches!(edit.purpose, Purpose::Bounds))
     }
 
     /// Returns the reason why a fault has no [`repair`](Self::repair) at all.

@@ -35,7 +35,8 @@ use crate::spec::{Approximation, ComputationKind, Region, union_to_region, union
 pub struct Language {
     /// Whether to use only the paper's language, without `along`, `free`, `fixed` and `shifted`.
     pub paper: bool,
-    /// Whether to infer `fixed` regions even for a dimension in which every read has a fixed index.
+    /// Whether to write `fixed` even for a dimension in which every read has a fixed index, as the replacement of a
+    /// specification with `fixed` does.
     pub fixed: bool,
     /// Whether to write only regions, and no operators.
     pub regions: bool,
@@ -44,8 +45,8 @@ pub struct Language {
 }
 
 impl From<&StencilOptions> for Language {
-    fn from(&StencilOptions { paper, fixed, regions, .. }: &StencilOptions) -> Self {
-        Language { paper, fixed, regions, read_once: paper || regions }
+    fn from(&StencilOptions { paper, regions, .. }: &StencilOptions) -> Self {
+        Language { paper, fixed: false, regions, read_once: paper || regions }
     }
 }
 

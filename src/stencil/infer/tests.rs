@@ -38,7 +38,7 @@ fn inferred_with(language: Language, assignment: &str, cache: &DraftCache) -> In
     let mut inference = infer(
         view.tree(),
         &array_computations,
-        &StencilOptions { paper: language.paper, fixed: language.fixed, regions: true, ..StencilOptions::default() },
+        &StencilOptions { paper: language.paper, regions: true, ..StencilOptions::default() },
         cache,
     );
     assert_eq!(inference.computations.len(), 1, "{text}");
@@ -86,8 +86,6 @@ fn loop_variables_and_fixed_indices_are_specified() {
     assert_eq!(lines("b(i) = a(j)"), ["stencil readOnce, pointed(dim=1, free) :: a"]);
     assert_eq!(lines("b(i) = a(i) - a(1)"), ["stencil readOnce, pointed(dim=1) + fixed(at=1, dim=1) :: a"]);
     assert_eq!(lines("b(i) = c(i,3)"), ["stencil readOnce, pointed :: c"]);
-    let computation = inferred_in(Language { fixed: true, ..Language::default() }, "b(i) = c(i,3)");
-    assert_eq!(texts(computation), ["stencil readOnce, fixed(at=3, dim=2)*pointed :: c"]);
 }
 
 #[test]

@@ -40,7 +40,7 @@ use WordKind::{Attribute, Keyword, Modifier, Operator, OperatorAttribute, Region
 #[rustfmt::skip]
 pub const WORDS: [Word; 27] = [
     word(Keyword, "stencil", "stencil", "Describes the arrays that the next statement reads, relative to the element that it assigns. A scalar counts as the element that it feeds."),
-    word(Keyword, "access", "access", "Like `stencil`, for a condition, a CALL or a reduction. It does not say which loop variable indexes which dimension. An operator may have either word."),
+    word(Keyword, "access", "access", "Like `stencil`, where no subscript on the left side gives the offsets an origin: an assignment to a scalar or to a scattered element, a condition or a CALL. The offsets count from the loop variables. It does not say which loop variable indexes which dimension. An operator may have either word."),
     word(Keyword, "region", "region :: name =", "Gives a region a name, for the rest of the program unit and for the users of a module."),
     word(Modifier, "readOnce", "readOnce,", "No element is read twice. `infer` writes this only with `--regions` or `--paper`."),
     word(Modifier, "atMost", "atMost,", "The code reads no element outside the region, but may omit some."),
@@ -104,20 +104,21 @@ pub(crate) fn find_word(name: &str) -> Option<&'static Word> {
     WORDS.iter().find(|entry| entry.word.eq_ignore_ascii_case(name))
 }
 
-/// Returns the page that explains a word and the words that are used with it, as Markdown whose paragraphs are not
-/// wrapped.
+/// Returns the page that explains a word, as Markdown whose paragraphs are not wrapped. `operator` and `region` have
+/// an introduction, and name the words of their kind.
 pub fn word_page(name: &str) -> Option<String> {
-    let entry = find_word(name)?;
-    let (text, kinds) = match entry.kind {
-        Operator | OperatorAttribute => (OPERATOR_TEXT, &[Operator, OperatorAttribute][..]),
-        Keyword | Modifier | Region | Attribute => (REGION_TEXT, &[Modifier, Region, Attribute][..]),
+    let introduction = |text: &str, kinds: &[WordKind]| {
+        let words = WORDS.iter().filter(|entry| kinds.contains(&entry.kind)).map(|entry| format!("`{}`", entry.word));
+        format!("{text}\n\nEach of these words has its own entry: {}.", Vec::from_iter(words).join(", "))
     };
-    let related = WORDS.iter().filter(|other| other.word != entry.word && kinds.contains(&other.kind));
-    let related: Vec<String> = related.map(Word::definition).collect();
-    Some(format!(
-        "## `{}`\n\n{}\n\n{text}\n\n{}",
-        entry.usage.trim_end_matches(','),
-        entry.meaning,
-        related.join("\n\n")
-    ))
+    if name.eq_ignore_ascii_case("operator") {
+        return Some(format!("## Operators\n\n{}", introduction(OPERATOR_TEXT, &[Operator, OperatorAttribute])));
+    }
+    let entry = find_word(name)?;
+    let more = match entry.kind {
+        _ if entry.word == "region" => introduction(REGION_TEXT, &[Modifier, Region, Attribute]),
+        Operator | OperatorAttribute => "`camfort-rs explain operator` introduces operators.".to_owned(),
+        Keyword | Modifier | Region | Attribute => "`camfort-rs explain region` introduces regions.".to_owned(),
+    };
+    Some(format!("## `{}`\n\n{}\n\n{more}", entry.usage.trim_end_matches(','), entry.meaning))
 }

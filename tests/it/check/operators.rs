@@ -134,7 +134,10 @@ fn json_and_explain_know_the_operators() {
     assert_eq!(report["computations"][0]["specifications"][0]["operator"], json!([term]));
     for word in ["diff", "diff2", "interp", "grid", "widths", "pointed", "readOnce"] {
         let ran = run("", &["explain", word]);
-        assert!(ran.status == 0 && ran.output.contains("!= stencil"), "{word}: {}{}", ran.output, ran.notes);
+        assert!(ran.output.contains(word) && ran.output.lines().count() < 9, "{word}: {}{}", ran.output, ran.notes);
+    }
+    for kind in ["operator", "region"] {
+        assert!(run("", &["explain", kind]).output.contains("!= stencil"), "{kind}");
     }
 }
 

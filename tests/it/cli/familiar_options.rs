@@ -39,15 +39,6 @@ fn a_report_does_not_replace_a_source() {
 }
 
 #[test]
-fn since_and_base_are_synonyms() {
-    let folder = committed(&[("a.f90", FAULTY)]);
-    edit(&folder, "a.f90", "t(3)", "t(0:2)");
-    assert_eq!(run(&folder, "guard --since HEAD"), run(&folder, "guard --base HEAD"));
-    assert_eq!(run(&folder, "lint --base HEAD"), run(&folder, "lint --since HEAD"));
-    assert_eq!(run(&folder, "lint --base HEAD").0, 0);
-}
-
-#[test]
 fn a_revision_in_place_of_a_path_gets_a_hint() {
     let folder = committed(&[("a.f90", FAULTY), ("old/b.f90", "end\n")]);
     for tag in ["before", "old"] {

@@ -143,7 +143,7 @@ fn a_sparse_checkout_is_compared_as_a_whole() {
         for arguments in ["guard", "guard --staged", "guard grid", "guard --staged grid", "lint --staged"] {
             expect(&folder, ".", arguments, 1, "step/calm.f90:8");
         }
-        expect(&folder, ".", "guard --fix --fix-code", 1, "not applied to 1 file");
+        expect(&folder, ".", "guard --fix-code", 1, "not applied to 1 file");
         assert!(!folder.path("step").exists());
     }
 }

@@ -158,9 +158,9 @@ fn a_region_stays_if_a_file_that_begins_with_a_directive_shares_it() {
 fn only_the_named_files_are_edited() {
     let folder = model();
     transpose(&folder, "grid/state.f90");
-    expect(&folder, ".", "guard --fix --fix-code grid", 1, "not applied to 1 file outside the given paths");
+    expect(&folder, ".", "guard --fix-code grid", 1, "not applied to 1 file outside the given paths");
     assert_eq!(folder.text("step/calm.f90"), CALM);
-    expect(&folder, "step", "guard --fix --fix-code", 0, "1 file rewritten");
+    expect(&folder, "step", "guard --fix-code", 0, "1 file rewritten");
     assert!(folder.text("step/calm.f90").contains("wind(1,4)"));
 }
 

@@ -44,15 +44,15 @@ fn the_summary_states_the_assumptions_and_the_limits() {
 }
 
 #[test]
-fn code_is_written_only_with_fix_and_fix_code() {
+fn code_is_written_only_with_fix_code() {
     let folder = versions("transposed_allocation", "a.f90");
     let original = folder.text("new/a.f90");
-    assert_eq!(guard(&folder, "concise", &["--fix-code"]).status, 2);
+    assert_eq!(guard(&folder, "concise", &["--fix-code", "--write-baseline"]).status, 2);
     assert_eq!(guard(&folder, "concise", &["--fix"]).status, 1);
     let diff_run = guard(&folder, "concise", &["--diff", "--fix-code"]);
     assert!(diff_run.status == 1 && diff_run.output.contains("+        q(j,i) = i"), "{}", diff_run.output);
     assert_eq!(folder.text("new/a.f90"), original);
-    let fixed = guard(&folder, "json", &["--fix", "--fix-code"]);
+    let fixed = guard(&folder, "json", &["--fix-code"]);
     assert!(fixed.status == 0 && fixed.output.starts_with('{'), "{}", fixed.output);
     let interchanged = original.replace("do j = 1, n\n      do i = 1, m", "do i = 1, m\n      do j = 1, n");
     assert_eq!(folder.text("new/a.f90"), interchanged.replace("q(i,j)", "q(j,i)"));

@@ -18,6 +18,7 @@ mod layout_oracle;
 mod long;
 mod moves;
 mod mutants_oracle;
+mod overview;
 mod relayout_oracle;
 mod repaired_lines;
 mod rewrites;

@@ -1,5 +1,5 @@
 //! The workflow of a new layout, on the program in `tests/fixtures/guard/relayout`. Only the bounds of one array are
-//! edited. `guard --fix --fix-code` must then finish the change, and gfortran must give the old output.
+//! edited. `guard --fix-code` must then finish the change, and gfortran must give the old output.
 
 use crate::common::fixtures::{fixture, read_files};
 use crate::common::guarded::{checked_output, guard};

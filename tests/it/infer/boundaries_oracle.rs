@@ -123,7 +123,7 @@ fn inferred_comments_hold_and_need_no_update() {
     let first = setting("CAMFORT_SEED").unwrap_or(0);
     let count = setting("CAMFORT_STENCILS").unwrap_or(sample_size(20, 3000));
     for seeds in Vec::from_iter(first..first + count).chunks(BATCH) {
-        for options in [&[][..], &["--all", "--regions"], &["--fixed"]] {
+        for options in [&[][..], &["--all", "--regions"]] {
             assert_round_trip(seeds, options);
         }
     }

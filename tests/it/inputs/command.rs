@@ -183,3 +183,9 @@ fn a_read_with_a_blank_mode_is_not_checked() {
     let outcome = Folder::with(&[("a.f90", source), ("n.inp", "1  \n")]).run(&["inputs", "--check", "n.inp"]);
     assert!(outcome.status == 2 && outcome.notes.contains("'n.inp' is not checked"), "{}", outcome.notes);
 }
+
+#[test]
+fn a_format_for_findings_needs_a_check() {
+    let ran = Folder::with(&[("a.f90", "read *, n\nend\n")]).run(&["inputs", "--format", "sarif"]);
+    assert!(ran.status == 2 && ran.output.is_empty() && ran.notes.contains("--check"), "{}", ran.notes);
+}

@@ -1,7 +1,7 @@
 //! `infer` and `check` against random kernels that run. gfortran shows which elements they read at interior points.
 //!
 //! - `infer` must specify exactly these elements, and `check` must accept its comments.
-//! - If a slip under the comments changes the elements, `check` must report it. After `check --fix --fix-code`, the
+//! - If a slip under the comments changes the elements, `check` must report it. After `check --fix-code`, the
 //!   kernel must compute its original results or still be reported.
 //! - If a rewrite preserves the results, `check` must accept it.
 //!

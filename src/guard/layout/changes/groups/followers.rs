@@ -8,7 +8,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::links::{End, Link};
 use crate::align::dimensions::LayoutChange;
-use crate::layout::array_report::{ArrayReport, Cause, ComparedUse, UseClass};
+use crate::layout::array_report::{AWAITS_FOLLOWER, ArrayReport, Cause, ComparedUse, UseClass};
 use crate::layout::changes::ChangedArrays;
 use crate::layout::changes::declarations::BoundsPlace;
 use crate::layout::repair::UseEdit;
@@ -83,8 +83,7 @@ impl ChangedArrays<'_> {
             if report.edits().iter().any(UseEdit::is_at_border)
                 && statements.contains(&report.statement_location.location())
             {
-                report.repair =
-                    report.has_stale_subscripts().then_some(Err("an array that it meets must follow first"));
+                report.repair = report.has_stale_subscripts().then_some(Err(AWAITS_FOLLOWER));
             }
         }
         for (array, report) in reports {

@@ -1,0 +1,74 @@
+//! The lines with which the default output of `guard` opens: what has changed, and what is left to do.
+
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Severity};
+
+use super::GuardOutcome;
+use super::by_array::{ArrayFindings, strided_loops_text};
+use crate::footprint::difference::quoted_list;
+use crate::record::RecordedVersions;
+use crate::rules::USE_NOT_COMPARED;
+
+impl GuardOutcome {
+    /// Returns the findings G001 that take the place of the headings: one for each edited array with uses left, one
+    /// for the arrays that these reach, one for those that need nothing, and one for loops with a stride. `command`
+    /// repairs the uses. The findings about uses must not have been merged yet.
+    pub fn overview(&self, recordings: &RecordedVersions, command: &str) -> Vec<Finding> {
+        let (mut edited, mut reached, mut settled) = (Vec::new(), Vec::new(), Vec::new());
+        for group in self.groups.iter().filter(|group| group.heading.is_some()) {
+            match (uses_left(group).next().is_some(), group.is_edited) {
+                (true, true) => edited.push(group),
+                (true, false) => reached.push(group),
+                (false, true) if !group.is_harmless => settled.push(group),
+                (false, _) => {}
+            }
+        }
+
+        // A line stands at the first of its arrays.
+        let line = |groups: &[&ArrayFindings], subject: &dyn Fn(String) -> String| {
+            let heading = groups.first()?.heading.as_ref()?;
+            let message = match groups {
+                [group] if group.is_edited => heading.message.clone(),
+                _ => {
+                    let names = quoted_list(groups.iter().map(|group| group.array.name()));
+                    subject(recordings.speller().print(&names, &heading.location))
+                }
+            };
+            let mut line = Finding::new(heading.rule, heading.location.clone(), message);
+            line.add_remark(self.work_text(groups, command));
+            Some(line)
+        };
+        let mut lines = Vec::from_iter(edited.chunks(1).filter_map(|group| line(group, &|name| name)));
+        lines.extend(line(&reached, &|names| format!("The change reaches {names}")));
+        lines.extend(line(&settled, &|names| format!("{names} have a new layout")));
+        if let Some((first, loops)) = lines.first().zip(strided_loops_text(self.comparison.nests.iter())) {
+            lines.push(Finding::new(first.rule, first.location.clone(), loops));
+        }
+        lines
+    }
+
+    /// Returns whether `--fix-code` can repair all the uses that a finding stands for.
+    pub fn is_repairable(&self, finding: &Finding) -> bool {
+        finding.repeats.iter().chain([&finding.location]).all(|place| self.repairable_uses.contains(place))
+    }
+
+    /// Says how many uses of some arrays are left, and how many of them a command repairs.
+    fn work_text(&self, groups: &[&ArrayFindings], command: &str) -> String {
+        let uses = Vec::from_iter(groups.iter().copied().flat_map(uses_left));
+        let assumed =
+            groups.iter().flat_map(|group| &group.uses).filter(|finding| finding.rule == &USE_NOT_COMPARED).count();
+        let left = format!("{} left", counted(uses.len(), "use"));
+        match (uses.len(), uses.iter().filter(|finding| self.is_repairable(finding)).count()) {
+            (0, _) if assumed > 0 => format!("{} taken to be right (--verbose lists them)", counted(assumed, "use")),
+            (0, _) => "no use is left".to_owned(),
+            (_, 0) => left,
+            (count, repairable) if repairable == count => format!("{left}, which `{command}` repairs"),
+            (_, repairable) => format!("{left}, and `{command}` repairs {repairable}"),
+        }
+    }
+}
+
+/// Returns the findings about the uses of an array that need an edit or a review.
+fn uses_left(group: &ArrayFindings) -> impl Iterator<Item = &Finding> {
+    group.uses.iter().filter(|finding| finding.severity > Severity::Note)
+}

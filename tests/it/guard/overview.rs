@@ -1,0 +1,99 @@
+//! Tests the default output of `guard`: its opening lines, its examples, and its notes on stencils.
+
+use crate::cli::since::{committed, edit};
+use crate::common::Folder;
+
+const MODEL: &str = "\
+subroutine step(n, m, t, rate)
+  integer :: n, m, i, j
+  real :: t(n,m), rate(n,m), a(n,m), b(n,m), c(n), d(n), slope
+  a = 0
+  a(1,2) = 1
+  a(1,3) = 1
+  a(1,4) = 1
+  a(1,5) = 1
+  a(1,6) = 1
+  b = a
+  call outside(a)
+  do j = 1, m
+    do i = 2, n
+      slope = t(i,j) - t(i-1,j)
+      rate(i,j) = 2*slope
+    end do
+  end do
+end subroutine
+";
+
+/// Returns the folder of a committed source after some edits.
+fn edited(source: &str, edits: &[(&str, &str)]) -> Folder {
+    let folder = committed(&[("a.f90", source)]);
+    edits.iter().for_each(|(old, new)| edit(&folder, "a.f90", old, new));
+    folder
+}
+
+#[test]
+fn the_report_opens_with_the_arrays_and_shows_three_repairable_uses() {
+    let folder = edited(MODEL, &[("a(n,m)", "a(m,n)"), ("c(n), d(n)", "c(0:n-1), d(0:n-1)")]);
+    let brief = folder.run(&["guard", "--base", "HEAD.."]);
+    let lines = Vec::from_iter(brief.output.lines().take_while(|line| !line.is_empty()));
+    let [swapped, reached, settled] = lines[..] else { panic!("{}", brief.output) };
+    assert!(swapped.contains("'step::a' changed from (n,m) to (m,n)"), "{swapped}");
+    assert!(swapped.ends_with("7 uses left, and `camfort-rs guard --base HEAD.. --fix-code` repairs 6"), "{swapped}");
+    assert!(reached.contains("The change reaches 'b'; 1 use left"), "{reached}");
+    assert!(settled.ends_with("'c', 'd' have a new layout; no use is left"), "{settled}");
+    assert_eq!(brief.output.matches("error[G002]").count(), 3, "{}", brief.output);
+    assert!(brief.output.contains("is passed to 'outside'") && brief.output.contains("repairs 4 more uses"));
+
+    let concise = folder.run(&["guard", "--base", "HEAD..", "--format", "concise"]);
+    assert_eq!((concise.status, &concise.notes), (brief.status, &brief.notes));
+    assert_eq!(concise.output.matches("G002 error").count(), 6, "{}", concise.output);
+    assert_eq!(folder.run(&["guard", "--verbose"]).output.matches("error[G002]").count(), 7);
+}
+
+#[test]
+fn uses_that_are_only_taken_to_be_right_are_counted() {
+    let source = "subroutine s(n, m, x)\n  real :: a(n)\n  do i = 1, n\n    a(i) = 0\n  end do\n  x = a(n)\nend\n";
+    let ran = edited(source, &[("real :: a(n)", "real :: a(m)")]).run(&["guard"]);
+    assert!(ran.status == 0 && ran.output.contains("2 uses taken to be right"), "{}", ran.output);
+}
+
+#[test]
+fn a_note_on_a_stencil_names_the_edited_variable() {
+    let message = |source: &str, change| edited(source, &[change]).run(&["guard", "--format", "concise"]).output;
+    let sign = message(MODEL, ("- t(i-1,j)", "+ t(i-1,j)"));
+    assert!(sign.contains("'slope' was edited, so the formula of 'rate' changed"), "{sign}");
+    let offset = message(&MODEL.replace("slope = ", "if (n == 1 .or. i > m) slope = "), ("t(i-1,j)", "t(i-2,j)"));
+    assert!(offset.contains("'slope' was edited, so 'rate' reads 't' at other offsets"), "{offset}");
+    let constants =
+        MODEL.replace("  a = 0", "  real, parameter :: p = 1, q = 2\n  a = 0").replace("2*slope", "p*slope/q");
+    assert!(message(&constants, ("q = 2", "q = 3")).contains("'q' was edited"));
+    for own_edit in [("2*slope", "3*slope"), ("i = 2, n", "i = 3, n")] {
+        let text = message(MODEL, own_edit);
+        assert!(text.contains("'rate'") && !text.contains("was edited"), "{text}");
+    }
+}
+
+#[test]
+fn a_repair_reports_the_edits_of_the_author_but_not_its_own() {
+    let source =
+        MODEL.replace("  call outside(a)\n", "").replace("2*slope", "2*slope\n      t(i,j) = t(i-1,j)/size(a, 1)");
+    let notes = |edits: &[(&str, &str)]| {
+        let repaired = edited(&source, edits).run(&["guard", "--fix-code", "--format", "concise"]);
+        assert!(repaired.status == 0 && repaired.output.contains("size(a, 2)"), "{}", repaired.output);
+        Vec::from_iter(repaired.output.lines().filter(|line| line.contains(": G010 ")).map(str::to_owned))
+    };
+    let swap = ("a(n,m)", "a(m,n)");
+    assert_eq!(notes(&[swap]), [""; 0]);
+    let [slip] = &notes(&[swap, ("2*slope", "3*slope")])[..] else { panic!("one note is expected") };
+    assert!(slip.contains("'rate'"), "{slip}");
+}
+
+#[test]
+fn staged_files_are_not_repaired() {
+    let folder = edited(MODEL, &[("a(n,m)", "a(m,n)")]);
+    for command in ["guard", "check", "lint"] {
+        let refused = folder.run(&[command, "--staged", "--fix-code"]);
+        assert!(refused.status == 2 && refused.notes.contains("add --diff"), "{}", refused.notes);
+        assert_eq!(folder.run(&[command, "--staged", "--fix-code", "--diff"]).status, 0);
+    }
+}
