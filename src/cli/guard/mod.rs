@@ -301,6 +301,7 @@ impl GuardRun<'_> {
         let mut closing_lines = self.closing_lines(&outcome, &recordings, results.as_ref(), &edits);
         let accepted = self.apply_baseline(&mut outcome, results.as_mut(), is_incomplete)?;
         outcome.merge_differences();
+        outcome.groups.iter_mut().for_each(|group| output_settings.output.levels.apply(&mut group.uses));
         let is_brief = self.settings.format == Format::Full && !output_options.verbose;
         let overview = is_brief.then(|| outcome.overview(&recordings, &self.arguments.repair_command()));
         if !output_options.verbose {

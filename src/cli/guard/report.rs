@@ -55,6 +55,8 @@ pub(super) fn print_findings(
         }
         for finding in uses {
             let (is_example, count) = (is_brief && outcome.is_repairable(&finding), 1 + finding.repeats.len());
+            // A review may be accepted without any repair, so the reader must see it.
+            let is_example = is_example && !finding.rule.asks_for_review;
             let is_omitted = is_example && examples == MAX_EXAMPLES;
             match printer.report(if is_omitted { &one_line } else { output }, vec![finding], &mut document)? {
                 shown if shown.is_empty() => {}
@@ -73,7 +75,7 @@ pub(super) fn print_findings(
 
     if omitted_uses > 0 {
         let uses = counted(omitted_uses, "more use");
-        output_settings.print(&format!("`--fix-code` repairs {uses}; --verbose shows all\n\n"), terminal)?;
+        output_settings.print(&format!("`--fix-code` repairs {uses} (--verbose shows them). It may reach further arrays; --diff previews it\n\n"), terminal)?;
     }
 
     let (compared, result_findings) = results.map(|results| (results.compared, results.findings)).unzip();

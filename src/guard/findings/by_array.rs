@@ -94,7 +94,7 @@ pub struct ArrayFindings {
     pub heading: Option<Finding>,
     /// The findings about the array's uses, the most suspicious first.
     pub uses: Vec<Finding>,
-    /// Whether the array has changed, and is not only listed for a use that meets a changed one.
+    /// Whether the array itself was edited, and has not only met a changed one or taken its layout.
     pub is_edited: bool,
     /// Whether the change requires no edits to the program.
     pub is_harmless: bool,
@@ -126,7 +126,7 @@ fn array_findings(array: &ArrayReport, nests: &[StridedNest], speller: Speller<'
         .or(array.uses.first().map(|array_use| &array_use.location))?
         .location();
     let headline = headline(array);
-    let is_edited = headline.is_some();
+    let is_edited = headline.is_some() && !inherits_layout(array);
     let message =
         speller.print(&headline.unwrap_or_else(|| message!(quoted(&array.array), " is declared as before")), &location);
     let record = ArrayRecord::new(array, speller, &location);
@@ -158,6 +158,13 @@ pub(super) fn strided_loops_text<'n>(nests: impl Iterator<Item = &'n StridedNest
     let (count, places) = (counted(headers.len(), "inner loop"), places.join(", "));
     (!headers.is_empty())
         .then(|| format!("The new layout gives {count} a stride in memory, which may be slow: {places}"))
+}
+
+/// Returns whether an array has an unchanged declaration without bounds of its own, as a pointer has.
+fn inherits_layout(array: &ArrayReport) -> bool {
+    let Some((old, new)) = array.old_declaration.as_ref().zip(array.new_declaration.as_ref()) else { return false };
+    let has_own_bounds = new.bounds.iter().any(|dimension| dimension.upper().is_some());
+    !has_own_bounds && array.allocation.is_none() && (old.kind, &old.bounds) == (new.kind, &new.bounds)
 }
 
 /// Describes the change of an array, if it has one.

@@ -175,6 +175,8 @@ fn add_repairs(
     }
     if is_repair {
         causes.headers().for_each(|finding| finding.add_remark(format!("No automatic fix: {WRONG_HEADER}")));
+        // A use that a repair has left, as outside the named paths, must be shown.
+        repairable_uses.clear();
     }
     repairable_uses
 }

@@ -2,6 +2,7 @@
 
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Severity};
+use rustc_hash::FxHashSet;
 
 use super::GuardOutcome;
 use super::by_array::{ArrayFindings, strided_loops_text};
@@ -15,14 +16,20 @@ impl GuardOutcome {
     /// repairs the uses. The findings about uses must not have been merged yet.
     pub fn overview(&self, recordings: &RecordedVersions, command: &str) -> Vec<Finding> {
         let (mut edited, mut reached, mut settled) = (Vec::new(), Vec::new(), Vec::new());
+        let changed = self.comparison.arrays.iter().filter(|report| report.is_changed());
+        let changed = FxHashSet::from_iter(changed.map(|report| &report.array));
         for group in self.groups.iter().filter(|group| group.heading.is_some()) {
             match (uses_left(group).next().is_some(), group.is_edited) {
                 (true, true) => edited.push(group),
                 (true, false) => reached.push(group),
-                (false, true) if !group.is_harmless => settled.push(group),
+                (false, is_edited) if !group.is_harmless && (is_edited || changed.contains(&group.array)) => {
+                    settled.push(group)
+                }
                 (false, _) => {}
             }
         }
+
+        settled.sort_by_key(|group| !group.is_edited);
 
         // A line stands at the first of its arrays.
         let line = |groups: &[&ArrayFindings], subject: &dyn Fn(String) -> String| {
@@ -40,7 +47,7 @@ impl GuardOutcome {
         };
         let mut lines = Vec::from_iter(edited.chunks(1).filter_map(|group| line(group, &|name| name)));
         lines.extend(line(&reached, &|names| format!("The change reaches {names}")));
-        lines.extend(line(&settled, &|names| format!("{names} have a new layout")));
+        lines.extend(line(&settled, &|names| format!("The layout is new for {names}")));
         if let Some((first, loops)) = lines.first().zip(strided_loops_text(self.comparison.nests.iter())) {
             lines.push(Finding::new(first.rule, first.location.clone(), loops));
         }

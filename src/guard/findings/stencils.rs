@@ -25,11 +25,17 @@ struct Origin {
     /// The indices or arrays that differ.
     difference: Vec<String>,
     stencils: Vec<ChangedStencil>,
+    /// Whether an edited statement explains the difference, and not a constant in another file.
+    is_marked: bool,
 }
 
 /// A unit with a variable whose stencil differs between the versions. It stays the same when lines move.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct ChangedStencil(ComparedUnit, &'static str, Option<Atom>);
+pub struct ChangedStencil {
+    unit: ComparedUnit,
+    rule_code: &'static str,
+    target: Option<Atom>,
+}
 
 impl Origins {
     /// Returns the findings G008 to G011 in source order. An edit that flows into several statements is reported once.
@@ -40,14 +46,18 @@ impl Origins {
         versions: &Versions,
     ) -> Vec<Finding> {
         let mut edits = EditFinder::new(versions);
+        let mut unmarked = FxHashSet::default();
         let mut by_place: BTreeMap<_, Vec<(&UnitDifferences, &FootprintChange, Finding)>> = BTreeMap::new();
         for unit in &comparison.footprints {
             for change in &unit.changes {
                 let mut finding = change.finding(speller, unit.text_hash);
-                if let Some(name) = edits.mark_edit(change, &mut finding) {
-                    let name = speller.spell(&name, &finding.location);
-                    let effect = finding.message.strip_prefix("The ").map(|rest| format!("the {rest}"));
-                    finding.message = format!("'{name}' was edited, so {}", effect.unwrap_or(finding.message));
+                let edit = edits.mark_edit(change, &mut finding);
+                if let Some(name) = edit.as_ref().and_then(|edit| edit.variable.as_ref()) {
+                    let name = speller.spell(name, &finding.location);
+                    finding.message = format!("'{name}' was edited. {}", finding.message);
+                }
+                if edit.is_none() {
+                    unmarked.insert(key(&finding));
                 }
                 // Other offsets are also another formula, and one configuration may show the edit as either.
                 let rule = if finding.rule == &rules::FORMULA_CHANGED { &rules::READS_CHANGED } else { finding.rule };
@@ -59,9 +69,11 @@ impl Origins {
         for ((_, rule), mut group) in by_place {
             group.sort_by_key(|(_, change, _)| change.rule.code);
             let units = group.iter().map(|(unit, ..)| unit.unit.clone()).collect();
-            let stencils = group
-                .iter()
-                .map(|(unit, change, _)| ChangedStencil(unit.unit.clone(), rule.code, change.target.clone()));
+            let stencils = group.iter().map(|(unit, change, _)| ChangedStencil {
+                unit: unit.unit.clone(),
+                rule_code: rule.code,
+                target: change.target.clone(),
+            });
             let stencils = stencils.collect();
             let (_, first, mut finding) = group.remove(0);
             // Configurations may show different changes here. The finding gets the hash of each, for the baseline.
@@ -74,7 +86,8 @@ impl Origins {
                 .filter_map(|(_, change, _)| change.statement())
                 .filter(|&statement| Some(statement) != first.statement());
             add_places(&mut finding, "statement", Vec::from_iter(BTreeSet::from_iter(statements.cloned())));
-            self.0.insert(key(&finding), Origin { units, difference: first.difference.clone(), stencils });
+            let is_marked = !unmarked.contains(&key(&finding));
+            self.0.insert(key(&finding), Origin { units, difference: first.difference.clone(), stencils, is_marked });
             findings.push(finding);
         }
         findings
@@ -96,11 +109,12 @@ impl GuardOutcome {
         self.origins.0.values().flat_map(|origin| origin.stencils.iter().cloned()).collect()
     }
 
-    /// Removes the findings about footprints that concern none of some stencils. Given those from before a repair, it
+    /// Removes the findings about edits that concern none of some stencils. Given those from before a repair, it
     /// removes the findings that only describe the repair's own edits. A removed specification stays.
     pub fn retain_stencils(&mut self, stencils: &FxHashSet<ChangedStencil>) {
         self.footprints.retain(|finding| {
-            let is_known = |origin: &Origin| origin.stencils.iter().any(|stencil| stencils.contains(stencil));
+            let is_known =
+                |origin: &Origin| !origin.is_marked || origin.stencils.iter().any(|stencil| stencils.contains(stencil));
             finding.rule == &rules::SPECIFICATION_REMOVED || self.origins.0.get(&key(finding)).is_none_or(is_known)
         });
     }

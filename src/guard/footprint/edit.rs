@@ -18,6 +18,7 @@ use similar::{Algorithm, DiffTag};
 
 use super::FootprintChange;
 use crate::record::written::Branches;
+use crate::rules::RANGE_CHANGED;
 
 const MAX_QUOTED: usize = 200;
 
@@ -57,6 +58,12 @@ impl WrittenStatement {
     }
 }
 
+/// An edited statement that explains a changed footprint.
+pub(crate) struct MarkedEdit {
+    /// The name that it gives another value, if the footprint is that of another statement.
+    pub variable: Option<String>,
+}
+
 /// The texts of both versions, which are read when a finding needs them.
 pub(crate) struct EditFinder<'v> {
     versions: &'v Versions,
@@ -69,20 +76,20 @@ impl<'v> EditFinder<'v> {
     }
 
     /// Moves the finding for a change to the edited line, and adds a remark with the old and the new text. Returns
-    /// the variable that the edited statement defines, if the footprint is that of another statement.
-    pub(crate) fn mark_edit(&mut self, change: &FootprintChange, finding: &mut Finding) -> Option<String> {
+    /// `None` if no statement of the new version explains the change.
+    pub(crate) fn mark_edit(&mut self, change: &FootprintChange, finding: &mut Finding) -> Option<MarkedEdit> {
         let statement = change.statement()?;
         // The `sources` are the statement, its inputs and its loops. `change.location` is the likeliest edit.
         let old = self.statements(Old, change.sources[Old].iter());
-        let new = self.statements(New, [&change.location].into_iter().chain(&change.sources[New]));
+        let sources = self.statements(New, [&change.location].into_iter().chain(&change.sources[New]));
         // A statement counts as edited if the sources in the other version lack its text.
-        let mut edited = [without_texts_of(&old, &new), without_texts_of(&new, &old)];
+        let mut edited = [without_texts_of(&old, &sources), without_texts_of(&sources, &old)];
         // If no new statement of the footprint was edited, a definition such as `ip = i + 1` may have been.
         if edited[New].is_empty() {
-            let definitions = edited_definitions([&old, &self.statements(New, change.sources[New].iter())]);
+            let upstream = edited_definitions([&old, &self.statements(New, change.sources[New].iter())]);
             // A removed statement remains the explanation, unless the new version has an edited definition.
-            if edited[Old].is_empty() || !definitions[New].is_empty() {
-                edited = definitions;
+            if edited[Old].is_empty() || !upstream[New].is_empty() {
+                edited = upstream;
             }
         }
 
@@ -117,8 +124,17 @@ impl<'v> EditFinder<'v> {
                 finding.cite(statement.clone(), "the edit affects this statement");
             }
         }
-        let name = String::from_utf8_lossy(edited_name(old, new).filter(|_| is_elsewhere)?);
-        change.target.as_ref().is_none_or(|target| target.path() != name).then(|| name.into_owned())
+        // The variable of a loop is not edited when its range is.
+        let is_upstream = is_elsewhere && change.rule != &RANGE_CHANGED;
+        let users = sources.iter().filter(|source| source.text() != new.text());
+        let used_names = FxHashSet::from_iter(users.flat_map(|user| words(user.text())));
+        let old_definitions = Vec::from_iter(old.into_iter().flat_map(|old| definitions(old.text())));
+        let variable = definitions(new.text())
+            .find(|definition| {
+                is_upstream && used_names.contains(definition.0) && !old_definitions.contains(definition)
+            })
+            .map(|(name, _)| String::from_utf8_lossy(name).into_owned());
+        Some(MarkedEdit { variable })
     }
 
     /// Returns the distinct statements at some locations of one version.
@@ -156,7 +172,7 @@ fn edited_definitions(users: [&[WrittenStatement]; 2]) -> [Vec<WrittenStatement>
         let statements = indices.filter(|&index| !file.plain().items[index].is_comment);
         let statements = statements.map(|index| WrittenStatement { file: Rc::clone(file), index });
         let is_used = |name: &[u8]| names.contains(&name.to_ascii_lowercase()[..]);
-        statements.filter(|statement| assigned_names(statement.text()).any(is_used)).collect()
+        statements.filter(|statement| definitions(statement.text()).any(|(name, _)| is_used(name))).collect()
     });
     // Other loops may repeat the old definition, so equal statements cancel in their order.
     let changes = differences(
@@ -188,32 +204,24 @@ fn quote_edit(old: Option<&WrittenStatement>, new: &WrittenStatement) -> String 
     format!("The code was {}, and is now {}", old.quotation(&lines[Old]), new.quotation(&lines[New]))
 }
 
-/// Returns the name whose definition an edit has changed: `b` if `a=1,b=2` has become `a=1,b=3`. A loop has none.
-fn edited_name<'s>(old: Option<&WrittenStatement>, new: &'s WrittenStatement) -> Option<&'s [u8]> {
-    let text = new.text();
-    let unchanged = old.map_or(0, |old| old.text().iter().zip(text).take_while(|(old, new)| old == new).count());
-    let name = assigned_names(&text[..unchanged]).last().or_else(|| assigned_names(text).next());
-    name.filter(|_| words(text).next() != Some(b"do"))
-}
-
-/// Returns the names to which the plain text of a statement or a `#define` gives a value.
-fn assigned_names(statement: &[u8]) -> impl Iterator<Item = &[u8]> {
-    // Inside other parentheses, `=` belongs to a keyword or a comparison.
-    let wanted_depth = i32::from(statement.starts_with(b"parameter("));
-    let (mut depth, mut list_start) = (0, 0);
-    let names = statement.iter().enumerate().filter_map(move |(position, &byte)| {
-        if byte == b'(' && depth == wanted_depth {
-            list_start = position;
+/// Returns the names to which the plain text of a statement or a `#define` gives a value, each with the text of that.
+fn definitions(statement: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> {
+    let list = statement.strip_prefix(b"parameter(").unwrap_or(statement);
+    // Inside parentheses, a comma separates no definitions, and `=` belongs to a keyword or a comparison.
+    let outside = |wanted: u8| {
+        let mut depth = 0;
+        move |&byte: &u8| {
+            depth += i32::from(matches!(byte, b'(' | b'[')) - i32::from(matches!(byte, b')' | b']'));
+            depth == 0 && byte == wanted
         }
-        depth += i32::from(byte == b'(') - i32::from(byte == b')');
-        if byte != b'=' || depth != wanted_depth || statement.get(position + 1) == Some(&b'=') {
-            return None;
-        }
+    };
+    let assignments = list.split(outside(b',')).filter_map(move |item| {
+        let (head, value) = item.split_at(item.iter().position(outside(b'='))?);
         // `weights(2)=` defines a table or its element.
-        let head = &statement[..if statement[..position].ends_with(b")") { list_start } else { position }];
-        words(head).last().filter(|name| head.ends_with(name))
+        let head = if head.ends_with(b")") { &head[..head.iter().rposition(|&byte| byte == b'(')?] } else { head };
+        Some((words(head).last().filter(|name| head.ends_with(name))?, value))
     });
     let is_macro = statement.starts_with(b"#") && words(statement).next() == Some(b"define");
     let macro_name = if is_macro { words(statement).nth(1) } else { None };
-    names.chain(macro_name)
+    assignments.chain(macro_name.map(|name| (name, statement)))
 }

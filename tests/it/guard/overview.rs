@@ -40,7 +40,7 @@ fn the_report_opens_with_the_arrays_and_shows_three_repairable_uses() {
     assert!(swapped.contains("'step::a' changed from (n,m) to (m,n)"), "{swapped}");
     assert!(swapped.ends_with("7 uses left, and `camfort-rs guard --base HEAD.. --fix-code` repairs 6"), "{swapped}");
     assert!(reached.contains("The change reaches 'b'; 1 use left"), "{reached}");
-    assert!(settled.ends_with("'c', 'd' have a new layout; no use is left"), "{settled}");
+    assert!(settled.ends_with("The layout is new for 'c', 'd'; no use is left"), "{settled}");
     assert_eq!(brief.output.matches("error[G002]").count(), 3, "{}", brief.output);
     assert!(brief.output.contains("is passed to 'outside'") && brief.output.contains("repairs 4 more uses"));
 
@@ -61,12 +61,12 @@ fn uses_that_are_only_taken_to_be_right_are_counted() {
 fn a_note_on_a_stencil_names_the_edited_variable() {
     let message = |source: &str, change| edited(source, &[change]).run(&["guard", "--format", "concise"]).output;
     let sign = message(MODEL, ("- t(i-1,j)", "+ t(i-1,j)"));
-    assert!(sign.contains("'slope' was edited, so the formula of 'rate' changed"), "{sign}");
+    assert!(sign.contains("'slope' was edited. The formula of 'rate' changed"), "{sign}");
     let offset = message(&MODEL.replace("slope = ", "if (n == 1 .or. i > m) slope = "), ("t(i-1,j)", "t(i-2,j)"));
-    assert!(offset.contains("'slope' was edited, so 'rate' reads 't' at other offsets"), "{offset}");
+    assert!(offset.contains("'slope' was edited. 'rate' reads 't' at other offsets"), "{offset}");
     let constants =
         MODEL.replace("  a = 0", "  real, parameter :: p = 1, q = 2\n  a = 0").replace("2*slope", "p*slope/q");
-    assert!(message(&constants, ("q = 2", "q = 3")).contains("'q' was edited"));
+    assert!(message(&constants, ("p = 1, q = 2", "unused = 5, p = 1, q = 3")).contains("'q' was edited"));
     for own_edit in [("2*slope", "3*slope"), ("i = 2, n", "i = 3, n")] {
         let text = message(MODEL, own_edit);
         assert!(text.contains("'rate'") && !text.contains("was edited"), "{text}");
@@ -86,6 +86,42 @@ fn a_repair_reports_the_edits_of_the_author_but_not_its_own() {
     assert_eq!(notes(&[swap]), [""; 0]);
     let [slip] = &notes(&[swap, ("2*slope", "3*slope")])[..] else { panic!("one note is expected") };
     assert!(slip.contains("'rate'"), "{slip}");
+}
+
+#[test]
+fn a_repair_keeps_the_note_on_a_constant_from_another_file() {
+    let module = "module m\n  real, parameter :: c = 0.5\n  real :: a(3,4), t(9), r(9)\nend module\n";
+    let user = "subroutine u\n  use m\n  a(1,2) = 1\n  do i = 2, 9\n    r(i) = c*(t(i) - t(i-1))\n  end do\nend\n";
+    let folder = committed(&[("m.f90", module), ("u.f90", user)]);
+    edit(&folder, "m.f90", "0.5\n  real :: a(3,4)", "0.25\n  real :: a(4,3)");
+    assert!(folder.run(&["guard", "--fix-code"]).output.contains("note[G010]"));
+}
+
+#[test]
+fn the_uses_that_a_repair_leaves_are_all_shown() {
+    let user = format!("subroutine u\n  use m\n{}end\n", "  a(1,2) = 1\n".repeat(5));
+    let folder = committed(&[("m.f90", "module m\n  real :: a(3,4)\nend module\n"), ("u.f90", &user)]);
+    edit(&folder, "m.f90", "a(3,4)", "a(4,3)");
+    assert_eq!(folder.run(&["guard", "--fix-code", "m.f90"]).output.matches("error[G002]").count(), 5);
+    assert!(folder.run(&["guard", "--ignore", "G002"]).output.contains("no use is left"));
+}
+
+#[test]
+fn a_pointer_that_takes_the_new_layout_is_not_an_edited_array() {
+    let source =
+        "subroutine s\n  real, target :: a(3,4)\n  real, pointer :: p(:,:)\n  p => a\n  p(1,2) = a(1,3)\nend\n";
+    let ran = edited(source, &[("a(3,4)", "a(4,3)")]).run(&["guard"]);
+    let lines = Vec::from_iter(ran.output.lines().take(2));
+    assert!(lines[0].contains("'s::a' changed") && lines[1].contains("The change reaches 'p'"), "{}", ran.output);
+}
+
+#[test]
+fn a_call_inside_a_macro_is_followed() {
+    let source = "#define START(x) call start(x)\nsubroutine s(n)\n  real :: a(9)\n  START(n)\n  a(n) = 1\nend\n";
+    let folder = committed(&[("a.F90", source)]);
+    edit(&folder, "a.F90", "a(9)", "a(0:8)");
+    assert_eq!(folder.run(&["guard", "--fix-code"]).status, 0);
+    assert!(folder.text("a.F90").contains("a(n-1) = 1"));
 }
 
 #[test]

@@ -80,8 +80,10 @@ impl<'t> StepRecorder<'_, 't> {
         let follows_arguments = self.subject == Subject::Claims && access == Access::Called;
         for (index, argument) in call.arguments().enumerate() {
             let position = argument_position(self.file, index, argument);
+            // In the expansion of a macro, the argument has the span of the whole call, and so is part of its step.
+            let is_separate = !argument.span.encloses(call.parts[0].name.span);
             let input = match access {
-                Access::Called => Node::Value(self.add_text(parts, &[argument.span], Some(step)).id),
+                Access::Called if is_separate => Node::Value(self.add_text(parts, &[argument.span], Some(step)).id),
                 _ => value(),
             };
             self.connect(input.clone(), Node::Input(name(), position.clone()));
