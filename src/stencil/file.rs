@@ -413,6 +413,7 @@ impl StencilFile<'_> {
             (computation.is_root || computation.is_part)
                 && computation.reads_neighbour
                 && computation.shared_arrays.is_empty()
+                && !computation.has_build_dependent_formula()
                 && (computation.formula.as_ref().is_ok_and(|formula| formula.may_use_set_up)
                     || computation.arrays.iter().flatten().any(ArrayAccess::has_range))
         };

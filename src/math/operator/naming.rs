@@ -11,6 +11,9 @@ use num_traits::Signed;
 
 use super::{CheckedArithmetic, MAX_TERMS, Operator, OperatorSum, Point, Rational, Term, WeightGroup, Weights};
 
+/// The most dimensions in which weights are split into products of lines.
+const MAX_SPLIT_DIMENSIONS: usize = 3;
+
 /// The terms that the name of an array's weights may have. Each value includes the earlier ones.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Vocabulary {
@@ -92,8 +95,8 @@ impl OperatorSum {
             return name;
         }
         let dimensions = weights.shifted_dimensions();
-        // A single line cannot be split into others.
-        if dimensions.len() == 1 {
+        // A single line cannot be split into others. The search tries every order of the dimensions.
+        if !(2..=MAX_SPLIT_DIMENSIONS).contains(&dimensions.len()) {
             return Self::from_elements(weights);
         }
         let by_lines = dimensions.into_iter().filter_map(|dimension| sum_of_lines(weights, dimension));
@@ -251,6 +254,9 @@ fn sum_of_lines(weights: &Weights, dimension: usize) -> Option<OperatorSum> {
             Some((ratio, multiples)) => multiples.push((point, ratio)),
             None => shapes.push((line, vec![(point, Rational::ONE)])),
         }
+    }
+    if shapes.len() > MAX_TERMS {
+        return None;
     }
 
     let mut terms = Vec::new();

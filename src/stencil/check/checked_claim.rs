@@ -12,7 +12,6 @@ use super::input::CheckInput;
 use super::locate::{described_computation, locate_claim};
 use crate::attach::AttachedSpecification;
 use crate::computations::{ArrayAccess, Computation, UndescribedArray};
-use crate::formula::Obstacle;
 use crate::spec::MAX_EXPANSION_STEPS;
 
 /// A claim of one specification about one array, with its verdict.
@@ -53,8 +52,9 @@ pub(crate) fn check_operator_claims(input: CheckInput<'_>, solver: &mut dyn Solv
             // The caller describes the assignment again in detail, by itself and in one build. That would miss the
             // other statements on its line, and the weights of other builds.
             let is_alone = |computation: &&Computation| {
-                let depends_on_build = computation.formula.as_ref().err() == Some(&Obstacle::DependsOnBuild);
-                computation.is_assignment && computation.shared_arrays.is_empty() && !depends_on_build
+                computation.is_assignment
+                    && computation.shared_arrays.is_empty()
+                    && !computation.has_build_dependent_formula()
             };
             result.open.extend(computation.filter(is_alone).map(|computation| (key, computation.statement)));
         }

@@ -58,7 +58,8 @@ pub(super) fn fitting_description(input: CheckInput<'_>, claims: &[Claim<'_>], b
     // The budget is shared by the file, and one huge region must not leave the later arrays unchecked.
     budget.ensure(MIN_EXPANSION_STEPS * claims.len() as u64);
     let attachments = Vec::from_iter(claims.iter().map(|claim| claim.attached));
-    let usual = interpretation(input, &attachments, first_read.coordinates.len(), budget);
+    let ranks = [first_read.coordinates.len(), computation.left.subscripts.len()];
+    let usual = interpretation(input, &attachments, ranks, budget);
     let is_complete = !budget.is_exhausted();
 
     let mut fits = |description: &Description| {
@@ -112,11 +113,11 @@ fn has_region(input: CheckInput<'_>, claim: Claim<'_>, access: &ArrayAccess, bud
     region_violation(input, access, &claim.attached.specification, &denotation.union, &mut Native::default()).is_none()
 }
 
-/// Returns the interpretation that the specifications of an array use.
+/// Returns the interpretation that the specifications of an array use, given its rank and that of the left side.
 pub(super) fn interpretation(
     input: CheckInput<'_>,
     claims: &[&AttachedSpecification],
-    rank: usize,
+    [rank, left_rank]: [usize; 2],
     budget: &mut Budget,
 ) -> Interpretation {
     let mut dimensions = vec![DimensionUse { uses_names: true, ..DimensionUse::default() }; rank];
@@ -138,7 +139,7 @@ pub(super) fn interpretation(
             usage.uses_fixed |= interval.direction().is_none();
             usage.listed_indices.extend(interval.fixed_index().and_then(DecodedIndex::encode));
             usage.is_window |= interval.direction().is_some() && interval.kind() != IntervalKind::Pointed;
-            usage.uses_frame |= matches!(interval.direction(), Some(Direction::Along(_)));
+            usage.uses_frame |= matches!(interval.direction(), Some(Direction::Along(number)) if number > left_rank);
             has_free_origin |= interval.direction() == Some(Direction::Free) || usage.uses_frame;
         }
     }

@@ -326,6 +326,11 @@ impl Computation {
         }
     }
 
+    /// Returns whether the weights may be others in another build.
+    pub(crate) fn has_build_dependent_formula(&self) -> bool {
+        matches!(self.formula, Err(Obstacle::DependsOnBuild))
+    }
+
     /// Returns whether the description of the array at a position in `arrays` depends on its interpretation.
     pub fn has_interpretations(&self, index: usize) -> bool {
         let (.., reads) = parts_of(&self.arrays[index]);

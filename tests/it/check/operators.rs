@@ -142,6 +142,22 @@ fn json_and_explain_know_the_operators() {
 }
 
 #[test]
+fn a_subscript_may_be_free_in_one_read_and_follow_the_left_side_in_another() {
+    let text = "subroutine s(n, a, r)\nreal :: a(n,n), r(n)\ndo i = 1, n\ndo j = 1, n\n\
+                != stencil pointed(dim=1)*(pointed(along=1, dim=2) + pointed(dim=2, free)) :: a\n\
+                r(i) = a(i,j)/a(i,i)\nend do\nend do\nend\n";
+    let ran = Folder::with(&[("a.f90", text)]).run(&["check"]);
+    assert!(ran.status == 0 && ran.notes.contains("all hold"), "{}{}", ran.output, ran.notes);
+}
+
+#[test]
+fn a_sum_with_a_term_for_openmp_gets_a_comment_that_can_be_checked() {
+    let folder = Folder::with(&[("a.f90", &procedure("d(i) = &\n!$ p(i,1) + &\n4*q(i+2) + 5*sum(q(i-1:i+1))"))]);
+    assert!(folder.run(&["infer"]).status == 0 && folder.text("a.f90").contains(":: q"));
+    assert_eq!(folder.run(&["check", "--require"]).status, 0);
+}
+
+#[test]
 fn guard_names_the_smallest_difference_of_a_formula() {
     let limited = "e(i,j) = max(p(i+1,j) - p(i,j), 0.)/dx + q(j)*dy";
     let edits = [

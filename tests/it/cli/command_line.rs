@@ -361,7 +361,7 @@ mod long {
         let folder = Folder::with(&files);
         for format in ["full", "concise", "json", "jsonl", "junit"] {
             let run =
-                |jobs| folder.run(&["infer", "--report", "--why", "--format", format, "--jobs", jobs, "src"]).output;
+                |jobs| folder.run(&["infer", "--report", "--list", "--format", format, "--jobs", jobs, "src"]).output;
             let serial_output = run("1");
             assert!(serial_output.contains("f149.f90"));
             assert_eq!(serial_output, run("7"), "{format}");

@@ -450,7 +450,7 @@ fn operators_have_the_weights_that_kernels_compute() {
     assert_eq!(measurements.len(), 2 * count);
 
     let plain: Vec<String> = kernels.iter().map(|kernel| source(kernel, "k", "")).collect();
-    let mut inferred_count = 0;
+    let (mut inferred_count, table) = (0, regex::Regex::new(r"\bw\d").unwrap());
     for (number, computations) in records(&plain, &["infer", "--report"], "computations").iter().enumerate() {
         let Some(terms) = inferred_weights(&plain[number], computations) else { continue };
         // The weights of an operator do not include its divisor.
@@ -464,7 +464,10 @@ fn operators_have_the_weights_that_kernels_compute() {
         let has_form = |forms: &[Form]| kernels[number].terms.iter().any(|term| forms.contains(&term.form));
         let has_constants = has_form(&[Form::NamedConstants, Form::DataTable, Form::AssignedTable]);
         // The number in a work array is a symbolic factor too.
-        let is_right = match may_be_symbolic && has_constants || has_form(&[Form::WorkArray]) {
+        // So is a weight that the operator names, such as `w0_2` or `w0(2,0)`.
+        let names_table =
+            computations.iter().any(|computation| table.is_match(&computation["specifications"].to_string()));
+        let is_right = match may_be_symbolic && has_constants || has_form(&[Form::WorkArray]) || names_table {
             true => is_combination(measured, &terms),
             false => are_equal(terms.into_iter().flatten(), measured),
         };

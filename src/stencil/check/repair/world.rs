@@ -233,8 +233,13 @@ fn relative_reads(
     if input.language == RegionLanguage::Paper {
         return relate_as_in_paper(&array, &NamePath::default(), left, reads).ok();
     }
-    let access =
-        relate(&array, &NamePath::default(), &[(left, reads)], &interpretation(input, claims, rank, budget)).ok()?;
+    let access = relate(
+        &array,
+        &NamePath::default(),
+        &[(left, reads)],
+        &interpretation(input, claims, [rank, left.subscripts.len()], budget),
+    )
+    .ok()?;
     Some(ArrayAccess { classified: reads.to_vec(), ..access })
 }
 

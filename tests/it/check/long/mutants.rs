@@ -223,6 +223,13 @@ fn without_specifications(text: &[u8]) -> Vec<u8> {
     CommentedText::new(text.to_vec(), SourceForm::Fixed).without_specifications()
 }
 
+/// Returns the lines that `infer --regions` would insert into a text without its specifications.
+fn regions_of(project: &Project, path: &Path, text: &[u8]) -> String {
+    let mut options = InferOptions::default();
+    options.stencils.regions = true;
+    format!("{:?}", analyse::<Infer>(&project.view(path, without_specifications(text)), options).insertions)
+}
+
 fn is_told(finding: &Finding) -> bool {
     finding.rule.code.starts_with('S') && (finding.severity == Severity::Error || finding.rule.code == "S020")
 }
@@ -272,6 +279,9 @@ fn try_file(
         let new_inference =
             analyse::<Infer>(&project.view(path, without_specifications(&text)), InferOptions::default());
         let is_absorbed = edit::apply_insertions(&without_specifications(&text), &new_inference.insertions) == text;
+        // A slip that keeps all reads may let `infer` find an operator, where the right code has only a region.
+        let is_absorbed =
+            is_absorbed || !is_caught && regions_of(project, path, &text) == regions_of(project, path, &bytes);
         let counts = shares.entry((mutation, root.left.kind == ComputationKind::Access)).or_default();
         counts.tried += 1;
         counts.absorbed += usize::from(is_absorbed);

@@ -23,6 +23,8 @@ fn edits(line: &str, tokens: &Regex) -> Vec<(Range<usize>, String)> {
         let replacement = match token.as_str() {
             // For `guard`, a sum of whole arrays is pointwise whatever their lower bounds, and so is not compared.
             "+" | "-" | "*" if !line.contains('(') => None,
+            // It sees the same elements in `f(i+m)` and `f(i-m)`, if `m` has a symmetric range.
+            "+" if line[token.end()..].starts_with("m)") => None,
             "+" => Some("-".to_owned()),
             "-" => Some("+".to_owned()),
             "*" => Some("/".to_owned()),

@@ -26,8 +26,18 @@ fn told(kernel: &Kernel, reads: &[Read]) -> Vec<Told> {
     relative.sort_unstable();
     let relative_dimensions: Vec<usize> =
         (0..rank).filter(|&dimension| reads.iter().any(|read| is_on_left(&read[dimension]))).collect();
+    // The variables that the left side lacks count as its further dimensions, if a lone neighbour has two of them.
+    let free_variable = |index: &Index| match *index {
+        Index::Relative(variable, _) if !is_on_left(index) => Some(variable),
+        Index::Relative(..) | Index::Absolute(_) | Index::Range(_) => None,
+    };
+    let further = BTreeSet::from_iter(kernel.arrays.values().flatten().flatten().filter_map(free_variable));
+    let is_shifted = |index: &Index| matches!(*index, Index::Relative(variable, offset) if offset != kernel.left.get(&variable).copied().unwrap_or(0));
+    let has_frame =
+        matches!(reads, [read] if read.iter().filter_map(free_variable).count() > 1 && read.iter().any(is_shifted));
     let direction = |dimension: usize, variable: usize| match kernel.left_dimensions.get(&variable) {
         _ if kernel.kind == ComputationKind::Access => Direction::Usual,
+        None if has_frame => Direction::Along(kernel.left_rank + further.range(..=variable).count()),
         None => Direction::Free,
         Some(left_dimension) => match relative_dimensions
             .iter()

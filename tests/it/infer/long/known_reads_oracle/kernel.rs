@@ -36,6 +36,8 @@ pub struct Kernel {
     pub left: BTreeMap<usize, i64>,
     /// The dimension of the left side, counted from 1, that each loop variable indexes.
     pub left_dimensions: BTreeMap<usize, usize>,
+    /// The rank of the left side.
+    pub left_rank: usize,
 }
 
 /// The loop variables.
@@ -177,7 +179,7 @@ pub fn kernel(seed: u64, style: Style) -> Kernel {
     let other_files = functions.place(&mut program);
     structures.declare(&mut program);
     let (free, fixed) = (program.free_form(), program.fixed_form());
-    Kernel { free, fixed, others: other_files, kind, arrays, silent, left, left_dimensions }
+    Kernel { free, fixed, others: other_files, kind, arrays, silent, left, left_dimensions, left_rank }
 }
 
 /// First and last index, and step.

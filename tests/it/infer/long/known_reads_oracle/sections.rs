@@ -129,7 +129,17 @@ pub fn kernel(seed: u64) -> Kernel {
     let other_files = Vec::new();
     let left_dimensions =
         target.axes.iter().zip(1..).filter_map(|(axis, dimension)| Some(((*axis)?, dimension))).collect();
-    Kernel { free, fixed, others: other_files, kind: ComputationKind::Stencil, arrays, silent, left, left_dimensions }
+    Kernel {
+        free,
+        fixed,
+        others: other_files,
+        kind: ComputationKind::Stencil,
+        arrays,
+        silent,
+        left,
+        left_dimensions,
+        left_rank: target.axes.len(),
+    }
 }
 
 fn body(random: &mut Random, target: &str, mask: &str, terms: &[String]) -> Vec<String> {
