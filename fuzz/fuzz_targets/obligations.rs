@@ -44,7 +44,7 @@ fuzz_target!(|bytes: &[u8]| {
             &view,
             RequireOptions { solver, failures: failure_options, rules, levels: levels.clone(), schema_entry: None },
         );
-        for plan in analyse::<Inputs>(&view, InputOptions { approximate: true, ..InputOptions::default() }).plans {
+        for plan in analyse::<Inputs>(&view, InputOptions::default()).plans {
             plan_text(&plan);
             let data_paths = (0..plan.files.len()).map(|file| DataPath { file, path: data_path.clone(), text: None });
             check_data_files(&plan, &data_paths.collect::<Vec<_>>());

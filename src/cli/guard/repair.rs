@@ -112,11 +112,6 @@ fn preview(plan: &RepairPlan, is_verbose: bool) -> Vec<String> {
     lines.extend(listed.iter().map(line));
     if !others.is_empty() {
         lines.push(format!("  and {} more (--verbose lists them)", others.len()));
-        // One pointer or dummy array that meets many others is the likeliest name for `--keep`.
-        let mut counts = BTreeMap::new();
-        followers.iter().for_each(|follower| *counts.entry(&follower.leader).or_insert(0) += 1);
-        let busiest = counts.into_iter().max_by_key(|&(_, count)| count);
-        lines.extend(busiest.map(|(leader, count)| format!("  {leader} leads the most arrays: {count}")));
     }
 
     if !kept_arrays.is_empty() {
