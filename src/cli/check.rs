@@ -48,7 +48,8 @@ pub(super) struct CheckArguments {
     pub paths: PathArguments,
 
     /// Apply fixes; by default, only safe changes to comments
-    #[arg(long, group = "mode", conflicts_with_all = ["write_baseline", "staged"], default_value_ifs = FIX_CODE_IMPLIES_FIX)]
+    #[arg(long, group = "mode", conflicts_with_all = ["write_baseline", "staged"])]
+    #[arg(default_value_ifs = FIX_CODE_IMPLIES_FIX)]
     pub fix: bool,
     /// Show the fixes as a diff, without modifying any file
     #[arg(long, group = "mode", conflicts_with = "write_baseline")]

@@ -42,8 +42,9 @@ pub(super) fn print_findings(
     let is_brief = overview.is_some();
     if let Some(lines) = overview.filter(|lines| !lines.is_empty()) {
         // These lines repeat the headings, which are counted below.
-        let mut uncounted = FindingPrinter { source, texts: HashMap::new(), counts: FindingCounts::default() };
-        let text = uncounted.report(&one_line, lines, &mut Document::new(&one_line, output_settings.contents))?;
+        let counts = std::mem::take(&mut printer.counts);
+        let text = printer.report(&one_line, lines, &mut Document::new(&one_line, output_settings.contents))?;
+        printer.counts = counts;
         output_settings.print(&if text.is_empty() { text } else { text + "\n" }, terminal)?;
     }
     let (mut examples, mut omitted_uses) = (0, 0);
@@ -54,13 +55,13 @@ pub(super) fn print_findings(
             text.clear();
         }
         for finding in uses {
-            let (is_example, count) = (is_brief && outcome.is_repairable(&finding), 1 + finding.repeats.len());
             // A review may be accepted without any repair, so the reader must see it.
-            let is_example = is_example && !finding.rule.asks_for_review;
+            let is_example = is_brief && !finding.rule.asks_for_review && outcome.is_repairable(&finding);
+            let use_count = 1 + finding.repeats.len();
             let is_omitted = is_example && examples == MAX_EXAMPLES;
             match printer.report(if is_omitted { &one_line } else { output }, vec![finding], &mut document)? {
                 shown if shown.is_empty() => {}
-                _ if is_omitted => omitted_uses += count,
+                _ if is_omitted => omitted_uses += use_count,
                 shown => {
                     examples += usize::from(is_example);
                     text.push_str(&shown);
@@ -75,7 +76,9 @@ pub(super) fn print_findings(
 
     if omitted_uses > 0 {
         let uses = counted(omitted_uses, "more use");
-        output_settings.print(&format!("`--fix-code` repairs {uses} (--verbose shows them). It may reach further arrays; --diff previews it\n\n"), terminal)?;
+        let advice = "It may reach further arrays; --diff previews it";
+        output_settings
+            .print(&format!("`--fix-code` repairs {uses} (--verbose shows them). {advice}\n\n"), terminal)?;
     }
 
     let (compared, result_findings) = results.map(|results| (results.compared, results.findings)).unzip();

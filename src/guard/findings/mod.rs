@@ -26,6 +26,7 @@ use crate::account::account_for_names;
 use crate::comments::CommentChecker;
 use crate::compare::{Goal, ProgramComparison, compare};
 use crate::layout::array_report::{AWAITS_FOLLOWER, Cause, ComparedUse, WRONG_HEADER};
+use crate::layout::repair::Obstacle;
 use crate::other_edits::withhold_shifts;
 use crate::record::affected::Reach;
 use crate::record::spelling::Speller;
@@ -137,21 +138,7 @@ fn add_repairs(
     let is_repair = matches!(goal, Goal::Repair { .. });
     let rewriting = rewriter.write(reports(), &[]);
     let obstacle = rewriting.obstacles(reports());
-
-    // A repair begins with the bounds of the followers. That settles the calls and statements in which they meet.
-    let mut followers = FxHashMap::default();
-    for report in reports().filter(|report| report.edits_bounds()) {
-        if let Some(Cause::Bounds(array)) = &report.cause {
-            *followers.entry(array).or_insert(true) &= obstacle(report).is_none();
-        }
-    }
-    let waiting = reports().filter(|report| matches!(report.repair, Some(Err(AWAITS_FOLLOWER))));
-    let waiting = FxHashSet::from_iter(waiting.map(|report| report.statement_location.location()));
-    let awaits_follower = |report: &ComparedUse| match (&report.repair, &report.cause) {
-        (Some(Ok(_) | Err(AWAITS_FOLLOWER)), _) => waiting.contains(&report.statement_location.location()),
-        (_, Some(Cause::Bounds(array))) => followers.get(array) == Some(&true),
-        (None | Some(Err(_)), _) => false,
-    };
+    let awaits_follower = follower_test(comparison, &obstacle);
 
     let is_explained = |report: &&ComparedUse| {
         report.repair.is_some() || is_repair && report.class.is_fault() || awaits_follower(report)
@@ -159,19 +146,18 @@ fn add_repairs(
     let explained =
         FxHashMap::from_iter(reports().filter(is_explained).map(|report| (report.location.location(), report)));
     let mut repairable_uses = FxHashSet::default();
-    for finding in groups.iter_mut().flat_map(|group| &mut group.uses) {
-        let Some(report) = explained.get(&finding.location).filter(|_| finding.rule != &rules::USE_FOLLOWS) else {
-            continue;
-        };
-        if let Some(obstacle) = obstacle(report).filter(|_| is_repair || !awaits_follower(report)) {
-            finding.add_remark(format!("No automatic fix: {obstacle}"));
-            continue;
+    let findings = groups.iter_mut().flat_map(|group| &mut group.uses);
+    for finding in findings.filter(|finding| finding.rule != &rules::USE_FOLLOWS) {
+        let Some(report) = explained.get(&finding.location) else { continue };
+        match (obstacle(report), rewriting.suggestion(report)) {
+            (Some(obstacle), _) if is_repair || !awaits_follower(report) => {
+                finding.add_remark(format!("No automatic fix: {obstacle}"));
+                continue;
+            }
+            (None, Some(suggestion)) => finding.suggestions.push(suggestion.clone()),
+            (Some(_), _) | (None, None) => finding.set_help("`--fix-code` repairs this use"),
         }
         repairable_uses.insert(finding.location.clone());
-        match rewriting.suggestion(report).filter(|_| obstacle(report).is_none()) {
-            Some(suggestion) => finding.suggestions.push(suggestion.clone()),
-            None => finding.set_help("`--fix-code` repairs this use"),
-        }
     }
     if is_repair {
         causes.headers().for_each(|finding| finding.add_remark(format!("No automatic fix: {WRONG_HEADER}")));
@@ -179,6 +165,29 @@ fn add_repairs(
         repairable_uses.clear();
     }
     repairable_uses
+}
+
+/// Returns a test for whether the new bounds of a follower remove the obstacle of a use. A repair begins with these
+/// bounds, which settles the calls and statements in which the arrays meet.
+fn follower_test<'c>(
+    comparison: &'c ProgramComparison,
+    obstacle: &dyn Fn(&ComparedUse) -> Option<Obstacle>,
+) -> impl Fn(&ComparedUse) -> bool + use<'c> {
+    let reports = || comparison.arrays.iter().flat_map(|array| &array.uses);
+    let mut can_follow = FxHashMap::default();
+    for report in reports().filter(|report| report.edits_bounds()) {
+        if let Some(Cause::Bounds(array)) = &report.cause {
+            *can_follow.entry(array).or_insert(true) &= obstacle(report).is_none();
+        }
+    }
+    let waiting = reports().filter(|report| matches!(report.repair, Some(Err(AWAITS_FOLLOWER))));
+    let statements = FxHashSet::from_iter(waiting.map(|report| report.statement_location.location()));
+
+    move |report| match (&report.repair, &report.cause) {
+        (Some(Ok(_) | Err(AWAITS_FOLLOWER)), _) => statements.contains(&report.statement_location.location()),
+        (_, Some(Cause::Bounds(array))) => can_follow.get(array) == Some(&true),
+        (None | Some(Err(_)), _) => false,
+    }
 }
 
 /// Compares only layouts, and repeats that until all users are recorded. Returns unsuppressed findings without fixes.

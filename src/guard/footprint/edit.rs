@@ -124,16 +124,10 @@ impl<'v> EditFinder<'v> {
                 finding.cite(statement.clone(), "the edit affects this statement");
             }
         }
+
         // The variable of a loop is not edited when its range is.
         let is_upstream = is_elsewhere && change.rule != &RANGE_CHANGED;
-        let users = sources.iter().filter(|source| source.text() != new.text());
-        let used_names = FxHashSet::from_iter(users.flat_map(|user| words(user.text())));
-        let old_definitions = Vec::from_iter(old.into_iter().flat_map(|old| definitions(old.text())));
-        let variable = definitions(new.text())
-            .find(|definition| {
-                is_upstream && used_names.contains(definition.0) && !old_definitions.contains(definition)
-            })
-            .map(|(name, _)| String::from_utf8_lossy(name).into_owned());
+        let variable = if is_upstream { edited_variable(old, new, &sources) } else { None };
         Some(MarkedEdit { variable })
     }
 
@@ -184,6 +178,20 @@ fn edited_definitions(users: [&[WrittenStatement]; 2]) -> [Vec<WrittenStatement>
         Some(change) => [old[change.old_range()].to_vec(), new[change.new_range()].to_vec()],
         None => Default::default(),
     }
+}
+
+/// Returns the first name that an edit gives another value, among those that the other `sources` use.
+fn edited_variable(
+    old: Option<&WrittenStatement>,
+    new: &WrittenStatement,
+    sources: &[WrittenStatement],
+) -> Option<String> {
+    let users = sources.iter().filter(|source| source.text() != new.text());
+    let used_names = FxHashSet::from_iter(users.flat_map(|user| words(user.text())));
+    let old_definitions = Vec::from_iter(old.into_iter().flat_map(|old| definitions(old.text())));
+    let mut changed = definitions(new.text()).filter(|definition| !old_definitions.contains(definition));
+    let (name, _) = changed.find(|(name, _)| used_names.contains(name))?;
+    Some(String::from_utf8_lossy(name).into_owned())
 }
 
 /// Returns the candidate that differs from a statement in the fewest words.

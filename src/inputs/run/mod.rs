@@ -219,18 +219,14 @@ impl Runner<'_> {
 
 /// Returns the ways in which a program may refer to a file, given the input of its plan that the file is matched to.
 fn alias(file: &InputFile, input: Option<&PlanFile>) -> Alias {
-    let unit = |text: &str| if text == "*" { Some(STANDARD_INPUT) } else { text.parse().ok() };
+    let unit_number = |text: &str| if text == "*" { Some(STANDARD_INPUT) } else { text.parse().ok() };
     let names = input.into_iter().flat_map(|input| input.name.iter().chain(&input.expression));
-    let planned_unit = input.filter(|input| input.name.is_none()).and_then(|input| unit(&input.unit));
-    Alias {
-        unit: file
-            .name
-            .as_deref()
-            .and_then(unit)
-            .filter(|_| input.is_none_or(|input| input.name.is_none()))
-            .or(planned_unit),
-        names: names.chain(&file.name).cloned().collect(),
-    }
+    let unit = match input {
+        // The program opens this input by its name.
+        Some(PlanFile { name: Some(_), .. }) => None,
+        _ => file.name.as_deref().and_then(unit_number).or_else(|| unit_number(&input?.unit)),
+    };
+    Alias { unit, names: names.chain(&file.name).cloned().collect() }
 }
 
 /// Returns the indices of the files of each run. `inputs` holds the input that each file is matched to. If several

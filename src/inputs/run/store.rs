@@ -82,7 +82,7 @@ impl DataFile {
 pub(super) enum Lookup {
     /// The file has this index in the store.
     Found(usize),
-    /// There is no such file beside the named ones.
+    /// The directories of the named files do not contain the file.
     Missing,
     OutOfReach,
 }

@@ -98,9 +98,10 @@ impl HaltedRun<'_> {
         }
 
         // A branch may complain, and then copy the rest of the file up to its end before it stops.
-        let Some(test) = self.run.traces.step(cause.test).site().filter(|_| cause.message.is_empty()) else {
+        let Some(test) = self.run.traces.step(cause.test).site() else { return Some(cause) };
+        if !cause.message.is_empty() {
             return Some(cause);
-        };
+        }
         let earlier = self.cause_of(self.halt.trace, &|site| site == test || self.ends_loop(site), Trace::NONE);
         Some(if is_complaint(&earlier.message) { earlier } else { cause })
     }

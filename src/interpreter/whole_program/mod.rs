@@ -49,7 +49,7 @@ pub struct ProgramRun {
     pub messages: Vec<(Trace, String)>,
 }
 
-/// Runs the main program of a file on some files, and discards its output. Returns `None` if there is no main program.
+/// Runs a main program on some data files, and discards its output. Returns `None` if `file` has no main program.
 pub fn run_on_files<'p>(
     program: &'p Program<'p>,
     file: &'p File,

@@ -127,8 +127,9 @@ impl<'p> Machine<'p, Console<'_>> {
 
     /// Evaluates a string without its trailing blanks. Returns `None` if it is undefined.
     fn string(&mut self, expression: &'p Expression) -> Result<Option<String>> {
-        let Data::Text(text) = self.scalar(expression)?.data else { return Ok(None) };
-        self.spend(text.len() / 4)?;
+        let data = self.scalar(expression)?.data;
+        let Data::Text(text) = &data else { return Ok(None) };
+        self.spend(reading_steps(&data))?;
         Ok(Some(String::from_utf8_lossy(text.trim_ascii_end()).into_owned()))
     }
 
@@ -192,13 +193,14 @@ impl<'p> Machine<'p, Console<'_>> {
             machine.add_scalars(value.elements(), &mut items)
         })?;
         let is_group = transferred_namelist(&self.file.tree, &self.file.names, self.statement, statement).is_some();
-        let format = self.specifier(statement, "fmt").filter(|_| !is_group);
-        let format = format.map(|format| self.format_text(format)).transpose()?;
-        let message = format.map(|format| Message {
-            control: self.control,
-            format: format.map(|format| format.data),
-            items: items.iter().map(|item| item.data.clone()).collect(),
-        });
+        let message = match self.specifier(statement, "fmt") {
+            Some(format) if !is_group => {
+                let format = self.format_text(format)?.map(|format| format.data);
+                let items = items.iter().map(|item| item.data.clone()).collect();
+                Some(Message { control: self.control, format, items })
+            }
+            Some(_) | None => None,
+        };
 
         match unit {
             Unit::Internal(string) if string.dimensions.is_empty() => {

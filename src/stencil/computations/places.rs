@@ -80,9 +80,11 @@ pub(super) fn reads_one_element(root: &Root) -> bool {
 
 /// Returns whether a root assigns a value that is not known to be an integer, a logical value or a string.
 fn may_be_field(unit: &UnitContext<'_>, root: &Root) -> bool {
+    if !root.is_assignment {
+        return false;
+    }
     let context = unit.values.expression_context(root.position);
-    let assignment = assignment_of(&context.tree.statements[context.statement].kind).filter(|_| root.is_assignment);
-    assignment.is_some_and(|(target, ..)| {
+    assignment_of(&context.tree.statements[context.statement].kind).is_some_and(|(target, ..)| {
         let type_ = context.declared_type(target).and_then(|type_| type_.intrinsic());
         type_.is_none_or(|type_| matches!(type_.category, TypeCategory::Real | TypeCategory::Complex))
     })

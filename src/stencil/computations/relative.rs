@@ -163,15 +163,11 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
                 }
                 // In `s = a(i+1)` every origin is free, so an `access` does not say so.
                 Measure::Free(offset) if access.kind == ComputationKind::Access => (Direction::Usual, offset),
-                Measure::Free(offset) => {
-                    let axis = read.coordinates[dimension].axis();
-                    let further = axis.and_then(|axis| left.further_dimension(axis));
-                    let uses_frame = access.interpretation.dimension(dimension).uses_frame;
-                    (
-                        if uses_frame { further.map_or(Direction::Free, Direction::Along) } else { Direction::Free },
-                        offset,
-                    )
+                Measure::Free(offset) if access.interpretation.dimension(dimension).uses_frame => {
+                    let further = read.coordinates[dimension].axis().and_then(|axis| left.further_dimension(axis));
+                    (further.map_or(Direction::Free, Direction::Along), offset)
                 }
+                Measure::Free(offset) => (Direction::Free, offset),
                 Measure::Fixed(code, ref name) => {
                     if let Some(name) = name {
                         access.constant_names.entry((dimension, code)).or_insert_with(|| name.clone());

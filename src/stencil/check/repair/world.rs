@@ -233,13 +233,8 @@ fn relative_reads(
     if input.language == RegionLanguage::Paper {
         return relate_as_in_paper(&array, &NamePath::default(), left, reads).ok();
     }
-    let access = relate(
-        &array,
-        &NamePath::default(),
-        &[(left, reads)],
-        &interpretation(input, claims, [rank, left.subscripts.len()], budget),
-    )
-    .ok()?;
+    let interpretation = interpretation(input, claims, [rank, left.subscripts.len()], budget);
+    let access = relate(&array, &NamePath::default(), &[(left, reads)], &interpretation).ok()?;
     Some(ArrayAccess { classified: reads.to_vec(), ..access })
 }
 
