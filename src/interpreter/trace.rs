@@ -274,9 +274,9 @@ impl Traces {
         slice
     }
 
-    /// Returns the steps that have any effect, each with its strongest effect on one of the `results`. The effect of a
-    /// path through the graph is that of its weakest edge.
-    pub fn effects(&self, results: impl IntoIterator<Item = Trace>) -> impl Iterator<Item = (&Step, Effect)> {
+    /// Returns the nodes that have any effect, the youngest first, each with its strongest effect on one of the
+    /// `results`. The effect of a path through the graph is that of its weakest edge.
+    pub fn effects(&self, results: impl IntoIterator<Item = Trace>) -> impl Iterator<Item = (Trace, Effect)> {
         let mut effects = vec![Effect::None; self.nodes.len()];
         results.into_iter().for_each(|result| effects[result.0 as usize] = Effect::Exact);
         self.nodes.iter().enumerate().skip(1).rev().filter_map(move |(index, (step, operands))| {
@@ -289,7 +289,7 @@ impl Traces {
                 let known = &mut effects[operand.0 as usize];
                 *known = effect.min(edge).max(*known);
             }
-            Some((step, effect))
+            Some((Trace(index as u32), effect))
         })
     }
 

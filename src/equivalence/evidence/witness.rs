@@ -28,6 +28,7 @@ const MAX_REALS: usize = 3;
 const MAX_RECORDED_INPUTS: usize = 32;
 
 const OTHER_RESULTS: &str = "gives other results than before";
+const OTHER_ROUNDING: &str = "rounds differently than before";
 
 /// The JSON record of a difference between the results of two versions.
 #[derive(Serialize)]
@@ -80,7 +81,7 @@ impl Witness<'_> {
             finding.severity = Severity::Warning;
         }
 
-        let edit = if let Difference::Rounding(..) = difference {
+        let edit = if let Difference::Rounding(..) | Difference::Absorbed(_) = difference {
             let (first, span) = self.first_rounded_value(origins[New]);
             let edit = self.suspects.culprit_of_rounding([origins[Old], first]);
             edit.map(|edit| edit.narrowed(span))
@@ -125,8 +126,13 @@ impl Witness<'_> {
             Difference::Value(..) => (&rules::RESULTS_DIFFER, OTHER_RESULTS, change),
             Difference::Rounding(..) => (
                 &rules::ROUNDING_DIFFERS,
-                "rounds differently than before",
+                OTHER_ROUNDING,
                 format!("{change}, although the two are equal in exact arithmetic"),
+            ),
+            Difference::Absorbed(_) => (
+                &rules::ROUNDING_DIFFERS,
+                OTHER_ROUNDING,
+                "this value has other bits, although it was too small to change an output".to_owned(),
             ),
             Difference::Assigned(side, Output { element, value, .. }) => {
                 let value =

@@ -21,6 +21,9 @@ pub(crate) enum Difference<'e> {
     Value(&'e Output, &'e Output),
     /// The values of an element agree only in exact arithmetic.
     Rounding(&'e Output, &'e Output),
+    /// Changed statements have operations that agree only in exact arithmetic, but a larger term has absorbed the
+    /// difference before any output: the origins of the values that the two statements assign.
+    Absorbed([Trace; 2]),
     /// Only one run assigns an element: the side, and the element.
     Assigned(Side, &'e Output),
     /// A call of one side has no counterpart. The other side's unpaired call of the same procedure may follow.
@@ -37,6 +40,7 @@ impl Difference<'_> {
         let on = |side: Side, trace: Trace| [Old, New].map(|version| if version == side { trace } else { Trace::NONE });
         match *self {
             Difference::Value(old, new) | Difference::Rounding(old, new) => [old.value.trace, new.value.trace],
+            Difference::Absorbed(traces) => traces,
             Difference::Assigned(side, output) => on(side, output.value.trace),
             Difference::Call(_, new, Some(old)) => match changed_argument(old, new) {
                 Some(OutputPair { old: Some(old), new: Some(new) }) if new.value.trace != Trace::NONE => {

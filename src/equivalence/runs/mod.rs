@@ -1,10 +1,11 @@
 //! Runs both versions of a procedure in one scenario, and repairs the inputs until they are valid for the old one.
 //!
-//! Entry point: [`Runner::valid_runs`]; result: two executions, which `differences` compares. `environment` decides
-//! which callees are executed. If a run halts, `remedies` chooses a measure, such as one of the `shortcuts`.
-//! `excerpts` finds the blocks that can be run in place of the whole procedure, and `allocations` the
+//! Entry point: [`Runner::valid_runs`]; result: two executions, which `differences` and `absorption` compare.
+//! `environment` decides which callees are executed. If a run halts, `remedies` chooses a measure, such as one of the
+//! `shortcuts`. `excerpts` finds the blocks that can be run in place of the whole procedure, and `allocations` the
 //! statements whose effect a declaration of the other version has.
 
+pub(super) mod absorption;
 mod allocations;
 mod copies;
 pub(super) mod differences;

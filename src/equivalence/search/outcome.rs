@@ -17,6 +17,7 @@ use crate::evidence::credibility::guessed_bounds;
 use crate::evidence::{Evidence, Report, explain, is_alike};
 use crate::obstacle::Obstacle;
 use crate::rules;
+use crate::runs::absorption::absorbed_rounding;
 use crate::runs::differences::{RunComparison, compare_runs, fault};
 
 /// The number of unconfirmed scenarios beyond which only those for a further edit are kept.
@@ -49,7 +50,10 @@ impl Search<'_> {
         self.runner.run_count += 1;
         let comparison = compare_runs(runs.each_ref());
         // After a fault, the other differences may be only its consequences.
-        let differences = fault(&runs[New]).map_or_else(|| comparison.differences.clone(), |fault| vec![fault]);
+        let mut differences = fault(&runs[New]).map_or_else(|| comparison.differences.clone(), |fault| vec![fault]);
+        if differences.is_empty() && self.findings.is_empty() && !scenario.reals.has_coincidences() {
+            differences.extend(absorbed_rounding(&runs, &comparison.roots, &self.runner.coverage));
+        }
         self.differing_runs += usize::from(comparison.has_exact_difference() || fault(&runs[New]).is_some());
         let reports = explain(&self.runner, &runs, &differences);
 

@@ -84,6 +84,10 @@ fn differing_elements(difference: Difference<'_>) -> Vec<&Element> {
             let pairs = pairs.filter(|pair| pair.agreement() > Agreement::Rounding);
             pairs.filter_map(|pair| pair.new.or(pair.old)).map(|output| &output.element).collect()
         }
-        Difference::Call(..) | Difference::Rounding(..) | Difference::Order(_) | Difference::Fault(..) => Vec::new(),
+        Difference::Call(..)
+        | Difference::Rounding(..)
+        | Difference::Absorbed(_)
+        | Difference::Order(_)
+        | Difference::Fault(..) => Vec::new(),
     }
 }

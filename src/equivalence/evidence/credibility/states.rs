@@ -91,7 +91,7 @@ impl Critic<'_> {
             .each_ref()
             .map(|sources| FxHashSet::from_iter(sources.inputs.iter().map(|input| input.element.key)));
         let is_credible = match difference {
-            Difference::Rounding(..) => true,
+            Difference::Rounding(..) | Difference::Absorbed(_) => true,
             Difference::Value(_, output) => {
                 let mut elements = sources[New].inputs.iter().map(|input| &input.element).chain([&output.element]);
                 output.value.data.type_().is_floating()
