@@ -6,7 +6,7 @@ use camfort_math::symbolic::{
 };
 use rustc_hash::FxHashMap;
 
-use super::text::{line_of, location, record_failed_obligation};
+use super::text::{location, record_failed_obligation};
 use super::{provenance, rules};
 use crate::forward::{Amount, CheckedStatement, Counterexample, Obligation, Subject, SymbolicUnit, term_variables};
 
@@ -34,7 +34,6 @@ pub(super) fn findings(unit: &mut SymbolicUnit<'_>, statements: &[CheckedStateme
 }
 
 fn finding(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement, example: &Counterexample) -> Finding {
-    let tree = unit.code.tree;
     let obligation = &statement.obligations[example.obligation];
     let name = |input| &unit.store.variables.info(input).text;
     let values =
@@ -45,7 +44,7 @@ fn finding(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement, example: &
     record_failed_obligation(unit, obligation, &mut finding);
 
     for &input in &example.inputs {
-        let line = line_of(unit, tree.statements[unit.store.read_values[&input]].span);
+        let line = unit.code.line_of(unit.store.read_values[&input]);
         finding.add_remark(format!("'{}' is read in line {line}", name(input)));
         finding.add_subject(name(input));
     }

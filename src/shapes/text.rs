@@ -1,9 +1,8 @@
 //! Builds the findings of `shapes` and their messages.
 
 use camfort_diagnostics::counts::capitalised;
-use camfort_diagnostics::{Finding, Location, Mark, Rule};
+use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, difference, substitute, variable_term};
-use camfort_source::Span;
 
 use super::reasons::Mitigation;
 use super::rules;
@@ -64,7 +63,7 @@ pub(super) fn anomaly_findings(
         }
         add_doubt(unit, anomaly.doubt, &mut finding);
         anomaly.subjects.iter().for_each(|subject| finding.add_subject(subject));
-        finding.marks.push(mark(&unit.code.tree.source.texts, anomaly.span, "here"));
+        finding.blame(Location::from_span(&unit.code.tree.source.texts, anomaly.span), "here");
         let array = anomaly.subjects.first().map(String::as_str);
         for source in unit.fact_sources(std::slice::from_ref(&anomaly.harmless_if), array.as_slice()) {
             finding.add_remark(source);
@@ -78,18 +77,9 @@ pub(super) fn location(unit: &SymbolicUnit<'_>, statement: &CheckedStatement) ->
     Location::from_span(&unit.code.tree.source.texts, unit.code.tree.statements[statement.statement].span)
 }
 
-fn mark(texts: &camfort_source::SourceTexts, span: Span, label: &str) -> Mark {
-    Mark { location: Location::from_span(texts, span), label: label.to_owned(), is_primary: true }
-}
-
 pub(super) fn record_failed_obligation(unit: &SymbolicUnit<'_>, obligation: &Obligation, finding: &mut Finding) {
-    finding.marks.push(mark(&unit.code.tree.source.texts, obligation.span, "fails here"));
+    finding.blame(Location::from_span(&unit.code.tree.source.texts, obligation.span), "fails here");
     obligation.subject.quoted_code().into_iter().for_each(|code| finding.add_subject(code));
-}
-
-/// Returns the line of a statement.
-pub(super) fn line_of(unit: &SymbolicUnit<'_>, span: Span) -> u32 {
-    unit.code.tree.source.texts.locate(span).1.line
 }
 
 fn failure_finding(
@@ -241,7 +231,7 @@ fn add_iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, obligation:
         }
         let region = &unit.store.regions[iteration.region];
         let Some(id) = region.do_loop else { continue };
-        let line = line_of(unit, unit.code.tree.statements[unit.code.flow.loops.loops[id].header].span);
+        let line = unit.code.line_of(unit.code.flow.loops.loops[id].header);
         for (index, counter) in region.counters.iter().enumerate() {
             let is_last = iteration.is_last(index);
             let bound = unit.store.variables.text(if is_last { &counter.upper } else { &counter.lower });
@@ -297,11 +287,8 @@ fn list_requirements(
         finding.blame(location(unit, statement), "the fault is either here or in the earlier code");
     }
     for obligation in earlier_obligations {
-        finding.marks.push(mark(
-            &unit.code.tree.source.texts,
-            obligation.span,
-            &obligation.text(&unit.store.variables),
-        ));
+        let earlier_location = Location::from_span(&unit.code.tree.source.texts, obligation.span);
+        finding.blame(earlier_location, obligation.text(&unit.store.variables));
     }
     finding.marks.dedup();
     let mut texts: Vec<String> = Vec::new();

@@ -120,8 +120,7 @@ impl ExportNumbering {
     ) -> Option<Assumption> {
         let guard = self.export_condition(unit, guard)?;
         let condition = self.export_condition(unit, condition)?;
-        let tree = unit.code.tree;
-        let line = tree.source.texts.locate(tree.statements[statement.statement].span).1.line;
+        let line = unit.code.line_of(statement.statement);
         let obligations =
             statement.unproved_obligations().map(|obligation| obligation.text(&unit.store.variables)).collect();
         Some(Assumption { line, obligations, guard, condition })

@@ -10,7 +10,7 @@ use super::verdict::{CheckedStatement, Verdict};
 pub fn dump(unit: &SymbolicUnit<'_>, statements: &[CheckedStatement]) -> String {
     let mut output = String::new();
     for statement in statements {
-        let line = unit.code.tree.source.texts.locate(unit.code.tree.statements[statement.statement].span).1.line;
+        let line = unit.code.line_of(statement.statement);
         let verdict = match &statement.verdict {
             Verdict::Holds => "holds".to_owned(),
             Verdict::Fails(number, _) => format!("fails (obligation {})", number + 1),

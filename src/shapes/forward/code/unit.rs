@@ -182,6 +182,11 @@ impl<'t> UnitCode<'t> {
         key.text(self.tree, self.resolved)
     }
 
+    /// Returns the line in which a statement begins.
+    pub fn line_of(&self, statement: StatementId) -> u32 {
+        self.tree.source.texts.locate(self.tree.statements[statement].span).1.line
+    }
+
     /// Returns the variable that a reference starts with: `a` for `a(i)%b`.
     pub fn first_symbol(&self, id: StatementId, reference: &Reference) -> Option<SymbolId> {
         Some(canonical_symbol(self.resolved, self.resolved.symbol_at(id, reference.parts.first()?.name.name)?))
