@@ -19,9 +19,11 @@ impl ValueStore {
     ) -> (Condition, Term) {
         let variable = self.variables.fresh(name.as_str(), region, VariableOrigin::Counter);
         let number = variable_term(variable);
-        let runs_if = step.and_then(|step| {
-            if step > 0 { Condition::at_most(&lower, &upper) } else { Condition::at_most(&upper, &lower) }
-        });
+        let is_ascending = step.is_some_and(|step| step > 0);
+        let not_after = |left: &Term, right: &Term| {
+            if is_ascending { Condition::at_most(left, right) } else { Condition::at_most(right, left) }
+        };
+        let runs_if = step.and_then(|_| not_after(&lower, &upper));
         let new_counter = |first: Term, last: Option<Term>, value: Term| Counter {
             variable,
             name: name.clone(),
@@ -35,20 +37,14 @@ impl ValueStore {
         };
         let in_order = |conjuncts: [Option<Condition>; 2]| Condition::all(conjuncts.into_iter().flatten());
         let (range, counter) = match step {
-            Some(1) => {
-                let conjuncts = [Condition::at_most(&lower, &number), Condition::at_most(&number, &upper)];
-                (in_order(conjuncts), new_counter(lower.clone(), Some(upper.clone()), number))
-            }
-            Some(-1) => {
-                let conjuncts = [Condition::at_most(&number, &lower), Condition::at_most(&upper, &number)];
+            Some(1 | -1) => {
+                let conjuncts = [not_after(&lower, &number), not_after(&number, &upper)];
                 (in_order(conjuncts), new_counter(lower.clone(), Some(upper.clone()), number))
             }
             Some(step) if step != 0 => {
                 let value = number.clone().checked_mul(step).and_then(|distance| sum(&lower, &distance));
                 let value = value.unwrap_or_else(|| number.clone());
-                let bound_test =
-                    if step > 0 { Condition::at_most(&value, &upper) } else { Condition::at_most(&upper, &value) };
-                let conjuncts = [Condition::at_most(&constant(0), &number), bound_test];
+                let conjuncts = [Condition::at_most(&constant(0), &number), not_after(&value, &upper)];
                 let last = self.last_iteration(region, &lower, &upper, step);
                 (in_order(conjuncts), new_counter(constant(0), last, value))
             }
