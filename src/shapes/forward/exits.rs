@@ -38,12 +38,8 @@ impl UnitExits {
         self.unmodelled_ends.insert(id);
     }
 
-    /// Returns whether a statement before this one may end the program under unknown conditions.
-    pub(super) fn may_end_before(&self, id: StatementId) -> bool {
-        self.may_end_between(None, id)
-    }
-
-    /// Like `may_end_before`, but ignores the statements up to `start`.
+    /// Returns whether a statement before `end`, and after `start` if that is given, may end the program under unknown
+    /// conditions.
     pub(super) fn may_end_between(&self, start: Option<StatementId>, end: StatementId) -> bool {
         self.unmodelled_ends.range(..end).next_back().copied() > start
     }

@@ -44,7 +44,8 @@ impl Point<'_, '_> {
         }
         let empty_bound = constant(i64::from(is_lower));
         let region = self.innermost_varying_region(&term_variables(&bound));
-        Some(self.unit.store.inquired_bound((region, bound.clone(), empty_bound.clone()), |store| {
+        let (store, key) = (&mut self.unit.store, (region, bound.clone(), empty_bound.clone()));
+        let result = store.inquired_bounds.entry(key).or_insert_with(|| {
             let variable = store.variables.fresh(text, region, VariableOrigin::Joined);
             let term = variable_term(variable);
             let one = constant(1);
@@ -53,6 +54,7 @@ impl Point<'_, '_> {
             let conjunction = |conjuncts: [Option<Condition>; 2]| Condition::all(conjuncts.into_iter().flatten());
             store.variables.define(variable, Condition::any([conjunction(non_empty_case), conjunction(empty_case)]));
             term
-        }))
+        });
+        Some(result.clone())
     }
 }

@@ -142,7 +142,7 @@ fn exact_precondition(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement)
     // An earlier call may end the program under conditions that are not exported.
     let is_exact = matches!(statement.verdict, Verdict::Assumed)
         && !limits::exceeds!(guard.size() + condition.size(), MAX_ASSUMPTION)
-        && !unit.exits.may_end_before(statement.statement)
+        && !unit.exits.may_end_between(None, statement.statement)
         && statement.unproved_obligations().all(|obligation| obligation.tolerance.is_none())
         && unit.store.depends_only_on_entry(&guard);
     is_exact.then_some((guard, condition))

@@ -37,7 +37,7 @@ impl ObligationChecker<'_> {
         with_facts: bool,
     ) -> Vec<Condition> {
         let mut conjuncts: Vec<Condition> = conditions.into_iter().collect();
-        let known_conditions = self.background_for(&conjuncts, with_facts);
+        let known_conditions = self.store.background_for(&conjuncts, with_facts.then_some(&*self.facts));
         conjuncts.extend(known_conditions);
         conjuncts
     }
@@ -46,11 +46,6 @@ impl ObligationChecker<'_> {
     pub(super) fn is_impossible(&mut self, conditions: impl IntoIterator<Item = Condition>) -> bool {
         let query = self.with_background(conditions, false);
         self.solver.is_impossible(&query)
-    }
-
-    /// Returns the definitions and facts about the variables of the given conditions.
-    pub(super) fn background_for(&mut self, conditions: &[Condition], with_facts: bool) -> Vec<Condition> {
-        self.store.background_for(conditions, with_facts.then_some(&*self.facts))
     }
 
     /// Returns the origins of a minimal set of facts that contradict the given conditions, in source order.

@@ -70,7 +70,7 @@ impl ObligationChecker<'_> {
         arrays: &CandidateArrays,
     ) -> Option<Equality> {
         let conditions: Vec<Condition> = premises.iter().chain(requirements).chain([path_condition]).cloned().collect();
-        let known_conditions = self.background_for(&conditions, true);
+        let known_conditions = self.store.background_for(&conditions, Some(self.facts));
         let with_parts: Vec<Condition> = conditions.into_iter().chain(known_conditions.iter().cloned()).collect();
         let mut candidates = self.candidates(arrays, requirements);
         // Nothing follows for extents that the obligations do not mention.

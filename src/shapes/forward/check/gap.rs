@@ -47,26 +47,22 @@ impl ObligationChecker<'_> {
             let variables = condition_variables(conjunct);
             let dependencies = self.store.dependency_closure(std::slice::from_ref(conjunct));
             let sources = self.store.definition_closure(boolean_variables(conjunct));
-            let opaque_variable = sources.iter().copied().find(|&variable| self.store.is_opaque(variable));
-            let is_truth = opaque_variable.is_some();
+            let opaque_truth = sources.iter().copied().find(|&variable| self.store.is_opaque(variable));
             // An unmodelled number also has inputs.
             let read: Vec<SymbolicVariable> =
                 variables.iter().flat_map(|&variable| self.store.inputs_of(variable)).copied().collect();
-            if !is_truth && !read.is_empty() {
-                let relevant_variables =
-                    relevant_variables.get_or_insert_with(|| self.store.dependency_closure(requirements));
-                if read.iter().any(|variable| relevant_variables.contains(variable)) {
-                    return variables.into_iter().find(|&variable| self.store.is_opaque(variable));
-                }
+            if opaque_truth.is_none() && read.is_empty() {
+                continue;
             }
-            if is_truth {
-                let relevant_variables =
-                    relevant_variables.get_or_insert_with(|| self.store.dependency_closure(requirements));
+            let relevant = relevant_variables.get_or_insert_with(|| self.store.dependency_closure(requirements));
+            if opaque_truth.is_some() {
                 let is_other =
                     |variable: &&SymbolicVariable| !self.store.is_opaque(**variable) || !sources.contains(variable);
-                if dependencies.iter().filter(is_other).any(|variable| relevant_variables.contains(variable)) {
-                    return opaque_variable;
+                if dependencies.iter().filter(is_other).any(|variable| relevant.contains(variable)) {
+                    return opaque_truth;
                 }
+            } else if read.iter().any(|variable| relevant.contains(variable)) {
+                return variables.into_iter().find(|&variable| self.store.is_opaque(variable));
             }
         }
         None

@@ -45,13 +45,8 @@ impl ValueStore {
                 }
             }
         }
-        Condition::all(
-            conjuncts
-                .iter()
-                .zip(selection)
-                .filter(|(_, is_selected)| *is_selected)
-                .map(|(conjunct, _)| conjunct.clone()),
-        )
+        let selected_conjuncts = conjuncts.iter().zip(selection).filter(|(_, is_selected)| *is_selected);
+        Condition::all(selected_conjuncts.map(|(conjunct, _)| conjunct.clone()))
     }
 
     /// Extends a condition with the definitions of all variables on which it depends, without a size limit.

@@ -24,7 +24,8 @@ pub struct ValueStore {
     pub(super) replacements: Replacements,
     /// The sorted positions of calls that may end the program.
     pub(super) stopping_calls: Vec<FlowPosition>,
-    inquired_bounds: FxHashMap<(LoopRegionId, Term, Term), Term>,
+    /// The results of LBOUND and UBOUND, by their region and their values for a non-empty and an empty dimension.
+    pub inquired_bounds: FxHashMap<(LoopRegionId, Term, Term), Term>,
     /// The results of [`Self::within_bounds`].
     ranges: FxHashMap<(Term, Term, Option<Term>), Option<Condition>>,
 }
@@ -62,17 +63,6 @@ impl ValueStore {
         variables.sort_unstable();
         variables.dedup();
         variables
-    }
-
-    /// Returns the symbolic variable for the result of LBOUND or UBOUND. On the first request, `make` creates and
-    /// defines it.
-    pub fn inquired_bound(&mut self, key: (LoopRegionId, Term, Term), make: impl FnOnce(&mut Self) -> Term) -> Term {
-        if let Some(cached_term) = self.inquired_bounds.get(&key) {
-            return cached_term.clone();
-        }
-        let term = make(self);
-        self.inquired_bounds.insert(key, term.clone());
-        term
     }
 
     /// Returns the condition that a value lies between two bounds. Most subscripts of a unit repeat a few conditions,

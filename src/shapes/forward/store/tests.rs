@@ -3,7 +3,7 @@
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, difference, evaluate_term, variable_term};
 use camfort_semantics::flow::FlowPosition;
 
-use super::{BranchConditions, CalleeStops, Facts, ValueStore, VariableInfo, VariableOrigin};
+use super::{BranchConditions, CalleeStops, Facts, ValueStore, VariableOrigin};
 use crate::forward::region::{LoopRegion, LoopRegionId, LoopRegions};
 
 /// Returns a store for a unit in which statements 1 to 5 form a loop, and the id of that loop.
@@ -15,8 +15,7 @@ fn store_with_loop(stopping_calls: &[usize]) -> (ValueStore, LoopRegionId) {
 }
 
 fn variable(store: &mut ValueStore, name: &str) -> SymbolicVariable {
-    let (region, origin) = (LoopRegionId::new(0), VariableOrigin::Element);
-    store.variables.add(VariableInfo { text: name.into(), region, origin, definition: None })
+    store.variables.fresh(name, LoopRegionId::new(0), VariableOrigin::Element)
 }
 
 fn at_most(left: &Term, right: &Term) -> Condition {
