@@ -9,7 +9,7 @@ use camfort_syntax::{Expression, ExpressionKind};
 use super::collect::ObligationCollector;
 use super::invocation::passed_element_count;
 use super::rules;
-use crate::forward::{Amount, Point, ProcedureCall, Subject};
+use crate::forward::{Amount, Point, ProcedureCall};
 
 /// The unit in which a buffer's count is measured. A number is the position of the argument that specifies the unit.
 #[derive(Clone, Copy)]
@@ -133,15 +133,12 @@ impl ObligationCollector {
         let available = passed_element_count(point, buffer)?;
         let extents = point.shape(buffer).unwrap_or_default();
         let guard = extents.iter().chain([&count]).filter_map(|size| Condition::at_most(&constant(1), size));
-        let condition = Condition::at_most(&required_size, &available);
         let text = point.text(buffer.span);
         let verb = if matches!(unit, CountUnit::Element) { "may use" } else { "accesses" };
-        let subject = Subject::Sizes {
-            available: Amount::in_elements(format!("the buffer '{text}' has"), available).with_quoted_code(text),
-            required: Amount::new(format!("'{procedure}' {verb}"), required_size).with_quoted_code(procedure),
-        };
+        let available = Amount::in_elements(format!("the buffer '{text}' has"), available).with_quoted_code(text);
+        let required = Amount::new(format!("'{procedure}' {verb}"), required_size).with_quoted_code(procedure);
         self.under_condition(Condition::all(guard), |collector| {
-            collector.require(&rules::COUNT_EXCEEDS_BUFFER, buffer.span, condition, subject);
+            collector.require_size(&rules::COUNT_EXCEEDS_BUFFER, buffer.span, available, required);
         });
         Some(())
     }

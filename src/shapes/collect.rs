@@ -14,8 +14,8 @@ use camfort_syntax::{
 
 use super::rules;
 use crate::forward::{
-    Anomaly, LoopRegionId, Obligation, Point, StatementObligations, Subject, Tolerance, constant_step, extent_between,
-    extent_product, result_shape, term_variables,
+    Amount, Anomaly, LoopRegionId, Obligation, Point, StatementObligations, Subject, Tolerance, constant_step,
+    extent_between, extent_product, result_shape, term_variables,
 };
 
 /// The maximum number of operands of `.and.` or `.or.` that guard a later operand individually. More are combined into
@@ -41,6 +41,12 @@ impl ObligationCollector {
     /// Adds the obligation that `condition` holds at `span`. Does nothing if `condition` is `None`.
     pub(super) fn require(&mut self, rule: &'static Rule, span: Span, condition: Option<Condition>, subject: Subject) {
         self.require_with_tolerance(rule, span, condition, subject, None);
+    }
+
+    /// Adds the obligation that the `available` size is at least the `required` size.
+    pub(super) fn require_size(&mut self, rule: &'static Rule, span: Span, available: Amount, required: Amount) {
+        let condition = Condition::at_most(&required.number, &available.number);
+        self.require(rule, span, condition, Subject::Sizes { available, required });
     }
 
     /// Adds an obligation, with the reason why a violation may be harmless, if there is one.

@@ -178,14 +178,11 @@ impl ObligationCollector {
             && let Some(required) = extent_product(&extents)
         {
             let text = arguments.text_at(point, 0);
-            let condition = Condition::at_most(&required, &available);
-            let subject = Subject::Sizes {
-                available: Amount::in_elements(format!("'{text}' has"), available).with_quoted_code(text),
-                required: Amount::new("SHAPE needs", required),
-            };
+            let available = Amount::in_elements(format!("'{text}' has"), available).with_quoted_code(text);
+            let required = Amount::new("SHAPE needs", required);
             let not_negative = extents.iter().filter_map(|extent| Condition::at_most(&constant(0), extent));
             self.under_condition(Condition::all(not_negative), |collector| {
-                collector.require(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
+                collector.require_size(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, available, required);
             });
         }
         extents.into_iter().map(|extent| maximum(vec![constant(0), extent])).collect()

@@ -255,13 +255,10 @@ impl ObligationCollector {
             return;
         };
         let Some(available) = shape.and_then(|extents| extent_product(&extents)) else { return };
-        let condition = Condition::at_most(&required, &available);
         let text = point.text(value.span);
-        let subject = Subject::Sizes {
-            available: Amount::in_elements(format!("'{text}' has"), available).with_quoted_code(text),
-            required: Amount::new("the pointer's bounds need", required),
-        };
-        self.require(&rules::ARGUMENT_TOO_SMALL, value.span, condition, subject);
+        let available = Amount::in_elements(format!("'{text}' has"), available).with_quoted_code(text);
+        let required = Amount::new("the pointer's bounds need", required);
+        self.require_size(&rules::ARGUMENT_TOO_SMALL, value.span, available, required);
     }
 }
 
