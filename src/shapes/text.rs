@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::counts::capitalised;
 use camfort_diagnostics::{Finding, Location, Rule};
-use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, difference, substitute, variable_term};
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, substitute, variable_term};
 
 use super::reasons::Mitigation;
 use super::rules;
@@ -259,10 +259,9 @@ fn fix_hint(
         return None;
     }
     let value = in_iteration(unit, &subscript.value, Some(instance));
-    let underrun = difference(&subscript.lower, &value)?.as_constant().filter(|&distance| distance > 0);
-    let overrun = subscript.upper.as_ref().and_then(|upper| difference(&value, upper));
-    let overrun = overrun.and_then(|distance| distance.as_constant()).filter(|&distance| distance > 0);
-    let excess = underrun.or(overrun)?;
+    let underrun = subscript.lower.distance_from(&value).filter(|&distance| distance > 0);
+    let overrun = subscript.upper.as_ref().and_then(|upper| value.distance_from(upper));
+    let excess = underrun.or(overrun).filter(|&distance| distance > 0)?;
     let end = if is_last { counter.last.clone()? } else { counter.first.clone() };
     let direction = if underrun.is_some() { slope } else { -slope };
     let suggested_end = end.checked_add_constant(excess.checked_mul(direction)?)?;

@@ -4,7 +4,7 @@
 //! declaration then does no harm, so a caller must know which elements the procedure really uses. A scalar string
 //! of constant length counts as an array of characters.
 
-use camfort_math::symbolic::{Condition, Term, difference};
+use camfort_math::symbolic::{Condition, Term};
 use camfort_semantics::names::SymbolId;
 use camfort_source::Span;
 use serde::{Deserialize, Serialize};
@@ -67,5 +67,5 @@ impl Footprint {
 
 /// Returns whether `left - right` is a non-negative constant.
 pub fn is_at_least(left: &Term, right: &Term) -> bool {
-    difference(left, right).and_then(|excess| excess.as_constant()).is_some_and(|excess| excess >= 0)
+    left.distance_from(right).is_some_and(|excess| excess >= 0)
 }
