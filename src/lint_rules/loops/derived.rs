@@ -108,7 +108,7 @@ fn report(unit: &LoopUnit<'_, '_>, origin: &Derivation<'_, '_>, reads: &[&Mentio
     let reason = only_printed_reason(unit, reads).or(is_continuation.then_some(LoopReason::ContinuesLoop));
     let mut finding = file.finding(&STALE_LOOP_VARIABLE, reason, site, message);
     finding.add_subject(&name);
-    file.add_evidence(&mut finding, unit.statement(origin.target.position).span, "computed here in each iteration");
+    finding.cite(file.location(unit.statement(origin.target.position).span), "computed here in each iteration");
     cite_other_reads(unit, &mut finding, reads);
     Some(finding)
 }

@@ -120,7 +120,7 @@ fn finding(file: &LoopFile<'_>, duplicate: &Duplicate<'_>) -> Finding {
     let site = SuspectToken { statement: duplicate.statement, span: duplicate.second.span, label: "repeated here" };
     let mut finding = file.finding(&DUPLICATE_OPERAND, duplicate.doubt.clone(), site, message);
     finding.add_subject(&operand);
-    file.add_evidence(&mut finding, duplicate.first.span, "first used here");
+    finding.cite(file.location(duplicate.first.span), "first used here");
     finding
 }
 

@@ -103,10 +103,6 @@ impl<'t> LoopFile<'t> {
         finding
     }
 
-    pub(super) fn add_evidence(&self, finding: &mut Finding, span: Span, label: impl Into<String>) {
-        finding.cite(self.location(span), label);
-    }
-
     /// Suggests the only plausible replacement for a part of a statement, unless that part comes from a macro.
     pub(super) fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
         if !self.tree.is_from_macro(id) {

@@ -258,7 +258,7 @@ impl<'u, 't> LoopStore<'u, 't> {
         let mut finding = file.finding(&WHOLE_ARRAY_IN_LOOP, reasons, site, message);
         finding.add_subject(&target);
         finding.add_subject(&counter);
-        file.add_evidence(&mut finding, file.tree.statements[do_loop.header].span, "this loop runs over the array");
+        finding.cite(file.location(file.tree.statements[do_loop.header].span), "this loop runs over the array");
         if let Some(element) = self.element_text(&loops) {
             file.suggest(&mut finding, self.id, span, element);
         }
@@ -308,7 +308,7 @@ impl<'u, 't> LoopStore<'u, 't> {
         finding.add_subject(&counter);
         let is_used = unit.uses_counter(do_loop);
         let label = if is_used { "this loop runs over that dimension" } else { "this loop never uses its variable" };
-        file.add_evidence(&mut finding, file.tree.statements[do_loop.header].span, label);
+        finding.cite(file.location(file.tree.statements[do_loop.header].span), label);
         if finding.reasons.is_empty() {
             file.suggest(&mut finding, self.id, subscript.span, counter);
         }

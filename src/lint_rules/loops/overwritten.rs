@@ -124,7 +124,7 @@ fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>, i
     let site = SuspectToken { statement, span, label: "overwritten here" };
     let mut finding = file.finding(&OVERWRITTEN_VALUE, reason, site, message);
     finding.add_subject(&target);
-    file.add_evidence(&mut finding, unit.statement(first.position).span, "this value is never used");
+    finding.cite(file.location(unit.statement(first.position).span), "this value is never used");
     Some(finding)
 }
 

@@ -207,7 +207,7 @@ fn single_iteration(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Optio
     let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, reason, site, message);
     finding.add_subject(&start);
     if let Some(wider) = wider {
-        file.add_evidence(&mut finding, range_span(wider), "the same formula for another array has this range");
+        finding.cite(file.location(range_span(wider)), "the same formula for another array has this range");
     } else if leaves_rest_unset {
         finding.add_remark("The loop fills only part of an array, and nothing else in this procedure assigns the rest");
     }

@@ -222,7 +222,7 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished_loop: &CountedLoop<'_>, reads
     let mut finding = file.finding(&STALE_LOOP_VARIABLE, reason, site, message);
     finding.add_subject(&name);
     let header = file.tree.statements[finished_loop.header].span;
-    file.add_evidence(&mut finding, header, "this is the last loop that sets the variable");
+    finding.cite(file.location(header), "this is the last loop that sets the variable");
     if let Some((read, site)) = out_of_bounds.and_then(|read| Some((read, subscript_site(read)?))) {
         let element = file.quote(unit.flow.statements[read.position], site.array.span());
         finding.add_remark(format!("'{element}' is outside the bounds of the array"));
@@ -236,7 +236,7 @@ pub(super) fn cite_other_reads(unit: &LoopUnit<'_, '_>, finding: &mut Finding, s
     let other_statements: Vec<_> =
         suspects.chunk_by(|previous, next| previous.position == next.position).skip(1).collect();
     for reads in other_statements.iter().take(MAX_CITED_STATEMENTS) {
-        unit.file.add_evidence(finding, reads[0].reference.span(), "also used here");
+        finding.cite(unit.file.location(reads[0].reference.span()), "also used here");
     }
     if other_statements.len() > MAX_CITED_STATEMENTS {
         finding.add_remark(format!(

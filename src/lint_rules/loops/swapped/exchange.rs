@@ -211,7 +211,7 @@ fn finding(call: &NamedCall<'_, '_>, cycles: &[Vec<usize>]) -> Finding {
     }
     for &position in &cycle[1..] {
         let label = format!("passed as '{}'", call.dummies[position]);
-        file.add_evidence(&mut finding, call.arguments[position].span, label);
+        finding.cite(file.location(call.arguments[position].span), label);
     }
     let combined_span = Span::new(first.start, second.end);
     let location = file.location(combined_span);
