@@ -10,7 +10,7 @@ use camfort_syntax::directives::{Clause, ParsedDirective};
 
 use super::effects::NestEffects;
 use super::file::ParallelFile;
-use super::nest::ParallelConstruct;
+use super::nest::{ParallelConstruct, SharingClause};
 use super::preconditions::ClauseChange;
 
 /// A clause that would remove a fault.
@@ -111,7 +111,7 @@ pub(super) fn with_replacements(
 fn help(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advice: &[&ClauseAdvice]) -> String {
     let target = if construct.directive.is_some() { "directive" } else { "DO statement" };
     let addition = format!("add '{}' to the {target}", new_clauses(file, construct, advice));
-    let moved_names = advice.iter().filter(|advice| must_leave_clause(construct, advice.symbol));
+    let moved_names = advice.iter().filter(|advice| clause_to_leave(construct, advice.symbol).is_some());
     let moved_names: Vec<&str> = moved_names.map(|advice| &*advice.name).collect();
     match moved_names[..] {
         [] => addition,
@@ -133,10 +133,10 @@ fn new_clauses(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advic
     clauses.join(" ")
 }
 
-/// Tests whether a variable has to leave a clause that lists it. A data clause of OpenACC stays.
-pub(super) fn must_leave_clause(construct: &ParallelConstruct<'_>, symbol: SymbolId) -> bool {
+/// Returns the clause that lists a variable, if the variable has to leave it. A data clause of OpenACC stays.
+pub(super) fn clause_to_leave<'f>(construct: &ParallelConstruct<'f>, symbol: SymbolId) -> Option<SharingClause<'f>> {
     let is_data_clause = |clause: &Clause| matches!(clause.name, "copy" | "copyout" | "create" | "present");
-    construct.listed_sharing(symbol).is_some_and(|attribute| !attribute.listing_clause.is_some_and(is_data_clause))
+    construct.listed_sharing(symbol).filter(|attribute| !attribute.listing_clause.is_some_and(is_data_clause))
 }
 
 /// A change of one part of a directive, for any number of variables.
@@ -152,11 +152,9 @@ impl<'c, 'f> DirectiveEdit<'c, 'f> {
     /// Creates the edit for some advice. Returns `None` if the text comes from a macro, covers several lines, or names
     /// the variable only through its common block or a DO CONCURRENT locality.
     fn new(file: &ParallelFile<'_>, construct: &'c ParallelConstruct<'f>, advice: &ClauseAdvice) -> Option<Self> {
-        let old = match construct.listed_sharing(advice.symbol) {
-            Some(attribute) if must_leave_clause(construct, advice.symbol) => {
-                Some(attribute.listing_clause.filter(|clause| clause.common_blocks.is_empty())?)
-            }
-            _ => None,
+        let old = match clause_to_leave(construct, advice.symbol) {
+            Some(attribute) => Some(attribute.listing_clause.filter(|clause| clause.common_blocks.is_empty())?),
+            None => None,
         };
         let span = old.map_or(Span::new(construct.span.end, construct.span.end), |old| old.span);
         let is_from_macro = match construct.directive {

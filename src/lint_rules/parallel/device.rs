@@ -61,8 +61,7 @@ fn is_data_clause(api: Option<DirectiveApi>, clause: &Clause) -> bool {
 fn section_bounds<'f>(nest: &ConstructNest<'f, '_>) -> Vec<SectionBound<'f>> {
     let mut bounds = Vec::new();
     for (index, construct) in nest.analysable_constructs() {
-        let clauses = construct.directive.into_iter().flat_map(|directive| &directive.clauses);
-        for clause in clauses.filter(|clause| is_data_clause(nest.api, clause)) {
+        for clause in construct.clauses().filter(|clause| is_data_clause(nest.api, clause)) {
             for (item, reference) in clause.items.iter().zip(clause.references()) {
                 let [part] = reference.parts.as_slice() else { continue };
                 let Some(symbol) = nest.file.symbol(construct.statements.start, part.name) else { continue };

@@ -55,6 +55,11 @@ impl<'f> ParallelConstruct<'f> {
         self.directive.is_some_and(|directive| leaves.iter().any(|&leaf| directive.has_leaf(leaf)))
     }
 
+    /// Returns the clauses of the opening directive.
+    pub(super) fn clauses(&self) -> impl Iterator<Item = &'f Clause> + use<'f> {
+        self.directive.into_iter().flat_map(|directive| &directive.clauses)
+    }
+
     /// Returns the first clause called `name` on the directive or on its END directive.
     pub(super) fn clause(&self, name: &str) -> Option<&'f Clause> {
         self.directive.into_iter().chain(self.end_directive).find_map(|directive| directive.clause(name))

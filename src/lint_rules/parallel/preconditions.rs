@@ -16,7 +16,7 @@ use camfort_syntax::directives::{Clause, DirectiveApi};
 use camfort_syntax::visit::Access;
 use camfort_syntax::{StatementKind, Tree};
 
-use super::clauses::{ClauseAdvice, NewClause, must_leave_clause};
+use super::clauses::{ClauseAdvice, NewClause, clause_to_leave};
 use super::coverage::VariableFlow;
 use super::effects::NestEffects;
 use super::file::concurrent_header;
@@ -156,11 +156,8 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
 
     /// Tests whether a clause that stays, on the directive or inside its construct, names the variable.
     fn is_in_other_clause(&self) -> bool {
-        let (construct, symbol) = (self.construct, self.advice.symbol);
-        let old = match construct.listed_sharing(symbol) {
-            Some(attribute) if must_leave_clause(construct, symbol) => attribute.listing_clause,
-            _ => None,
-        };
+        let construct = self.construct;
+        let old = clause_to_leave(construct, self.advice.symbol).and_then(|attribute| attribute.listing_clause);
         let returns_result = |clause: &Clause| {
             matches!(self.advice.clause, NewClause::Reduction(_))
                 && (clause.name == "copy" || clause.name == "map" && matches!(&*clause.modifiers, "" | "tofrom"))
@@ -174,7 +171,7 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
             self.nest.directives_in(&construct.statements).filter(|(id, _)| construct.directives.start < *id);
         let inner_directives = inner_directives.map(|(_, directive)| directive);
         let inner_directives = inner_directives.filter(|directive| directive.next_statement < construct.statements.end);
-        construct.directive.into_iter().flat_map(|directive| &directive.clauses).any(is_obstacle)
+        construct.clauses().any(is_obstacle)
             || !self.is_input()
                 && inner_directives.flat_map(|directive| &directive.clauses).any(|clause| self.lists_variable(clause))
     }
@@ -185,10 +182,7 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
         if self.advice.clause == NewClause::Private {
             return true;
         }
-        let names_variable = |index: usize| {
-            let mut clauses = nest.constructs[index].directive.into_iter().flat_map(|directive| &directive.clauses);
-            clauses.any(|clause| self.lists_variable(clause))
-        };
+        let names_variable = |index: usize| nest.constructs[index].clauses().any(|clause| self.lists_variable(clause));
         // The new clause is a reference to the variable in the enclosing constructs.
         let is_named_where_required = nest.ancestors(construct.parent).all(|ancestor| {
             nest.constructs[ancestor].clause("default").is_none()

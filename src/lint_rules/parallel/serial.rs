@@ -41,7 +41,7 @@ pub(super) fn is_switched_off(nest: &ConstructNest<'_, '_>, index: usize, leaf: 
     let scope = ConstantScope { view, names, statement: construct.statements.start, depth: 0 };
     let is_applicable =
         |clause: &&Clause| clause.name == "if" && (clause.modifiers.is_empty() || clause.has_modifier(leaf.name()));
-    let clauses = construct.directive.iter().flat_map(|directive| &directive.clauses).filter(is_applicable);
+    let clauses = construct.clauses().filter(is_applicable);
     clauses.flat_map(|clause| &clause.items).any(|condition| scope.evaluate(condition) == Some(false))
 }
 
