@@ -134,11 +134,8 @@ impl<'v> Schedule<'v> {
             self.analyse(&wanted_indices, request, &results);
         }
         let has_all_callers = self.selection.is_none();
-        FileShapeSummary::new(
-            self.calls(),
-            results.into_iter().filter_map(OnceLock::into_inner).collect(),
-            has_all_callers,
-        )
+        let components = results.into_iter().filter_map(OnceLock::into_inner).collect();
+        FileShapeSummary::new(self.calls(), components, has_all_callers)
     }
 
     /// Fills in the missing results of the wanted components.

@@ -311,11 +311,8 @@ fn direct_ties(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]
 }
 
 fn unit_evidence(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]) -> Vec<UnitEvidence> {
-    let mut units: Vec<UnitEvidence> = tree
-        .units
-        .indices()
-        .map(|unit| UnitEvidence { path: UnitPath::new(tree, unit), dummies: Vec::new() })
-        .collect();
+    let without_dummies = |unit| UnitEvidence { path: UnitPath::new(tree, unit), dummies: Vec::new() };
+    let mut units: Vec<UnitEvidence> = tree.units.indices().map(without_dummies).collect();
     let bounds = |dimension: &DimensionEvidence| match &dimension.bounds[..] {
         [declaration] => declaration.variables.clone(),
         _ => Vec::new(),

@@ -127,11 +127,8 @@ pub(super) fn solve(files: &[(&Path, &FileAxes)]) -> ProgramAxes {
     for (key, dimensions) in arrays {
         let axes = dimension_axes(&dimensions, &|variables| model.axis_of(variables));
         for (evidence, dimension_axis) in dimensions.iter().zip(&axes) {
-            model.add_mixtures(
-                evidence,
-                dimension_axis.as_ref().map(|dimension_axis| dimension_axis.axis),
-                &mut mixtures,
-            );
+            let axis = dimension_axis.as_ref().map(|dimension_axis| dimension_axis.axis);
+            model.add_mixtures(evidence, axis, &mut mixtures);
         }
         model.arrays.insert((key, dimensions.len()), axes);
     }

@@ -64,12 +64,8 @@ fn finding(file: &AxisFile<'_>, suspect: SuspectIndex<'_>) -> Finding {
         let location = file.location(combined_span);
         if location.start.line == location.end.line && left.end <= right.start {
             let separator = String::from_utf8_lossy(file.tree().source.texts.bytes(Span::new(left.end, right.start)));
-            file.suggest(
-                &mut finding,
-                tuple.statement,
-                combined_span,
-                format!("{}{separator}{}", text(right), text(left)),
-            );
+            let replacement = format!("{}{separator}{}", text(right), text(left));
+            file.suggest(&mut finding, tuple.statement, combined_span, replacement);
         }
     } else if let IndexOrigin::Counter(_, name) = index.origin
         && let Some(&RangeSite { statement, counter: Some((_, counter)), .. }) = unused_counter(file, usage)

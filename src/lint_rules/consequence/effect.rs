@@ -55,15 +55,8 @@ pub(super) struct ValueTrace<'a, 't> {
 impl<'a, 't> ValueTrace<'a, 't> {
     pub(super) fn new(file: &'a FileAccesses<'t>, id: UnitId, is_infeasible: &'a dyn Fn(&FaultSite) -> bool) -> Self {
         let (traced_assignments, directives, logs) = Default::default();
-        ValueTrace {
-            file,
-            tree: file.procedures.tree,
-            unit_id: id,
-            is_infeasible,
-            traced_assignments,
-            directives,
-            logs,
-        }
+        let tree = file.procedures.tree;
+        ValueTrace { file, tree, unit_id: id, is_infeasible, traced_assignments, directives, logs }
     }
 
     /// Traces the values of some wrong expressions.

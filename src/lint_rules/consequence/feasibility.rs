@@ -195,12 +195,8 @@ impl UnitPaths {
     /// Returns the condition that no array that a statement indexes is declared with a negative extent. A loop such as
     /// `do k = n, -1` would run only if `a(n)` were.
     fn valid_extents(&self, id: StatementId) -> Condition {
-        let bounds = self
-            .unit
-            .accesses_in(id..=id)
-            .iter()
-            .filter(|access| !access.is_whole)
-            .filter_map(|access| self.unit.bounds.get(&access.variable.symbol));
+        let indexed_accesses = self.unit.accesses_in(id..=id).iter().filter(|access| !access.is_whole);
+        let bounds = indexed_accesses.filter_map(|access| self.unit.bounds.get(&access.variable.symbol));
         let distances =
             bounds.flatten().filter_map(|dimension| difference(dimension.upper.as_ref()?, dimension.lower.as_ref()?));
         let variable = distances.filter(|distance| distance.as_constant().is_none());

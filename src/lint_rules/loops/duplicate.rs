@@ -276,11 +276,8 @@ impl<'t> DuplicateSearch<'_, 't> {
             return Some(self.duplicate(operands, DuplicateKind::Difference, reason));
         }
         if is_square(second) {
-            return Some(self.duplicate(
-                operands,
-                DuplicateKind::Sum,
-                (terms.len() > 3).then_some(LoopReason::LongSum),
-            ));
+            let reason = (terms.len() > 3).then_some(LoopReason::LongSum);
+            return Some(self.duplicate(operands, DuplicateKind::Sum, reason));
         }
         if !terms.iter().all(|&(_, term)| self.is_element(term)) || is_diagonal(second) {
             return None;
@@ -431,11 +428,8 @@ impl<'t> DuplicateSearch<'_, 't> {
         let reason = if body(first_index).eq(body(index)) {
             Some(LoopReason::RedundantBranch)
         } else {
-            self.file
-                .tree
-                .source
-                .leaves_conditional(first.span, second.span)
-                .then_some(LoopReason::SeparateConditionals)
+            let are_separate = self.file.tree.source.leaves_conditional(first.span, second.span);
+            are_separate.then_some(LoopReason::SeparateConditionals)
         };
         let statement = construct.headers[index];
         Some(Duplicate { statement, ..self.duplicate([first, second], DuplicateKind::Branch, reason) })

@@ -196,11 +196,8 @@ impl<'f, 't> ConstructNest<'f, 't> {
                     .into_iter()
                     .for_each(|name| construct.add_listed(file, name, sharing, Some(clause)));
             } else if clause.name == "default" && directive.api == DirectiveApi::OpenMp {
-                let keyword = clause
-                    .references()
-                    .next()
-                    .map(|reference| file.directives.names.text(reference.parts[0].name.name));
-                let sharing = keyword.and_then(Sharing::from_clause);
+                let keyword = clause.references().next().map(|reference| reference.parts[0].name.name);
+                let sharing = keyword.and_then(|keyword| Sharing::from_clause(file.directives.names.text(keyword)));
                 construct.default_sharing =
                     sharing.map(|sharing| SharingClause { sharing, span: clause.span, listing_clause: None });
             }

@@ -147,11 +147,8 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     }
 
     fn lists_variable(&self, clause: &Clause) -> bool {
-        let mut names = clause
-            .references()
-            .map(|reference| reference.parts[0].name)
-            .chain(listed_names(self.nest.file.tree, clause));
-        names.any(|name| name.name == self.variable.name)
+        let item_names = clause.references().map(|reference| reference.parts[0].name);
+        item_names.chain(listed_names(self.nest.file.tree, clause)).any(|name| name.name == self.variable.name)
     }
 
     /// Tests whether a clause that stays, on the directive or inside its construct, names the variable.

@@ -203,10 +203,8 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
     /// construct starts.
     fn unused_definition(&self) -> Option<&'f DataAccess> {
         let earlier_statements = self.nest.file.tree.units[self.nest.unit_id].first..self.statements().start;
-        let last = self
-            .nest
-            .accesses_to(self.symbol, &earlier_statements)
-            .rfind(|access| access.kind != AccessKind::Inquire)?;
+        let mut earlier_accesses = self.nest.accesses_to(self.symbol, &earlier_statements);
+        let last = earlier_accesses.rfind(|access| access.kind != AccessKind::Inquire)?;
         let is_copy = self.nest.ancestors(self.nest.innermost_construct(last.statement)).any(|ancestor| {
             !self.nest.constructs[ancestor].statements.contains(&self.statements().start)
                 && self.nest.privatises(ancestor, self.symbol)

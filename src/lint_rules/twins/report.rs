@@ -61,19 +61,11 @@ fn wording(context: &TwinContext<'_, '_>, suspicions: &FileSuspicions, suspicion
     if suspicion.expected.is_none() {
         words(&ODD_ONE_OUT, "is repeated, although it varies in similar statements", "repeated", "the same here")
     } else if suspicion.corrects_bound(context) {
-        words(
-            &TWIN_RANGE_DIFFERS,
-            "does not follow the range in similar code",
-            "has an unexpected bound",
-            "the similar code",
-        )
+        let fault = "does not follow the range in similar code";
+        words(&TWIN_RANGE_DIFFERS, fault, "has an unexpected bound", "the similar code")
     } else if suspicion.support.get(PredictionSource::Transposition) > 0 {
-        words(
-            &TWIN_OFFSET_DIFFERS,
-            "does not mirror the code for the other direction",
-            "not transposed",
-            "the other direction",
-        )
+        let fault = "does not mirror the code for the other direction";
+        words(&TWIN_OFFSET_DIFFERS, fault, "not transposed", "the other direction")
     } else if suspicions.is_in_series(suspicion) || suspect.kind == SiteKind::Number {
         words(&ODD_ONE_OUT, "breaks the pattern of similar code", "the odd one", "follows the pattern")
     } else if suspect.kind == SiteKind::Indices {

@@ -217,12 +217,8 @@ fn finding(call: &NamedCall<'_, '_>, cycles: &[Vec<usize>]) -> Finding {
     let location = file.location(combined_span);
     if is_pair && cycles.len() == 1 && location.start.line == location.end.line {
         let separator = String::from_utf8_lossy(file.tree.source.texts.bytes(Span::new(first.end, second.start)));
-        file.suggest(
-            &mut finding,
-            id,
-            combined_span,
-            format!("{}{separator}{}", file.text(id, second), file.text(id, first)),
-        );
+        let replacement = format!("{}{separator}{}", file.text(id, second), file.text(id, first));
+        file.suggest(&mut finding, id, combined_span, replacement);
     } else {
         finding.set_help("Exchange the arguments, or pass them with keywords if the order is intended");
     }

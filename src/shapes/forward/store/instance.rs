@@ -119,12 +119,8 @@ impl ValueStore {
     /// counter, or if a value defined in the loop may depend on the counter.
     fn may_differ_at_last(&self, region: LoopRegionId, path_condition: &Condition, condition: &Condition) -> bool {
         let test_count = |variable: SymbolicVariable| {
-            path_condition
-                .conjuncts()
-                .iter()
-                .filter(|conjunct| conjunct.mentions(variable))
-                .map(Condition::size)
-                .sum::<usize>()
+            let tests = path_condition.conjuncts().iter().filter(|conjunct| conjunct.mentions(variable));
+            tests.map(Condition::size).sum::<usize>()
         };
         let mut is_defined_inside = |variable: SymbolicVariable| {
             let info = self.variables.info(variable);
