@@ -6,7 +6,7 @@
 //!
 //! - The [*file* families](camfort_lint_rules::FILE_FAMILIES) need only the file and the declarations that it uses.
 //!   They are fast enough to run at each edit.
-//! - The *program* families (A, M, X, the rules about calls and, on request, R001) need facts from other files.
+//! - The *program* families (A, M, X, L007 and, on request, R001) need facts from other files.
 //! - *Flood control* ([`flood`]) keeps one fault from producing many findings.
 //! - [`compare_twins`] prepares the picture of a twin finding for the HTML page.
 

@@ -27,8 +27,9 @@ camfort_diagnostics::reasons! {
         /// The subscript is a module variable that is always 0, and the statement is conditional.
         UnusedIndex { name: String } => Note: "'{name}' may be 0 because it belongs to an option that is never \
             selected",
-        /// Whether the statement is reached depends on a named constant whose value is not known.
+        /// The failure rests on the sizes that all calls pass, in a branch that another argument selects.
         OptionOfCallers { name: String } => Note: "The statement depends on '{name}', so no call may reach it",
+        /// Whether the statement is reached depends on a named constant whose value is not known.
         Switch { name: String } => Note: "The named constant '{name}' may switch this statement off",
         /// The statement fails only if a value that the analysis does not track satisfies a branch condition.
         UntrackedTest { name: String } => Note: "The statement fails only because of a test of '{name}', which may \
