@@ -85,5 +85,5 @@ pub fn check_specification_claims<'s>(
 pub(super) fn holds(input: CheckInput<'_>, claim: Claim<'_>, solver: &mut dyn Solver, budget: &mut Budget) -> bool {
     let Ok(access) = claim.array.access else { return false };
     let Ok(denoted_claim) = claim::denote(input, claim, access, budget) else { return false };
-    conformance::claim_violation(input, access, &denoted_claim, solver).is_none()
+    conformance::claim_violation(input, &denoted_claim, solver).is_none()
 }

@@ -149,28 +149,27 @@ impl<'s, 'c> Checker<'s, 'c> {
         let mut group = self.group_claims(claims, access);
         let remaining_claims: Vec<Claim<'s>> =
             group.consistent.iter().map(|denoted_claim| denoted_claim.claim).collect();
-        let violations = self.violations(&group.consistent, access);
-        self.report_unevaluable(&mut group, access, violations.is_empty());
+        let violations = self.violations(&group.consistent);
+        self.report_unevaluable(&mut group, violations.is_empty());
 
         let Some(first) = group.consistent.first() else { return Verdict::Fails };
         match violations.iter().min_by_key(|(_, violation)| violation.priority()) {
             None => {
                 group.consistent.iter().for_each(|denoted_claim| self.report_overlong(denoted_claim));
-                self.report_loose_bound(&group, access);
+                self.report_loose_bound(&group);
                 self.record_checked(&remaining_claims, None);
                 if group.is_consistent { Verdict::Holds } else { Verdict::Fails }
             }
             Some((index, violation)) => {
                 let inferred_texts = self.inferred_texts(&group, first.claim);
                 let violated_claim = &group.consistent[*index];
-                let finding =
-                    finding::violation_finding(self.input, violated_claim, access, violation, &inferred_texts);
+                let finding = finding::violation_finding(self.input, violated_claim, violation, &inferred_texts);
                 let rule = finding.rule;
                 let verdict = Verdict::from_rule(finding.rule);
                 // The inferred text replaces only a claim that the code refutes. An unchecked claim may be true, and
                 // the meaning of a malformed claim is unknown.
                 let edits = if verdict == Verdict::Fails && rule != &rules::MALFORMED_SPECIFICATION {
-                    self.inferred_edits(&group, access, &inferred_texts)
+                    self.inferred_edits(&group, &inferred_texts)
                 } else {
                     CommentEdits::new()
                 };
@@ -193,12 +192,12 @@ impl<'s, 'c> Checker<'s, 'c> {
     }
 
     /// Returns the position and the violation of each claim that does not hold.
-    fn violations(&mut self, claims: &[DenotedClaim<'s>], access: &ArrayAccess) -> Vec<(usize, Violation)> {
+    fn violations(&mut self, claims: &[DenotedClaim<'s>]) -> Vec<(usize, Violation)> {
         let mut violations = Vec::new();
         for (index, denoted_claim) in claims.iter().enumerate() {
             let Claim { specification_index, variable, .. } = denoted_claim.claim;
             if !self.input.detail.confirmed.contains(&(specification_index, variable.offset))
-                && let Some(violation) = conformance::claim_violation(self.input, access, denoted_claim, self.solver)
+                && let Some(violation) = conformance::claim_violation(self.input, denoted_claim, self.solver)
             {
                 violations.push((index, violation));
             }
@@ -208,14 +207,14 @@ impl<'s, 'c> Checker<'s, 'c> {
 
     /// Reports the claims whose region cannot be evaluated. For a claim with an invalid dimension, the fix substitutes
     /// the inferred specification, or removes the claim if another exact claim already holds.
-    fn report_unevaluable(&mut self, group: &mut ClaimGroup<'s>, access: &ArrayAccess, others_hold: bool) {
+    fn report_unevaluable(&mut self, group: &mut ClaimGroup<'s>, others_hold: bool) {
         let is_exact = |claim: &DenotedClaim<'_>| claim.approximation() == Approximation::Exact;
         let Some(&(first, _)) = group.unevaluable.first() else { return };
         let inferred_texts = self.inferred_texts(group, first);
         let edits = if others_hold && group.consistent.iter().any(is_exact) {
             fix::removal_edits(group.claims_beyond_rank())
         } else {
-            self.inferred_edits(group, access, &inferred_texts)
+            self.inferred_edits(group, &inferred_texts)
         };
         for (claim, mut finding) in std::mem::take(&mut group.unevaluable) {
             let edits = if finding.rule == &rules::INVALID_DIMENSION {
@@ -230,7 +229,7 @@ impl<'s, 'c> Checker<'s, 'c> {
 
     /// Evaluates the regions of the claims on one array, and reports each claim that repeats or contradicts an earlier
     /// claim.
-    fn group_claims(&mut self, claims: Vec<Claim<'s>>, reads: &ArrayAccess) -> ClaimGroup<'s> {
+    fn group_claims(&mut self, claims: Vec<Claim<'s>>, reads: &'s ArrayAccess) -> ClaimGroup<'s> {
         let mut group =
             ClaimGroup { consistent: Vec::new(), clashing: Vec::new(), unevaluable: Vec::new(), is_consistent: true };
         for claim in claims {
@@ -250,7 +249,7 @@ impl<'s, 'c> Checker<'s, 'c> {
                     let dropped_claim = if is_repetition {
                         Some(&denoted_claim)
                     } else {
-                        self.claim_to_blame(earlier_claim, &denoted_claim, reads)
+                        self.claim_to_blame(earlier_claim, &denoted_claim)
                     };
                     let edits = fix::removal_edits(dropped_claim.map(|denoted| denoted.claim));
                     self.report(finding, &claim, edits);
@@ -269,9 +268,8 @@ impl<'s, 'c> Checker<'s, 'c> {
         &mut self,
         earlier: &'d DenotedClaim<'s>,
         later_claim: &'d DenotedClaim<'s>,
-        reads: &ArrayAccess,
     ) -> Option<&'d DenotedClaim<'s>> {
-        match conformance::claim_violation(self.input, reads, later_claim, self.solver) {
+        match conformance::claim_violation(self.input, later_claim, self.solver) {
             None => Some(earlier),
             Some(Violation::Undecided(_)) => None,
             Some(_) => Some(later_claim),
@@ -280,18 +278,13 @@ impl<'s, 'c> Checker<'s, 'c> {
 
     /// Returns the edits that replace the claims on one array with the inferred specifications. If a duplicate or
     /// contradictory claim agrees with the code, that claim is retained instead.
-    fn inferred_edits(
-        &mut self,
-        group: &ClaimGroup<'s>,
-        reads: &ArrayAccess,
-        inferred_texts: &[String],
-    ) -> CommentEdits {
+    fn inferred_edits(&mut self, group: &ClaimGroup<'s>, inferred_texts: &[String]) -> CommentEdits {
         // Without a replacement, the fix would only delete the claims and leave the array unspecified.
         if inferred_texts.is_empty() {
             return CommentEdits::new();
         }
         let is_satisfied =
-            |claim: &&DenotedClaim<'s>| conformance::claim_violation(self.input, reads, claim, self.solver).is_none();
+            |claim: &&DenotedClaim<'s>| conformance::claim_violation(self.input, claim, self.solver).is_none();
         let (satisfied_claims, violated_claims): (Vec<_>, Vec<_>) = group.clashing.iter().partition(is_satisfied);
         let dropped_claims = group.consistent.iter().chain(violated_claims).map(|denoted| denoted.claim);
         let mut dropped_claims = dropped_claims.chain(group.claims_beyond_rank());
@@ -365,7 +358,7 @@ impl<'s, 'c> Checker<'s, 'c> {
 
     /// Reports an `atMost` or `atLeast` bound that holds but could be tighter (S026), at most once for the claims on
     /// one array.
-    fn report_loose_bound(&mut self, group: &ClaimGroup<'s>, access: &ArrayAccess) {
+    fn report_loose_bound(&mut self, group: &ClaimGroup<'s>) {
         let is_bound = |denoted_claim: &&DenotedClaim<'s>| {
             denoted_claim.approximation() != Approximation::Exact
                 && denoted_claim.claim.attached.specification.operator().is_none()
@@ -381,7 +374,7 @@ impl<'s, 'c> Checker<'s, 'c> {
         let Some(first) = group.consistent.iter().find(is_bound) else { return };
 
         let language = self.language(group);
-        let regions = regions_of(access, language);
+        let regions = regions_of(first.access, language);
         let is_exact = matches!(regions.as_slice(), [(Approximation::Exact, _)]);
         let are_loose =
             group.consistent.iter().filter(is_bound).any(|denoted_claim| self.is_loose(denoted_claim, &regions));
@@ -395,7 +388,7 @@ impl<'s, 'c> Checker<'s, 'c> {
         let mut finding = finding_at(self.input.scopes.tree, &rules::BOUND_NOT_TIGHT, span, message);
         let inferred_texts = self.inferred_texts(group, first.claim);
         finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
-        let edits = self.inferred_edits(group, access, &inferred_texts);
+        let edits = self.inferred_edits(group, &inferred_texts);
         self.report(finding, &first.claim, edits);
     }
 

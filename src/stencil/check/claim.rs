@@ -7,6 +7,7 @@ use camfort_semantics::expression::NamePath;
 use camfort_semantics::values::ArrayKey;
 
 use super::input::CheckInput;
+use super::sets::ComparedSets;
 use crate::attach::{AttachedSpecification, denote_finding};
 use crate::computations::{ArrayAccess, Computation, GridAssignment, UndescribedArray};
 use crate::formula::Obstacle;
@@ -43,6 +44,8 @@ impl<'s> Claim<'s> {
 #[derive(Clone, Debug)]
 pub(super) struct DenotedClaim<'s> {
     pub claim: Claim<'s>,
+    /// The reads for which the region was evaluated.
+    pub access: &'s ArrayAccess,
     /// The set of offsets that the claim's region denotes.
     pub denotation: Denotation,
 }
@@ -50,6 +53,11 @@ pub(super) struct DenotedClaim<'s> {
 impl DenotedClaim<'_> {
     pub(super) fn approximation(&self) -> Approximation {
         self.claim.attached.specification.approximation
+    }
+
+    /// Returns the indices that the code reads and the specified indices, ready for comparison.
+    pub(super) fn compared_sets(&self) -> ComparedSets {
+        ComparedSets::new(&self.access.reads, &self.denotation.union)
     }
 }
 
@@ -91,12 +99,12 @@ pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = Computat
 pub(super) fn denote<'s>(
     input: CheckInput<'s>,
     claim: Claim<'s>,
-    access: &ArrayAccess,
+    access: &'s ArrayAccess,
     budget: &mut Budget,
 ) -> Result<DenotedClaim<'s>, Box<Finding>> {
     budget.ensure(MIN_EXPANSION_STEPS);
     match evaluate_region(input, claim.attached, access.default_dimensions.len(), Some(access), budget) {
-        Ok(denotation) => Ok(DenotedClaim { claim, denotation }),
+        Ok(denotation) => Ok(DenotedClaim { claim, access, denotation }),
         Err(error) => Err(Box::new(denote_finding(input.scopes.tree, &claim.attached.text, &error))),
     }
 }

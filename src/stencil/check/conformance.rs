@@ -80,17 +80,16 @@ impl Violation {
 /// Returns how an array's reads violate one claim, or `None` if the claim holds.
 pub(super) fn claim_violation(
     input: CheckInput<'_>,
-    reads: &ArrayAccess,
-    claim: &DenotedClaim<'_>,
+    DenotedClaim { claim, access, denotation }: &DenotedClaim<'_>,
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
-    let specification = &claim.claim.attached.specification;
+    let specification = &claim.attached.specification;
     // The reads of one iteration say nothing about the total of a loop.
-    if let Err(obstacle @ Obstacle::InnerLoop(_)) = claim.claim.formula() {
+    if let Err(obstacle @ Obstacle::InnerLoop(_)) = claim.formula() {
         return Some(Violation::UnknownWeights(obstacle.clone()));
     }
-    region_violation(input, reads, specification, &claim.denotation.union, solver).or_else(|| {
-        weights_violation(claim.claim.formula(), reads, specification.operator()?, &mut Budget::new(MAX_WEIGHT_STEPS))
+    region_violation(input, access, specification, &denotation.union, solver).or_else(|| {
+        weights_violation(claim.formula(), access, specification.operator()?, &mut Budget::new(MAX_WEIGHT_STEPS))
     })
 }
 

@@ -8,8 +8,7 @@ use serde::Serialize;
 use super::claim::{Claim, DenotedClaim, arrays};
 use super::conformance::Violation;
 use super::input::CheckInput;
-use super::sets::{self, ComparedSets};
-use super::{doubt, notation, weights};
+use super::{doubt, notation, sets, weights};
 use crate::attach::{AttachedSpecification, finding, name_span, whole_span};
 use crate::computations::{ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, Reason, RelativeRead};
 use crate::formula::{Disagreement, Obstacle};
@@ -37,21 +36,21 @@ pub struct WitnessRecord {
 /// Builds the finding for an array whose reads violate a specification.
 pub(super) fn violation_finding(
     input: CheckInput<'_>,
-    claim: &DenotedClaim<'_>,
-    access: &ArrayAccess,
+    denoted_claim: &DenotedClaim<'_>,
     violation: &Violation,
     inferred_texts: &[String],
 ) -> Finding {
+    let DenotedClaim { claim, access, .. } = denoted_claim;
     // A violation is not certain if a read has a name of unknown meaning, as `a(i+h)` has if `h` is undeclared.
     if !matches!(violation, Violation::Undecided(_) | Violation::Undescribed(..))
-        && let Some(explanation) = doubt::doubt_about_reads(input, &claim.claim, access, *violation == Violation::Kind)
+        && let Some(explanation) = doubt::doubt_about_reads(input, claim, access, *violation == Violation::Kind)
     {
-        return not_checked_finding(input, &claim.claim, &explanation);
+        return not_checked_finding(input, claim, &explanation);
     }
 
-    let name = &claim.claim.variable.text;
-    let specification = &claim.claim.attached.specification;
-    let new_finding = |rule, message| root_finding(input, claim.claim.computation, rule, message);
+    let name = &claim.variable.text;
+    let specification = &claim.attached.specification;
+    let new_finding = |rule, message| root_finding(input, claim.computation, rule, message);
     let mut finding;
     match violation {
         Violation::Kind => {
@@ -62,34 +61,34 @@ pub(super) fn violation_finding(
             let label = format!("says {}", specification.kind);
             let message = format!("The computation is {actual}, but the specification of '{name}' {label}");
             finding = new_finding(&rules::KIND_DIFFERS, message);
-            mark_specification(input, &mut finding, &claim.claim, &label);
+            mark_specification(input, &mut finding, claim, &label);
             finding.add_remark(explanation);
         }
         Violation::RepeatedRead => {
             let message = format!("The same element of '{name}' is read more than once");
             finding = new_finding(&rules::REPEATED_READ, message);
-            mark_specification(input, &mut finding, &claim.claim, "says that nothing is read twice");
+            mark_specification(input, &mut finding, claim, "says that nothing is read twice");
             mark_repeated(input, &mut finding, access);
         }
         Violation::Region { not_allowed, not_read } => {
             let message = format!("The reads of '{name}' do not match its specification");
             finding = new_finding(&rules::REGION_DIFFERS, message);
-            explain_region(input, &mut finding, claim, access, not_allowed.as_deref(), not_read.as_deref());
+            explain_region(input, &mut finding, denoted_claim, not_allowed.as_deref(), not_read.as_deref());
         }
         Violation::Direction { dimension } => {
             let message = format!("'{name}' is read along different loop variables than specified");
             finding = new_finding(&rules::OTHER_LOOP_VARIABLE, message);
-            explain_direction(input, &mut finding, claim, access, *dimension);
+            explain_direction(input, &mut finding, denoted_claim, *dimension);
         }
         Violation::FixedIndex { not_allowed, not_read } => {
             let message = format!("'{name}' is read at a different fixed index than specified");
             finding = new_finding(&rules::FIXED_INDEX_DIFFERS, message);
-            explain_region(input, &mut finding, claim, access, not_allowed.as_deref(), not_read.as_deref());
+            explain_region(input, &mut finding, denoted_claim, not_allowed.as_deref(), not_read.as_deref());
         }
-        Violation::Undescribed(reason, span) => return not_specifiable_finding(input, claim.claim, *reason, *span),
-        Violation::Weights(disagreement) => finding = weights_finding(input, &claim.claim, disagreement),
+        Violation::Undescribed(reason, span) => return not_specifiable_finding(input, *claim, *reason, *span),
+        Violation::Weights(disagreement) => finding = weights_finding(input, claim, disagreement),
         Violation::UnknownWeights(obstacle) => {
-            finding = not_checked_finding(input, &claim.claim, &obstacle.to_string());
+            finding = not_checked_finding(input, claim, &obstacle.to_string());
             if let Some(span) = obstacle.span() {
                 mark(input, &mut finding, span, "the weights cannot be derived from this", true);
             }
@@ -97,12 +96,12 @@ pub(super) fn violation_finding(
         Violation::Undecided(reason) => {
             let message = format!("The specification of '{name}' could not be decided: {reason}");
             finding = new_finding(&rules::UNDECIDED, message);
-            mark_specification(input, &mut finding, &claim.claim, "not verified");
+            mark_specification(input, &mut finding, claim, "not verified");
         }
         Violation::MissingReadOnce => {
             let message = format!("No read of '{name}' is repeated, but the specification does not say 'readOnce'");
             finding = new_finding(&rules::MISSING_READ_ONCE, message);
-            mark_specification(input, &mut finding, &claim.claim, "says that some element is read twice");
+            mark_specification(input, &mut finding, claim, "says that some element is read twice");
         }
     }
     finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
@@ -189,12 +188,11 @@ fn explain_region(
     input: CheckInput<'_>,
     finding: &mut Finding,
     claim: &DenotedClaim<'_>,
-    access: &ArrayAccess,
     not_allowed: Option<&[i64]>,
     not_read: Option<&[i64]>,
 ) {
-    let left = &claim.claim.computation.left;
-    let sets = ComparedSets::new(&access.reads, &claim.denotation.union);
+    let (access, left) = (claim.access, &claim.claim.computation.left);
+    let sets = claim.compared_sets();
     let specified_names =
         claim.denotation.names.iter().map(|(&(dimension, code), name)| ((dimension - 1, code), name.as_str().into()));
     let names: ConstantNames = specified_names.chain(access.constant_names.clone()).collect();
@@ -210,7 +208,7 @@ fn explain_region(
     let reference =
         |witness: &[i64]| notation::reference_text_at(input, left, access, &names, witness).unwrap_or_default();
     if let Some(witness) = not_allowed {
-        mark_not_allowed(input, finding, claim, access);
+        mark_not_allowed(input, finding, claim);
         let record = WitnessRecord { offset: indices(witness), is_read: true, reference: reference(witness) };
         finding.add_record(DataRecord::WITNESS, &record);
     }
@@ -238,16 +236,10 @@ fn plural_suffix(union: &UnionNormalForm<IntegerSet>) -> &'static str {
 
 /// Completes an S024 finding: marks the reads whose subscript in one dimension uses a loop variable that the
 /// specification does not name. If there is no such read, marks all reads.
-fn explain_direction(
-    input: CheckInput<'_>,
-    finding: &mut Finding,
-    claim: &DenotedClaim<'_>,
-    access: &ArrayAccess,
-    dimension: usize,
-) {
-    let sets = ComparedSets::new(&access.reads, &claim.denotation.union);
+fn explain_direction(input: CheckInput<'_>, finding: &mut Finding, claim: &DenotedClaim<'_>, dimension: usize) {
+    let sets = claim.compared_sets();
     let specified_directions = sets::directions(&sets.specified, dimension);
-    let left = &claim.claim.computation.left;
+    let (access, left) = (claim.access, &claim.claim.computation.left);
     let words_for = |direction: Direction| direction_text(input, left, access, dimension, direction);
     let direction_of = |read: &RelativeRead| DecodedIndex::decode(read.offsets[dimension]?).direction();
     let directed_reads = access.reads.iter().filter_map(|read| Some((read, direction_of(read)?)));
@@ -303,12 +295,12 @@ fn subscript_span(access: &ArrayAccess, read: &RelativeRead, dimension: usize) -
     source_read.and_then(|reference| reference.subscripts.get(dimension)).map_or(read.span, |subscript| subscript.span)
 }
 
-fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &DenotedClaim<'_>, access: &ArrayAccess) {
-    let sets = ComparedSets::new(&access.reads, &claim.denotation.union);
+fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &DenotedClaim<'_>) {
+    let sets = claim.compared_sets();
     let offending_reads: Vec<(&RelativeRead, &Offsets)> =
-        sets.reads_outside().into_iter().map(|index| (&access.reads[index], &sets.reads[index])).collect();
+        sets.reads_outside().into_iter().map(|index| (&claim.access.reads[index], &sets.reads[index])).collect();
     for (read, offsets) in offending_reads.iter().take(MAX_MARKED_REFERENCES) {
-        let text = notation::read_text(&access.constant_names, offsets);
+        let text = notation::read_text(&claim.access.constant_names, offsets);
         mark(input, finding, read.span, &format!("reads {text}, which the specification does not allow"), true);
     }
     if offending_reads.len() > MAX_MARKED_REFERENCES {

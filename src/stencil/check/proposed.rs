@@ -52,7 +52,7 @@ fn hold_together(input: CheckInput<'_>, claims: &[Claim<'_>]) -> bool {
     for &claim in claims {
         let claim = Claim { array: ComputationArray { index, access: Ok(access) }, ..claim };
         let Ok(claim) = denote(input, claim, access, budget) else { return false };
-        if claim_violation(input, access, &claim, solver).is_some()
+        if claim_violation(input, &claim, solver).is_some()
             || find_clash(input, &earlier_claims, &claim, solver).is_some()
         {
             return false;
