@@ -301,15 +301,15 @@ impl<'s, 'c> Checker<'s, 'c> {
     fn inferred_texts(&self, group: &ClaimGroup<'_>, claim: Claim<'_>) -> Vec<String> {
         let location = || self.input.statement_location(claim.computation.statement);
         let given = self.filter.and_then(|filter| filter(&location(), &claim.array.name()));
-        let with_operator = group.claims().find(|claim| claim.attached.specification.operator().is_some());
-        let stated = with_operator.unwrap_or(claim).attached.specification.operator();
+        let with_operator = group.claims().find(|claim| claim.operator().is_some());
+        let stated = with_operator.unwrap_or(claim).operator();
         let Claim { computation, array, .. } = claim;
         let input = self.input_for(claim);
         let holds = &|statement, texts: &[String]| would_hold(input, statement, texts);
         let infer = |language| specifications_of(input.scopes.tree, computation, array.index, language, stated, holds);
         let language = self.language(group);
         let (Some(mut operators), Some(with_operator)) = (given, with_operator) else { return infer(language) };
-        if group.claims().all(|claim| claim.attached.specification.operator().is_some()) {
+        if group.claims().all(|claim| claim.operator().is_some()) {
             return if operators.is_empty() { infer(language) } else { operators };
         }
 
@@ -341,8 +341,7 @@ impl<'s, 'c> Checker<'s, 'c> {
     fn language(&self, group: &ClaimGroup<'_>) -> Language {
         let mut intervals = group.consistent.iter().flat_map(|denoted| denoted.denotation.union.constraints());
         let uses_fixed = intervals.any(|interval| interval.fixed_index().is_some());
-        let specifications = || group.claims().map(|claim| &claim.attached.specification);
-        let has_operator = specifications().any(|specification| specification.operator().is_some());
+        let has_operator = group.claims().any(|claim| claim.operator().is_some());
         let language = Language { fixed: uses_fixed && !has_operator, ..self.language };
         if self.filter.is_none() {
             return language;
@@ -351,7 +350,7 @@ impl<'s, 'c> Checker<'s, 'c> {
         // `guard` selects the claims that a new layout has outdated, and these keep their form.
         Language {
             regions: language.regions || !has_operator,
-            read_once: language.read_once || specifications().any(|specification| specification.read_once),
+            read_once: language.read_once || group.claims().any(|claim| claim.attached.specification.read_once),
             ..language
         }
     }
@@ -360,8 +359,7 @@ impl<'s, 'c> Checker<'s, 'c> {
     /// one array.
     fn report_loose_bound(&mut self, group: &ClaimGroup<'s>) {
         let is_bound = |denoted_claim: &&DenotedClaim<'s>| {
-            denoted_claim.approximation() != Approximation::Exact
-                && denoted_claim.claim.attached.specification.operator().is_none()
+            denoted_claim.approximation() != Approximation::Exact && denoted_claim.claim.operator().is_none()
         };
         // An inconsistent group already has an error, which must be corrected first. With `#if` branches, a bound may
         // be tight in another build.

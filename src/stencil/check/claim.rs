@@ -2,6 +2,7 @@
 
 use camfort_diagnostics::Finding;
 use camfort_math::Budget;
+use camfort_math::operator::OperatorSum;
 use camfort_math::region::RegionLanguage;
 use camfort_semantics::expression::NamePath;
 use camfort_semantics::values::ArrayKey;
@@ -33,6 +34,10 @@ impl<'s> Claim<'s> {
     /// Returns the specification for this array alone, as it is printed.
     pub(super) fn text(&self) -> String {
         Specification { variables: vec![self.variable.clone()], ..self.attached.specification.clone() }.to_string()
+    }
+
+    pub(super) fn operator(&self) -> Option<&'s OperatorSum> {
+        self.attached.specification.operator()
     }
 
     pub(super) fn formula(&self) -> Result<&'s GridAssignment, &'s Obstacle> {

@@ -119,7 +119,7 @@ fn weights_finding(input: CheckInput<'_>, claim: &Claim<'_>, disagreement: &Disa
     } else {
         unknown_values_finding(input, claim, disagreement)
     };
-    let operator = claim.attached.specification.operator();
+    let operator = claim.operator();
     if let (Some(operator), Ok(formula)) = (operator, claim.formula()) {
         let groups = &disagreement.mismatch.groups;
         let has_power = |name: &str, power: i32| groups.iter().any(|group| group.factor.power(name) * power > 0);
@@ -157,7 +157,7 @@ fn unknown_values_finding(input: CheckInput<'_>, claim: &Claim<'_>, disagreement
             finding.add_remark(format!("The definition of '{name}' could not be substituted: {obstacle}"));
         }
     }
-    if claim.attached.specification.operator().is_some_and(|operator| !operator.names().is_empty()) {
+    if claim.operator().is_some_and(|operator| !operator.names().is_empty()) {
         finding.add_remark(
             "If an unknown value includes a factor of the specification, name that value in place of the factor",
         );

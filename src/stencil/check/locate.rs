@@ -56,7 +56,7 @@ pub(crate) fn covered_arrays(input: CheckInput<'_>) -> CoveredArrays {
 
 /// Records that the array of a claim has a specification.
 pub(super) fn cover(arrays: &mut CoveredArrays, claim: &Claim<'_>) {
-    let has_operator = claim.attached.specification.operator().is_some();
+    let has_operator = claim.operator().is_some();
     let protection = if has_operator { Protection::Operator } else { Protection::Region };
     let known =
         arrays.entry(claim.computation.id()).or_default().entry(claim.array.name().to_string()).or_insert(protection);

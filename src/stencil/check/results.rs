@@ -110,7 +110,7 @@ impl<'s, 'c> ClaimResults<'s, 'c> {
 /// Records which of the claims on one array a finding makes stale, unless that is known already: those that its fix
 /// removes, or else all.
 fn record_stale_claims(input: CheckInput<'_>, claims: &[Claim<'_>], entry: &mut AttributedFinding) {
-    let has_operator = claims.iter().any(|claim| claim.attached.specification.operator().is_some());
+    let has_operator = claims.iter().any(|claim| claim.operator().is_some());
     if has_operator && Verdict::from_rule(entry.finding.rule) == Verdict::NotChecked {
         entry.is_unchecked_operator = true;
     }

@@ -36,7 +36,7 @@ pub(super) fn unknowns_text(unknowns: &BTreeSet<UnknownValue>) -> String {
 
 /// Returns the finding for an operator that names a variable which neither its scope nor its formula has.
 pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> Option<Finding> {
-    let sum = claim.attached.specification.operator()?;
+    let sum = claim.operator()?;
     let used = BTreeSet::from_iter(claim.formula().ok()?.names().map(str::to_ascii_lowercase));
     let is_unknown = |name: &str| {
         let name = name.to_ascii_lowercase();
@@ -60,7 +60,7 @@ pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> 
 
 /// Returns the operator of a claim with some named constants as factors, if it holds in that form.
 pub(super) fn with_constants_named(claim: &Claim<'_>) -> Option<OperatorSum> {
-    let sum = claim.attached.specification.operator()?;
+    let sum = claim.operator()?;
     let weights = claim.formula().ok()?.weights(claim.array.access.ok()?, sum.into()).ok()?;
     weights.with_constants_named(sum, &mut Budget::new(MAX_SEARCH_STEPS))
 }

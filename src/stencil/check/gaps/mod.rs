@@ -90,7 +90,7 @@ impl Evidence {
 /// but `c*(a(i) - a(i+1))` is one if a missing module makes `c` negative.
 fn fails_for_all_factors(claim: &Claim<'_>, Disagreement { mismatch, .. }: &Disagreement) -> bool {
     let basis = Vec::from_iter(mismatch.groups.iter().map(|group| &group.weights));
-    claim.attached.specification.operator().is_some_and(|sum| sum.terms.len() == mismatch.terms.len())
+    claim.operator().is_some_and(|sum| sum.terms.len() == mismatch.terms.len())
         && !mismatch.specified.is_combination_of(&basis, 0.0)
 }
 
