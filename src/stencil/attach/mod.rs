@@ -43,22 +43,6 @@ use regions::RegionDeclarations;
 /// The message for a specification above a line that it cannot describe.
 pub(crate) const NO_COMPUTATION: &str = "The next statement contains no array computation";
 
-/// The reason why a specification cannot be attached to the next statement.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum AttachmentError {
-    NoStatement,
-    NoComputation,
-}
-
-impl AttachmentError {
-    fn message(self) -> &'static str {
-        match self {
-            AttachmentError::NoStatement => "No statement follows this specification",
-            AttachmentError::NoComputation => NO_COMPUTATION,
-        }
-    }
-}
-
 /// A specification with the statement that follows it.
 #[derive(Clone, Debug)]
 pub struct AttachedSpecification {
@@ -136,10 +120,11 @@ pub fn specified_arrays(tree: &Tree) -> Vec<(RangeInclusive<StatementId>, String
     let mut arrays = Vec::new();
     for text in specification_texts(&comments) {
         let first = statement_below(&comments, &text);
-        if let (Ok(parsed), Ok(construct_end)) = (parse(&text.text), attachment_target(tree, first))
+        if can_be_specified(tree, first)
+            && let Ok(parsed) = parse(&text.text)
             && let SpecificationLine::Specification(specification) = parsed.line
         {
-            let last = construct_end.unwrap_or_else(|| statements_on_line(tree, first).end - 1);
+            let last = construct_end(tree, first).unwrap_or_else(|| statements_on_line(tree, first).end - 1);
             arrays.extend(specification.variables.iter().map(|name| (first..=last, name.text.to_ascii_lowercase())));
         }
     }
@@ -183,28 +168,20 @@ fn read_comment(
                 Err(finding) => result.findings.push(*finding),
             }
         }
-        SpecificationLine::Specification(specification) => match attachment_target(tree, next) {
-            Ok(construct_end) => {
-                let attachment = AttachedSpecification {
-                    specification,
-                    text,
-                    statement: next,
-                    construct_end,
-                    unit,
-                    order,
-                    old_spellings,
-                };
-                result.attached.push(attachment);
-            }
-            Err(reason) => {
-                let message = stranded_message(tree, resolved, next, &specification)
-                    .unwrap_or_else(|| reason.message().to_owned());
-                let finding_index = result.findings.len();
-                result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
-                let next = (reason == AttachmentError::NoComputation).then_some(next);
-                result.unusable.push(UnusableSpecification { text, finding_index, next });
-            }
-        },
+        SpecificationLine::Specification(specification) if can_be_specified(tree, next) => {
+            let (statement, construct_end) = (next, construct_end(tree, next));
+            let attachment =
+                AttachedSpecification { specification, text, statement, construct_end, unit, order, old_spellings };
+            result.attached.push(attachment);
+        }
+        SpecificationLine::Specification(specification) => {
+            let has_next = tree.statements.get(next).is_some();
+            let reason = if has_next { NO_COMPUTATION } else { "No statement follows this specification" };
+            let message = stranded_message(tree, resolved, next, &specification).unwrap_or_else(|| reason.to_owned());
+            let finding_index = result.findings.len();
+            result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
+            result.unusable.push(UnusableSpecification { text, finding_index, next: has_next.then_some(next) });
+        }
     }
 }
 
@@ -222,8 +199,10 @@ pub(crate) fn attach_text(
     let order = usize::MAX;
     let ParsedSpecification { line, old_spellings } = parse_in_scope(scopes, &text, unit, order).ok()?;
     let SpecificationLine::Specification(specification) = line else { return None };
-    let construct_end = attachment_target(scopes.tree, statement).ok()?;
-    Some(AttachedSpecification { specification, text, statement, construct_end, unit, order, old_spellings })
+    let construct_end = construct_end(scopes.tree, statement);
+    let attachment =
+        AttachedSpecification { specification, text, statement, construct_end, unit, order, old_spellings };
+    can_be_specified(scopes.tree, statement).then_some(attachment)
 }
 
 /// Parses a comment in `unit` that follows `order` others, or returns the finding for a malformed one.
@@ -255,16 +234,12 @@ fn parse_in_scope(
     Ok(parsed)
 }
 
-/// Checks that a specification can be attached to the line that a statement begins. Returns the last statement of the
-/// DO, FORALL or WHERE construct that it opens, if any.
-fn attachment_target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, AttachmentError> {
-    if tree.statements.get(next).is_none() {
-        return Err(AttachmentError::NoStatement);
-    }
+/// Returns whether a specification can be attached to the line that the statement `next` begins, if there is one.
+fn can_be_specified(tree: &Tree, next: StatementId) -> bool {
     let may_read =
         |statement: &Statement| assignment_of(&statement.kind).is_some() || has_specifiable_operands(&statement.kind);
-    let is_attached = tree.statements[next..statements_on_line(tree, next).end].iter().any(may_read);
-    if is_attached { Ok(construct_end(tree, next)) } else { Err(AttachmentError::NoComputation) }
+    tree.statements.get(next).is_some()
+        && tree.statements[next..statements_on_line(tree, next).end].iter().any(may_read)
 }
 
 /// Returns the last statement of the construct that `opening` begins, or `None` unless a specification above that
