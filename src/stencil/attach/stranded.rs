@@ -2,8 +2,8 @@
 
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::Resolved;
-use camfort_syntax::visit::walk_subexpressions;
-use camfort_syntax::{Expression, ExpressionKind, Name, StatementId, StatementKind, Tree};
+use camfort_syntax::visit::any_reference_in;
+use camfort_syntax::{Name, Reference, StatementId, StatementKind, Tree};
 
 use crate::spec::{ComputationKind, Specification};
 
@@ -32,9 +32,10 @@ pub(crate) fn stranded_message(
     // The statement of the comment then uses that scalar, or still reads a specified array.
     let arrays = specification.variables.iter();
     names.extend(arrays.filter_map(|array| tree.names.get(&array.text.last_name().to_ascii_lowercase())));
+    let is_named = |reference: &Reference| reference.parts.iter().any(|part| names.contains(&part.name.name));
     let owner = (1..=MAX_DISTANCE).map(|distance| StatementId::from_raw(next.raw() + distance)).find(|&statement| {
         let assignment = tree.statements.get(statement).and_then(|statement| assignment_of(&statement.kind));
-        assignment.is_some_and(|(_, value, _)| mentions(value, &names))
+        assignment.is_some_and(|(_, value, _)| any_reference_in(value, is_named))
             && tree.unit_of[statement] == tree.unit_of[next]
             && !(is_stencil && assigned_scalar(tree, resolved, statement).is_some())
     })?;
@@ -45,13 +46,4 @@ pub(crate) fn stranded_message(
 fn assigned_scalar(tree: &Tree, resolved: &Resolved, statement: StatementId) -> Option<Name> {
     let name = assignment_of(&tree.statements[statement].kind)?.0.as_name()?.name;
     resolved.symbol(resolved.symbol_at(statement, name)?).is_scalar_variable().then_some(name)
-}
-
-fn mentions(value: &Expression, names: &[Name]) -> bool {
-    let mut is_mentioned = false;
-    walk_subexpressions(value, &mut |expression| {
-        let ExpressionKind::Reference(reference) = &expression.kind else { return };
-        is_mentioned |= reference.parts.iter().any(|part| names.contains(&part.name.name));
-    });
-    is_mentioned
 }

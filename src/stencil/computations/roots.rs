@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use camfort_semantics::flow::{DefinitionKind, FlowPosition};
-use camfort_syntax::visit::{walk_expressions, walk_indices, walk_subexpressions};
+use camfort_syntax::visit::{any_reference_in, walk_expressions, walk_indices};
 use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId, StatementKind, Tree, declarative};
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
@@ -174,7 +174,7 @@ impl UnitContext<'_> {
         let (tree, statement) = (self.values.tree, self.values.flow.statements[position]);
         let kind = &tree.statements[statement].kind;
         // After `associate (east => a(i+1))`, a plain name reads a neighbour.
-        let has_subscripts = |operand| has_subscripts(operand) || is_in_association(tree, statement);
+        let has_subscripts = |operand| any_reference_in(operand, is_subscripted) || is_in_association(tree, statement);
         // The flag of `operands` and `lower_operands` includes any action, such as the PRINT in
         // `if (c) print *, a(i)`. No specification describes that, so it is left out if `c` has subscripts.
         let is_specifiable =
@@ -286,7 +286,8 @@ pub(super) fn may_read_neighbour(tree: &Tree, statement: StatementId) -> bool {
     let mut has_shift = false;
     walk_expressions(&tree.names, kind, &mut |expression| {
         has_shift |= is_shifted(expression);
-        subscripted_count += usize::from(is_subscripted(expression));
+        subscripted_count +=
+            usize::from(matches!(&expression.kind, ExpressionKind::Reference(reference) if is_subscripted(reference)));
     });
     has_shift || subscripted_count >= 2
 }
@@ -297,14 +298,8 @@ pub(super) fn may_be_neighbour(subscript: &Subscript) -> bool {
         || matches!(subscript.kind, SubscriptKind::Aligned { offset: Ok(offset), .. } if offset != 0)
 }
 
-fn is_subscripted(expression: &Expression) -> bool {
-    matches!(&expression.kind, ExpressionKind::Reference(reference) if reference.parts.iter().any(|part| !part.lists.is_empty()))
-}
-
-fn has_subscripts(expression: &Expression) -> bool {
-    let mut has_subscripts = false;
-    walk_subexpressions(expression, &mut |subexpression| has_subscripts |= is_subscripted(subexpression));
-    has_subscripts
+fn is_subscripted(reference: &Reference) -> bool {
+    reference.parts.iter().any(|part| !part.lists.is_empty())
 }
 
 /// Returns whether two references to one array may have different subscripts.
