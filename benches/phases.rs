@@ -4,7 +4,6 @@
 //! They are repeated to about one megabyte. Prescanning and parsing read them as one file. Later phases read them file
 //! by file, as in a project.
 
-use std::collections::BTreeSet;
 use std::hint::black_box;
 use std::path::{Path, PathBuf};
 
@@ -74,9 +73,8 @@ fn phases(criterion: &mut Criterion) {
             });
         });
         group.bench_function("flow and access", |bencher| {
-            let count_computations = |(tree, resolved)| {
-                computations::computations(tree, resolved, &BTreeSet::new(), computations::Request::ALL).len()
-            };
+            let count_computations =
+                |(tree, resolved)| computations::computations(tree, resolved, computations::Request::ALL).len();
             bencher.iter(|| trees.iter().zip(&resolved).map(count_computations).sum::<usize>());
         });
         group.bench_function("infer", |bencher| {

@@ -1,6 +1,5 @@
 //! `camfort-rs debug PHASE FILE`: prints the result of one phase for one file.
 
-use std::collections::BTreeSet;
 use std::io::{self, Read};
 use std::path::Path;
 
@@ -81,9 +80,7 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
             });
             text.collect::<Vec<_>>().join("\n")
         }
-        Phase::Computations => {
-            computations::dump(tree, &computations::computations(tree, resolved, &BTreeSet::new(), Request::ALL))
-        }
+        Phase::Computations => computations::dump(tree, &computations::computations(tree, resolved, Request::ALL)),
         Phase::Obligations => {
             let session = Session::<Shapes>::new(project, settings.shape_options());
             session.query(|shapes, context| shapes.dump(&view, &context.summaries, settings.stencils.solver))

@@ -185,7 +185,7 @@ impl Stencils {
     ) {
         let view = file.view.clone();
         let comments = file.specifications.attached.iter();
-        let specified_statements = BTreeSet::from_iter(comments.clone().map(|comment| comment.statement));
+        let specified = &BTreeSet::from_iter(comments.clone().map(|comment| comment.statement));
         let operators = comments.filter(|comment| comment.specification.operator().is_some());
         let sums = operators.clone().filter_map(|comment| comment.specification.operator());
         let has_element_factor = sums.flat_map(|sum| sum.names()).any(is_element_factor);
@@ -199,21 +199,15 @@ impl Stencils {
             values: &self.foreign_values,
             obstacles: RefCell::default(),
         };
-        let keeps_details = self.options.paper;
-        let request = Request {
-            selection: file.selection(),
-            keeps_details,
-            is_wanted,
-            has_operator,
-            has_element_factor,
-            library,
-        };
-        file.computations = computations::computations(view.tree(), view.names(), &specified_statements, request);
+        let (selection, keeps_details) = (file.selection(), self.options.paper);
+        let request =
+            Request { selection, specified, keeps_details, is_wanted, has_operator, has_element_factor, library };
+        file.computations = computations::computations(view.tree(), view.names(), request);
 
         // A comment must hold in every build, so it cannot describe `a(i+HALO)` if the build chooses the macro.
         let builds = (!file.computations.is_empty()).then(|| Builds {
             variations: Variations::new(&view),
-            openmp: OpenMpBuild::new(file.configured_view, &file.computations, &specified_statements, request),
+            openmp: OpenMpBuild::new(file.configured_view, &file.computations, request),
         });
         let withdraw = |computation: &mut Computation| builds.iter().for_each(|builds| builds.withdraw(computation));
         file.computations.iter_mut().for_each(withdraw);

@@ -28,7 +28,6 @@ impl<'t> OpenMpBuild<'t> {
     pub(crate) fn new(
         view: &'t FileView<'_>,
         serial_computations: &[Computation],
-        specified_statements: &BTreeSet<StatementId>,
         request: Request<'_>,
     ) -> Option<Self> {
         let (tree, texts) = (view.tree(), view.texts());
@@ -47,7 +46,7 @@ impl<'t> OpenMpBuild<'t> {
         let mut build = OpenMpBuild { tree, by_start, units, computations: Vec::new() };
 
         let is_affected = |id: &StatementId| tree.unit_of[*id].is_some_and(|unit| build.units.contains(&unit));
-        let specified = specified_statements.iter().copied().filter(is_affected);
+        let specified = request.specified.iter().copied().filter(is_affected);
         let originals = BTreeMap::from_iter(specified.filter_map(|id| Some((build.counterpart(id)?, id))));
         let has_operator = &|id| originals.get(&id).is_some_and(|&original| (request.has_operator)(original));
         let unit_paths = BTreeSet::from_iter(build.units.iter().map(|&unit| tree.unit_path(unit)));
@@ -58,8 +57,9 @@ impl<'t> OpenMpBuild<'t> {
 
         // A statement may be pointwise only with OpenMP, and its arrays must still be compared.
         let selection = if request.selection == Selection::Stencils { Selection::All } else { request.selection };
-        let request = Request { selection, is_wanted, has_operator, ..request };
-        build.computations = computations(tree, resolved, &originals.keys().copied().collect(), request);
+        let specified = &originals.keys().copied().collect();
+        let request = Request { selection, specified, is_wanted, has_operator, ..request };
+        build.computations = computations(tree, resolved, request);
         Some(build)
     }
 

@@ -1,6 +1,5 @@
 //! Tests cases that a fixture cannot produce: a solver that gives up, and a solver that is wrong.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 
 use camfort_math::region::{IntegerSet, RegionLanguage, UnionNormalForm};
@@ -9,7 +8,7 @@ use camfort_solve::Answer;
 
 use crate::attach::{self, ModuleRegions, RegionScopes, RegionsByFile};
 use crate::check::*;
-use crate::computations;
+use crate::computations::{Request, computations};
 use crate::infer::Inference;
 
 /// A solver that always gives the same answer.
@@ -37,9 +36,8 @@ fn with_loop<R>(comments: &str, action: impl FnOnce(CheckInput<'_>, CheckRequest
     let regions = RegionsByFile::default();
     let modules = ModuleRegions::new(&project, &regions);
     let specifications = attach::find_specifications(tree, resolved, modules);
-    let specified_statements: BTreeSet<_> =
-        specifications.attached.iter().map(|attachment| attachment.statement).collect();
-    let computations = computations::computations(tree, resolved, &specified_statements, computations::Request::ALL);
+    let specified = &specifications.attached.iter().map(|attachment| attachment.statement).collect();
+    let computations = computations(tree, resolved, Request { specified, ..Request::ALL });
     let inference = Inference::default();
     let scopes = RegionScopes { tree, resolved, modules, regions: &specifications.regions };
     let input = CheckInput {

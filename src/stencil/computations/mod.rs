@@ -116,6 +116,8 @@ pub enum Selection {
 #[derive(Clone, Copy)]
 pub struct Request<'r> {
     pub selection: Selection,
+    /// The statements that have a specification.
+    pub specified: &'r BTreeSet<StatementId>,
     /// Whether the classified reads and the totals are kept even in a file without specifications, which costs memory.
     pub keeps_details: bool,
     /// Returns whether the computations of a statement are needed. Others may be in the result too.
@@ -132,6 +134,7 @@ impl Request<'_> {
     /// The request for all computations of a file on its own.
     pub const ALL: Self = Request {
         selection: Selection::All,
+        specified: &BTreeSet::new(),
         keeps_details: false,
         is_wanted: &|_| true,
         has_operator: &|_| false,
@@ -140,17 +143,12 @@ impl Request<'_> {
     };
 }
 
-/// Returns the requested computations of a file in source order. `specified_statements` have a specification.
-pub fn computations(
-    tree: &Tree,
-    resolved: &Resolved,
-    specified_statements: &BTreeSet<StatementId>,
-    request: Request<'_>,
-) -> Vec<Computation> {
-    let request = Request { keeps_details: request.keeps_details || !specified_statements.is_empty(), ..request };
-    let Request { selection, is_wanted, library, .. } = request;
+/// Returns the requested computations of a file in source order.
+pub fn computations(tree: &Tree, resolved: &Resolved, request: Request<'_>) -> Vec<Computation> {
+    let request = Request { keeps_details: request.keeps_details || !request.specified.is_empty(), ..request };
+    let Request { selection, specified, is_wanted, library, .. } = request;
     let may_be_root = |id| may_be_in_root(tree, resolved, id) || may_read_neighbour(tree, id);
-    let has_specification = |statements: &[StatementId]| statements.iter().any(|id| specified_statements.contains(id));
+    let has_specification = |statements: &[StatementId]| statements.iter().any(|id| specified.contains(id));
     let is_needed = |_, statements: &[StatementId]| {
         has_specification(statements)
             || selection > Selection::SpecifiedUnits
@@ -165,7 +163,7 @@ pub fn computations(
         if selection == Selection::Stencils || !has_specification(&unit.values.flow.statements.raw) {
             unit.restrict_to(is_wanted);
         }
-        let mut unit_computations = unit_computations(unit, &shifted, specified_statements, request);
+        let mut unit_computations = unit_computations(unit, &shifted, request);
         if !request.keeps_details {
             unit_computations.iter_mut().for_each(Computation::forget_unneeded_reads);
         }
@@ -213,33 +211,27 @@ fn enclosing_loops(unit: &UnitContext<'_>, position: FlowPosition) -> Vec<(Symbo
         .collect()
 }
 
-/// Returns the roots of a unit, and the other computations on their lines, on those of `specified_statements`, and
+/// Returns the roots of a unit, and the other computations on their lines, on those of specified statements, and
 /// optionally on those of their parts.
-fn unit_computations(
-    unit: &UnitContext<'_>,
-    shifted: &ShiftedDimensions,
-    specified_statements: &BTreeSet<StatementId>,
-    request: Request<'_>,
-) -> Vec<Computation> {
+fn unit_computations(unit: &UnitContext<'_>, shifted: &ShiftedDimensions, request: Request<'_>) -> Vec<Computation> {
     let tree = unit.values.tree;
-    let Request { selection, is_wanted, .. } = request;
-    let describe = |root: &Root| describe_as_requested(unit, shifted, specified_statements, request, root);
+    let describe = |root: &Root| describe_as_requested(unit, shifted, request, root);
 
     let mut search = FlowSearch::new(unit);
     let mut computations = Vec::new();
     let mut parts = BTreeSet::new();
-    match selection {
+    match request.selection {
         Selection::SpecifiedLines => {}
-        Selection::ShownNeighbours => parts = shown_neighbours(unit, shifted, specified_statements, is_wanted),
+        Selection::ShownNeighbours => parts = shown_neighbours(unit, shifted, request),
         Selection::SpecifiedUnits | Selection::Roots | Selection::Stencils | Selection::All => {
-            computations = unit_roots(unit, &mut search, specified_statements, selection, &describe);
+            computations = unit_roots(unit, &mut search, request, &describe);
         }
     }
-    if matches!(selection, Selection::Stencils | Selection::All) {
+    if matches!(request.selection, Selection::Stencils | Selection::All) {
         let statements = computations.iter().filter(|root| !root.is_pointwise).flat_map(|root| &root.parts);
         parts = statements.map(|&statement| ComputationId { statement, is_assignment: true }).collect();
     }
-    add_non_roots(unit, &mut search, specified_statements, &parts, selection, &describe, &mut computations);
+    add_non_roots(unit, &mut search, request, &parts, &describe, &mut computations);
     computations.sort_by_key(Computation::id);
 
     // The comment above a line with several assignments covers all their reads, and so describes totals.
@@ -257,15 +249,14 @@ fn unit_computations(
 fn describe_as_requested(
     unit: &UnitContext<'_>,
     shifted: &ShiftedDimensions,
-    specified_statements: &BTreeSet<StatementId>,
-    Request { selection, has_operator, .. }: Request<'_>,
+    Request { selection, specified, has_operator, .. }: Request<'_>,
     root: &Root,
 ) -> Computation {
     let ValueContext { tree, flow, .. } = unit.values;
-    let loops = if specified_statements.is_empty() { Vec::new() } else { enclosing_loops(unit, root.position) };
+    let loops = if specified.is_empty() { Vec::new() } else { enclosing_loops(unit, root.position) };
     let by_array = describe::group_by_array(unit, root);
     let statement = flow.statements[root.position];
-    let is_specified = specified_statements.contains(&statement);
+    let is_specified = specified.contains(&statement);
     let describe_with = |needs_formula| {
         let formula = describe::plain_formula(unit, root, needs_formula);
         describe::describe(unit, Some(shifted), root, &by_array, formula)
@@ -274,9 +265,7 @@ fn describe_as_requested(
     let computation = match selection {
         _ if has_operator(first_on_line(tree, statement)) => describe_with(true),
         Selection::SpecifiedLines => describe_with(false),
-        Selection::ShownNeighbours if specified_statements.contains(&first_on_line(tree, statement)) => {
-            describe_with(false)
-        }
+        Selection::ShownNeighbours if specified.contains(&first_on_line(tree, statement)) => describe_with(false),
         Selection::ShownNeighbours => describe_with(true),
         Selection::Roots if !is_specified => describe_with(describe::may_combine_elements(&by_array)),
         _ if describe::is_pointwise(unit, root) => describe_with(false),
@@ -296,14 +285,13 @@ fn describe_as_requested(
 fn unit_roots(
     unit: &UnitContext<'_>,
     search: &mut FlowSearch<'_, '_>,
-    specified_statements: &BTreeSet<StatementId>,
-    selection: Selection,
+    Request { selection, specified, .. }: Request<'_>,
     describe: &dyn Fn(&Root) -> Computation,
 ) -> Vec<Computation> {
     let ValueContext { tree, flow, .. } = unit.values;
     let describe_root = |root: &Root| {
         let statement = flow.statements[root.position];
-        let is_pointwise = !specified_statements.contains(&statement)
+        let is_pointwise = !specified.contains(&statement)
             && is_alone_on_line(tree, statement)
             && !has_specifiable_operands(&tree.statements[statement].kind)
             && describe::is_pointwise(unit, root)
@@ -328,13 +316,12 @@ fn unit_roots(
 fn shown_neighbours(
     unit: &UnitContext<'_>,
     shifted: &ShiftedDimensions,
-    specified_statements: &BTreeSet<StatementId>,
-    is_wanted: &dyn Fn(StatementId) -> bool,
+    Request { specified, is_wanted, .. }: Request<'_>,
 ) -> BTreeSet<ComputationId> {
     let ValueContext { tree, flow, .. } = unit.values;
     let mut parts = BTreeSet::new();
     for (position, &statement) in flow.statements.iter_enumerated().filter(|&(_, &id)| is_wanted(id)) {
-        if specified_statements.contains(&statement)
+        if specified.contains(&statement)
             || !is_alone_on_line(tree, statement)
             || unit.may_show_neighbour(shifted, position)
         {
@@ -348,16 +335,15 @@ fn shown_neighbours(
 fn add_non_roots(
     unit: &UnitContext<'_>,
     search: &mut FlowSearch<'_, '_>,
-    specified_statements: &BTreeSet<StatementId>,
+    Request { selection, specified, .. }: Request<'_>,
     parts: &BTreeSet<ComputationId>,
-    selection: Selection,
     describe: &dyn Fn(&Root) -> Computation,
     computations: &mut Vec<Computation>,
 ) {
     let ValueContext { tree, flow, .. } = unit.values;
     let range = flow.statements.first().zip(flow.statements.last());
     let mut statements: BTreeSet<StatementId> =
-        range.into_iter().flat_map(|(first, last)| specified_statements.range(first..=last)).copied().collect();
+        range.into_iter().flat_map(|(first, last)| specified.range(first..=last)).copied().collect();
     statements.extend(parts.iter().map(|part| part.statement));
     // A comment covers a whole line, such as `b(i) = a(i-1); s = a(i)`, so the rest of that line is described too.
     let sharing_roots =
@@ -368,7 +354,7 @@ fn add_non_roots(
     for statement in whole_lines(tree, statements) {
         let Some(position) = flow.position(statement) else { continue };
         let is_optional = selection == Selection::Stencils
-            && !specified_statements.contains(&statement)
+            && !specified.contains(&statement)
             && is_alone_on_line(tree, statement)
             && !has_specifiable_operands(&tree.statements[statement].kind);
         if is_optional && unit.is_skipped(position) {
@@ -382,7 +368,7 @@ fn add_non_roots(
             let has_reads = !root.contributions.is_empty();
             let is_part = parts.contains(&ComputationId { statement, is_assignment: root.is_assignment });
             // A part such as `half = 0.5` has nothing to annotate, but a comment above it must still be checked.
-            if has_reads || root.is_assignment && (!is_part || specified_statements.contains(&statement)) {
+            if has_reads || root.is_assignment && (!is_part || specified.contains(&statement)) {
                 computations.push(Computation { is_part, ..describe(&root) });
             }
         }

@@ -31,7 +31,7 @@ fn inferred_with(language: Language, assignment: &str, cache: &DraftCache) -> In
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("s.f90"), text.clone());
     let request = Request { keeps_details: language.paper, ..Request::ALL };
-    let mut array_computations = computations(view.tree(), view.names(), &BTreeSet::new(), request);
+    let mut array_computations = computations(view.tree(), view.names(), request);
     if language.paper {
         restrict_to_paper(view.tree(), view.names(), &mut array_computations);
     }
@@ -213,7 +213,7 @@ fn inferred_if_accepted(is_accepted: fn(&str) -> bool) -> (Vec<String>, bool) {
         detailed: &[],
         holds: &|_, texts| texts.iter().all(|text| is_accepted(text)),
     };
-    let computations = computations(view.tree(), view.names(), &BTreeSet::new(), Request::ALL);
+    let computations = computations(view.tree(), view.names(), Request::ALL);
     let computation = infer_demanded(view.tree(), &computations, request).computations.remove(0);
     let is_rejected = computation.rejected().next().is_some();
     (texts(computation), is_rejected)

@@ -254,8 +254,8 @@ fn try_file(
     // Classified reads are kept only if some statement is requested. The first statement is not an assignment, so
     // requesting it adds nothing.
     let requested_statements = BTreeSet::from([StatementId::default()]);
-    let array_computations =
-        computations::computations(tree, resolved, &requested_statements, computations::Request::ALL);
+    let request = computations::Request { specified: &requested_statements, ..computations::Request::ALL };
+    let array_computations = computations::computations(tree, resolved, request);
     let subject = Subject { tree, resolved, bytes: &bytes };
     let original = compact(&bytes);
     let roots = array_computations.iter().filter(|computation| computation.is_root);
