@@ -14,10 +14,10 @@ use camfort_project::workspace::OnceMap;
 use camfort_source::Span;
 use camfort_syntax::{StatementId, Tree};
 
-use super::demand::{Demand, DemandFilter, Need};
+use super::demand::{Demand, Need};
 use super::operator::{ArrayOperator, OperatorCache, with_factors_of};
 use super::place::InsertionPoints;
-use super::placement::ArraySource;
+use super::placement::{ArraySource, WeighedParts};
 use super::short_form::implied_components;
 use super::{
     BoundarySubscript, Inference, InferredComputation, InferredSpecification, ListedRead, Reason, StatedArrays,
@@ -83,11 +83,11 @@ pub(crate) struct InferenceRequest<'r> {
 /// Infers at least the demanded specifications of a file.
 pub(crate) fn infer_demanded(tree: &Tree, computations: &[Computation], request: InferenceRequest<'_>) -> Inference {
     let points = InsertionPoints::new(tree);
-    let mut filter = DemandFilter::new(request.demand);
+    let mut weighed_later = WeighedParts::default();
     let mut inference = Inference::default();
     for computation in computations.iter().rev().filter(|computation| computation.is_root || computation.is_part) {
-        let inferred = infer_computation(tree, computation, &points, &filter, request);
-        filter.record(&inferred);
+        let inferred = infer_computation(tree, computation, &points, &weighed_later, request);
+        weighed_later.record(&inferred);
         inference.computations.push(inferred);
     }
     inference.computations.reverse();
@@ -331,8 +331,8 @@ fn infer_computation(
     tree: &Tree,
     computation: &Computation,
     points: &InsertionPoints<'_>,
-    filter: &DemandFilter<'_>,
-    InferenceRequest { has_builds, options, cache, detailed, holds, .. }: InferenceRequest<'_>,
+    weighed_later: &WeighedParts,
+    InferenceRequest { demand, has_builds, options, cache, detailed, holds }: InferenceRequest<'_>,
 ) -> InferredComputation {
     let mut inferred = InferredComputation {
         statement: computation.statement,
@@ -377,7 +377,7 @@ fn infer_computation(
         }
 
         let source = ArraySource::new(tree, computation, index, access);
-        let need = filter.need(computation, access, &source);
+        let need = demand.need(computation, access, &source, weighed_later);
         if need == Need::Nothing {
             inferred.sources.push(source);
             continue;

@@ -1,8 +1,8 @@
 //! Avoids deriving the specifications that `placement` would discard. Each scalar of a formula passes on the reads of
 //! all earlier ones, so most arrays of most parts get no comment.
 
+use super::CoveredArrays;
 use super::placement::{ArraySource, WeighedParts};
-use super::{CoveredArrays, InferredComputation};
 use crate::computations::{ArrayAccess, Computation};
 
 /// The specifications that an inference must contain.
@@ -24,22 +24,18 @@ pub(super) enum Need {
     Specifications,
 }
 
-/// Decides which arrays a demand concerns, while the computations of a file are inferred from the last to the first.
-pub(super) struct DemandFilter<'d> {
-    demand: &'d Demand,
-    weighed_later: WeighedParts,
-}
-
-impl<'d> DemandFilter<'d> {
-    pub(super) fn new(demand: &'d Demand) -> Self {
-        DemandFilter { demand, weighed_later: WeighedParts::default() }
-    }
-
-    /// Returns how much must be inferred about an array in a computation.
-    pub(super) fn need(&self, computation: &Computation, access: &ArrayAccess, source: &ArraySource) -> Need {
-        let may_bring_scheme =
-            access.reads.len() > 1 && self.weighed_later.is_last_reader(computation.statement, source);
-        match self.demand {
+impl Demand {
+    /// Returns how much must be inferred about an array in a computation. `weighed_later` has the arrays that the later
+    /// computations describe for their parts.
+    pub(super) fn need(
+        &self,
+        computation: &Computation,
+        access: &ArrayAccess,
+        source: &ArraySource,
+        weighed_later: &WeighedParts,
+    ) -> Need {
+        let may_bring_scheme = access.reads.len() > 1 && weighed_later.is_last_reader(computation.statement, source);
+        match self {
             Demand::All => Need::Specifications,
             Demand::Written if computation.reads_neighbour && (source.is_named || may_bring_scheme) => {
                 Need::Specifications
@@ -51,10 +47,5 @@ impl<'d> DemandFilter<'d> {
             }
             Demand::Written | Demand::Missing(_) => Need::Nothing,
         }
-    }
-
-    /// Records the arrays that a computation describes for its parts.
-    pub(super) fn record(&mut self, computation: &InferredComputation) {
-        self.weighed_later.record(computation);
     }
 }
