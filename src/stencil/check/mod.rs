@@ -169,15 +169,8 @@ where
 
     let mut repairable = BTreeSet::new();
     for repairs in &statement_repairs {
-        let hints = repairs.likeliest(&repair_counts);
-        let coefficient_change = if hints.is_empty() { repairs.coefficient_change(input) } else { None };
-        if repairs.has_candidates() || coefficient_change.is_some() {
-            repairable.insert(repairs.computation());
-        }
-        for number in repairs.finding_indices() {
-            let finding = &mut findings[number].finding;
-            repairs.attach_hints(input, &hints, &repair_counts, finding);
-            coefficient_change.iter().for_each(|edit| repairs.attach_coefficient_hint(input, edit, finding));
+        if repairs.add_hints(input, &repair_counts, findings) {
+            repairable.insert(repairs.checked.computation.id());
         }
     }
     repairable

@@ -19,7 +19,7 @@ const NOT_APPLIED: &str = "The mistake may also lie elsewhere, so --fix-code doe
 
 impl Repairs<'_, '_> {
     /// Attaches the [likeliest](Self::likeliest) changes to a finding that each of them would remove.
-    pub(crate) fn attach_hints(
+    pub(super) fn attach_hints(
         &self,
         input: CheckInput<'_>,
         hints: &[&Change],
@@ -50,7 +50,7 @@ impl Repairs<'_, '_> {
     }
 
     /// Attaches the change of a sign, a number or a name to a finding that it would remove.
-    pub(crate) fn attach_coefficient_hint(&self, input: CheckInput<'_>, edit: &TokenEdit, finding: &mut Finding) {
+    pub(super) fn attach_coefficient_hint(&self, input: CheckInput<'_>, edit: &TokenEdit, finding: &mut Finding) {
         let location = input.location(edit.span);
         let is_in_finding = finding.location.encloses(&location);
         let line_clause = if is_in_finding { String::new() } else { format!(" in line {}", location.start.line) };

@@ -25,10 +25,10 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use camfort_math::Budget;
 use camfort_source::{Span, limits};
 
+use super::attributed::AttributedFinding;
 use super::input::CheckInput;
 use super::notation;
-use crate::computations::{ClassifiedRead, ComputationId, Coordinate, WrittenForm, WrittenSubscript};
-use crate::formula::TokenEdit;
+use crate::computations::{ClassifiedRead, Coordinate, WrittenForm, WrittenSubscript};
 use change::{Change, ChangeSite, Mistake};
 use world::{ArrayId, conforms};
 
@@ -50,7 +50,7 @@ type Candidate = (Likelihood, Change);
 
 /// The candidate changes that make one statement satisfy its specifications.
 pub(super) struct Repairs<'j, 's> {
-    checked: &'j CheckedStatement<'s>,
+    pub checked: &'j CheckedStatement<'s>,
     candidates: Vec<Candidate>,
 }
 
@@ -99,28 +99,32 @@ impl<'j, 's> Repairs<'j, 's> {
         Repairs { checked: statement, candidates }
     }
 
-    /// Returns the change of one sign, number or name that would repair the statement.
-    pub(super) fn coefficient_change(&self, input: CheckInput<'_>) -> Option<TokenEdit> {
-        coefficient::repair(input, self.checked)
+    /// Adds the likeliest repairs to the findings of the statement. Returns whether it has any repair, even one that is
+    /// not shown.
+    pub(super) fn add_hints(
+        &self,
+        input: CheckInput<'_>,
+        counts: &RepairCounts,
+        findings: &mut [AttributedFinding],
+    ) -> bool {
+        let hints = self.likeliest(counts);
+        let coefficient_change = if hints.is_empty() { coefficient::repair(input, self.checked) } else { None };
+        for number in self.finding_indices() {
+            let finding = &mut findings[number].finding;
+            self.attach_hints(input, &hints, counts, finding);
+            coefficient_change.iter().for_each(|edit| self.attach_coefficient_hint(input, edit, finding));
+        }
+        !self.candidates.is_empty() || coefficient_change.is_some()
     }
 
-    pub(super) fn computation(&self) -> ComputationId {
-        self.checked.computation.id()
-    }
-
-    /// Returns whether some change of one array reference would repair the statement.
-    pub(super) fn has_candidates(&self) -> bool {
-        !self.candidates.is_empty()
-    }
-
-    pub(super) fn finding_indices(&self) -> impl Iterator<Item = usize> {
+    fn finding_indices(&self) -> impl Iterator<Item = usize> {
         self.checked.groups.iter().filter_map(|group| group.finding)
     }
 
     /// Returns the most likely changes: first by the number of statements that they repair, then by the kind of
     /// mistake. The change with the shortest subscripts comes first, because `b(i+1) = a(i)` more likely means `b(i) =
     /// a(i)` than `b(i+1) = a(i+1)`.
-    pub(super) fn likeliest(&self, counts: &RepairCounts) -> Vec<&Change> {
+    fn likeliest(&self, counts: &RepairCounts) -> Vec<&Change> {
         let count = |change: &Change| counts.get(&(change.span, change.replacement.clone())).copied().unwrap_or(0);
         let max_count = self.candidates.iter().map(|(_, change)| count(change)).max();
         let top_candidates = self.candidates.iter().filter(|(_, change)| Some(count(change)) == max_count);
