@@ -207,7 +207,7 @@ impl UnitContext<'_> {
                     .reads_neighbour
         };
         let has_reads = |(target, value)| !self.reads_nothing(position, target, value);
-        let kind = &self.values.tree.statements[self.values.flow.statements[position]].kind;
+        let kind = &self.values.statement(position).kind;
         self.values.assignment(position).is_some_and(has_reads)
             && self.assignment(position).is_some_and(|statement| reads_neighbour(statement, true))
             || has_specifiable_operands(kind)
@@ -223,7 +223,7 @@ impl UnitContext<'_> {
         position: FlowPosition,
         is_assignment: bool,
     ) -> Option<Root> {
-        let kind = &self.values.tree.statements[self.values.flow.statements[position]].kind;
+        let kind = &self.values.statement(position).kind;
         let root = if is_assignment {
             self.values.assignment(position).map(|_| search.contributions(position))
         } else {

@@ -368,14 +368,14 @@ fn return_positions(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosit
 
 /// Returns the formula of a variable's value on return, if the procedure returns at one point outside its loops.
 fn returned_formula(context: &UnitContext<'_>, symbol: SymbolId) -> Option<SplicedAssignment> {
-    let ValueContext { tree, flow, .. } = &context.values;
+    let flow = context.values.flow;
     let mut positions = return_positions(context);
     let position = positions.next()?;
     if positions.next().is_some() || flow.loops.innermost(position).is_some() {
         return None;
     }
     let scalar = ScalarUse { symbol, variable: flow.effects.variables.get(symbol, Vec::new()), position };
-    let node = Node::new(Operation::Symbol(Symbol::Anonymous), tree.statements[flow.statements[position]].span, false);
+    let node = Node::new(Operation::Symbol(Symbol::Anonymous), context.values.statement(position).span, false);
     let nodes = index_vec![node];
     let scalars = vec![(NodeId::new(0), scalar)];
     splice(context, position, &LoweredStatement { nodes, scalars, ..LoweredStatement::default() }, None)

@@ -216,8 +216,7 @@ impl SplicedAssignment {
 
         let spellings = self.formula.nodes.iter().filter_map(|node| capitalised_name(unit, node)).collect();
         let (digest, arithmetic_elements) = Default::default();
-        let tree = unit.values.tree;
-        let text = tree.source.texts.bytes(tree.statements[unit.values.flow.statements[root]].span);
+        let text = unit.values.tree.source.texts.bytes(unit.values.statement(root).span);
         GridAssignment {
             text_length: text.iter().filter(|byte| !byte.is_ascii_whitespace()).count(),
             samples,

@@ -103,7 +103,7 @@ impl ValueContext<'_> {
     pub(super) fn condition_at(&self, position: FlowPosition) -> Option<Rc<Condition>> {
         let (StatementKind::If { condition, .. }
         | StatementKind::IfThen(condition)
-        | StatementKind::ElseIf(condition, _)) = &self.tree.statements[self.flow.statements[position]].kind
+        | StatementKind::ElseIf(condition, _)) = &self.statement(position).kind
         else {
             return None;
         };
@@ -125,7 +125,7 @@ impl ValueContext<'_> {
             let headers = &construct.headers[..construct.headers.partition_point(|&header| header <= statement)];
             let headers: Vec<FlowPosition> = headers.iter().filter_map(|&id| self.flow.position(id)).collect();
             let (Some(&first), Some(&last)) = (headers.first(), headers.last()) else { continue };
-            if let StatementKind::SelectCase(selector) = &self.tree.statements[self.flow.statements[first]].kind {
+            if let StatementKind::SelectCase(selector) = &self.statement(first).kind {
                 if first != last {
                     let value = Evaluator::new(self, first).exact(selector);
                     facts.push(Fact { value, outcome: Outcome::Case(first, last) });

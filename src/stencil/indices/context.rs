@@ -7,7 +7,7 @@ use camfort_semantics::flow::{
     scalar_variable,
 };
 use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
-use camfort_syntax::{Expression, Reference, StatementId, Tree};
+use camfort_syntax::{Expression, Reference, Statement, StatementId, Tree};
 
 use super::bounds::LowerBounds;
 use super::memo::ScalarMemo;
@@ -55,6 +55,10 @@ impl<'t> ValueContext<'t> {
     /// Returns whether the reads in all loops flow to a statement, and not only those in the loops around it.
     pub fn follows_all_loops(&self) -> bool {
         self.is_summarising || self.is_comparing
+    }
+
+    pub fn statement(&self, position: FlowPosition) -> &'t Statement {
+        &self.tree.statements[self.flow.statements[position]]
     }
 
     /// Returns the context for the expressions of the statement at a position.

@@ -137,7 +137,7 @@ impl<'t> ValueContext<'t> {
             definition.variable == variable
                 && matches!(definition.kind, DefinitionKind::FunctionArgument | DefinitionKind::Other)
         };
-        let has_action = self.tree.statements[self.flow.statements[position]].kind.action().is_some();
+        let has_action = self.statement(position).kind.action().is_some();
         let is_unclear = has_action && self.flow.effects.definitions_at(position).iter().any(is_changed);
         if is_unclear { None } else { self.use_index(position, variable) }
     }

@@ -69,7 +69,6 @@ pub(crate) fn passed_reads(
     position: FlowPosition,
     call: Option<&SubroutineCall<'_, '_>>,
 ) -> LoweredStatement {
-    let ValueContext { tree, flow, .. } = unit.values;
     let mut lowering = Lowering::new(unit, position);
     if let Some(call) = call {
         call.read_arguments(&mut lowering);
@@ -77,8 +76,8 @@ pub(crate) fn passed_reads(
         let arguments = function_references(unit, position).into_iter().flat_map(Reference::arguments);
         arguments.for_each(|argument| lowering.collect_argument(&argument.value, &Alignments::unknown()));
     }
-    let callees = unit.functions.procedures.callees_at(flow.unit, position);
-    lowering.record_nonlocal_arrays(callees, tree.statements[flow.statements[position]].span);
+    let callees = unit.functions.procedures.callees_at(unit.values.flow.unit, position);
+    lowering.record_nonlocal_arrays(callees, unit.values.statement(position).span);
     lowering.reads.iter_mut().for_each(|read| read.is_passed_to_unknown = true);
     lowering.finish(None)
 }
@@ -110,7 +109,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
 
     /// Returns the callee and the span of the CALL at a position, if there is one.
     fn statement_at(unit: &UnitContext<'t>, position: FlowPosition) -> Option<(&'t Reference, Span)> {
-        let statement = &unit.values.tree.statements[unit.values.flow.statements[position]];
+        let statement = unit.values.statement(position);
         let kind = statement.kind.executed_statement();
         let (StatementKind::Call { procedure, .. } | StatementKind::MacroStatement(procedure)) = kind else {
             return None;

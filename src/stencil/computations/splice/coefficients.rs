@@ -97,7 +97,7 @@ fn only_statement(tree: &Tree, relation: &Relation) -> Option<StatementId> {
 /// it. Without one, the unit is a set-up routine.
 fn definition_at(unit: &UnitContext<'_>, at: FlowPosition, user: Option<&Splice<'_, '_>>) -> Option<ArrayDefinition> {
     let ValueContext { tree, flow, .. } = unit.values;
-    let statement = &tree.statements[flow.statements[at]];
+    let statement = unit.values.statement(at);
     let (target, ..) = assignment_of(&statement.kind)?;
     // The real build may give other values.
     if tree.source.is_replaceable(statement.span) {

@@ -338,7 +338,7 @@ impl Splice<'_, '_> {
 
     /// Returns whether a statement is an assignment that is always executed before a loop, in the nest of the root.
     fn is_start(&self, position: FlowPosition, header: FlowPosition) -> bool {
-        let kind = &self.values.tree.statements[self.values.flow.statements[position]].kind;
+        let kind = &self.values.statement(position).kind;
         matches!(assignment_of(kind), Some((.., true)))
             && self.values.flow.always_precedes(position, header)
             && self.values.common_loop(position, header) == self.values.flow.loops.innermost(position)

@@ -118,7 +118,7 @@ fn may_run_between(
 /// Returns whether the text of a statement has the name of a variable, or of its alias.
 fn names_variable(values: &ValueContext<'_>, at: FlowPosition, symbol: SymbolId) -> bool {
     let ValueContext { tree, resolved, flow, .. } = values;
-    let text = tree.source.texts.bytes(tree.statements[flow.statements[at]].span);
+    let text = tree.source.texts.bytes(values.statement(at).span);
     let is_alias = |word: &[u8]| {
         let name = tree.names.get(&String::from_utf8_lossy(word).to_ascii_lowercase());
         let named = name.and_then(|name| resolved.symbol_at(flow.statements[at], name));

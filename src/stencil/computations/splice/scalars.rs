@@ -199,7 +199,7 @@ impl Splice<'_, '_> {
 
         let effects = &values.flow.effects;
         let mut inputs = Vec::new();
-        let span = values.tree.statements[values.flow.statements[position]].span;
+        let span = values.statement(position).span;
         self.open_statements.push(position);
         // Only a read that also reaches the result in another way matters here, and it must come through a scalar.
         for Use { variable, .. } in values.flow.uses_at(position).map(|index| effects.uses[index]) {
