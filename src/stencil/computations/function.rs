@@ -252,11 +252,6 @@ impl<'t> ReadSummaries<'t> {
         }
     }
 
-    /// Returns the reads of the subroutine that a symbol denotes.
-    pub(super) fn subroutine_reads(&self, symbol: SymbolId) -> Option<Arc<SubroutineReads>> {
-        self.subroutine_reads_at(self.procedures.location(symbol)?)
-    }
-
     /// Returns the read summary of the subroutine that is defined at `location`.
     pub(super) fn subroutine_reads_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<SubroutineReads>> {
         match location {

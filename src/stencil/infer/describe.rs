@@ -16,7 +16,7 @@ pub fn describe_reads(view: &FileView<'_>, reads: &[(StatementId, &str)]) -> Vec
         let computations = inference.computations.iter().filter(|computation| computation.statement == statement);
         computations
             .flat_map(|computation| &computation.specifications)
-            .filter(|specification| specification.variables.iter().any(|name| name.eq_ignore_ascii_case(array)))
+            .filter(|specification| specification.has_array(array))
             .map(|specification| Note::Inferred(specification.text()))
             .collect()
     };

@@ -42,12 +42,6 @@ impl ListedComputation<'_> {
         if self.selection.specifications { &self.computation.specifications } else { &[] }
     }
 
-    /// Returns the specifications that would be inserted, if the selection shows specifications.
-    fn texts(&self) -> Vec<String> {
-        let specifications = self.shown_specifications().iter();
-        specifications.filter_map(|specification| without_covered(specification, self.covered)).collect()
-    }
-
     fn is_covered(&self, variable: &str) -> bool {
         self.covered.is_some_and(|covered_arrays| covered_arrays.contains_key(&variable.to_ascii_lowercase()))
     }
@@ -87,7 +81,8 @@ impl Entry for ListedComputation<'_> {
     }
 
     fn sentences(&self) -> Vec<(Span, String)> {
-        self.texts().into_iter().map(|text| (self.computation.span, text)).collect()
+        let texts = self.shown_specifications().iter().filter_map(|line| without_covered(line, self.covered));
+        texts.map(|text| (self.computation.span, text)).collect()
     }
 
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e {

@@ -137,7 +137,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             }
             // A summary may require reading another file, and for a structure it adds nothing to the interface.
             if call.interface.is_none() || call.is_scalar_argument(variable) {
-                let summary = symbol.and_then(|symbol| functions.subroutine_reads(symbol));
+                let summary =
+                    symbol.and_then(|symbol| functions.subroutine_reads_at(functions.procedures.location(symbol)?));
                 call.summary = summary.and_then(|summary| counted_as_inlined(unit, summary));
             }
         } else if let Some(bound) = resolved.binding_of(tree, statement, procedure) {
