@@ -3,9 +3,8 @@
 //! The oracle applies the search's rules literally to every path, without memoisation. That takes exponential time, so
 //! it gives up on some roots, which are counted.
 
-use std::cell::{Cell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Write;
+use std::cell::Cell;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use camfort_project::workspace::{SourceOptions, parse};
@@ -111,15 +110,8 @@ fn body(item_count: std::ops::Range<usize>, depth: u32) -> BoxedStrategy<Body> {
 fn program() -> impl Strategy<Value = Program> {
     // With few scalars, more values come from earlier iterations.
     let scalar_count = prop_oneof![3 => 2..=5_usize, 1 => 6..=8_usize];
-    (scalar_count, assignments(2), body(3..9, 1), assignments(1), 0..8_usize).prop_map(
-        |(scalar_count, prologue, body, epilogue, result)| Program {
-            scalars: scalar_count,
-            before: prologue,
-            body,
-            after: epilogue,
-            result,
-        },
-    )
+    (scalar_count, assignments(2), body(3..9, 1), assignments(1), 0..8_usize)
+        .prop_map(|(scalars, before, body, after, result)| Program { scalars, before, body, after, result })
 }
 
 /// Writes the Fortran source of a generated program. Each assignment reads a different element of the array `a`.
@@ -132,8 +124,8 @@ struct Writer {
 }
 
 impl Writer {
-    fn write_line(&mut self, line: std::fmt::Arguments<'_>) {
-        writeln!(self.text, "{line}").expect("writing to a string does not fail");
+    fn write_line(&mut self, line: &str) {
+        self.text.extend([line, "\n"]);
     }
 
     fn write_assignment(&mut self, assignment: &Assignment, condition: &str) {
@@ -147,18 +139,15 @@ impl Writer {
         };
         if let Some(name) = name {
             let operand = |index: usize| assignment.operands.get(index).map_or(0, |operand| operand % self.scalars);
-            return self.write_line(format_args!(
-                "{condition}call {name}({read}, x{}, x{}, x{target})",
-                operand(0),
-                operand(1)
-            ));
+            let (first, second) = (operand(0), operand(1));
+            return self.write_line(&format!("{condition}call {name}({read}, x{first}, x{second}, x{target})"));
         }
         let mut line = format!("{condition}x{target} = {read}");
         let accumulator = assignment.is_accumulation.then_some(target);
         for operand in assignment.operands.iter().map(|operand| operand % self.scalars).chain(accumulator) {
             line += &format!(" + x{operand}");
         }
-        self.write_line(format_args!("{line}"));
+        self.write_line(&line);
     }
 
     fn write_assignments(&mut self, assignments: &[Assignment]) {
@@ -170,8 +159,8 @@ impl Writer {
         let variable = if body.is_counted { ["i", "j"].get(self.loops) } else { None };
         self.loops += 1;
         match variable {
-            Some(variable) => self.write_line(format_args!("do {variable} = 2, n")),
-            None => self.write_line(format_args!("do while (k > 0)")),
+            Some(variable) => self.write_line(&format!("do {variable} = 2, n")),
+            None => self.write_line("do while (k > 0)"),
         }
         // The positions before, between and after the items. Each jump target gets a label.
         let (first_label, position_count) = (10 * (self.labels + 1), body.items.len() + 1);
@@ -179,29 +168,29 @@ impl Writer {
         let jumps: Vec<_> = body.jumps.iter().map(|&(from, to)| (from % position_count, to % position_count)).collect();
         for position in 0..position_count {
             if jumps.iter().any(|&(_, to)| to == position) {
-                self.write_line(format_args!("{} continue", first_label + 10 * position));
+                self.write_line(&format!("{} continue", first_label + 10 * position));
             }
             for &(_, to) in jumps.iter().filter(|&&(from, _)| from == position) {
-                self.write_line(format_args!("if (k > {position}) goto {}", first_label + 10 * to));
+                self.write_line(&format!("if (k > {position}) goto {}", first_label + 10 * to));
             }
             match body.items.get(position) {
                 Some(Item::Always(assignment)) => self.write_assignment(assignment, ""),
                 Some(Item::Conditional(assignment)) => self.write_assignment(assignment, "if (k > 3) "),
                 Some(Item::Branches(then_branch, else_branch)) => {
-                    self.write_line(format_args!("if (k > 5) then"));
+                    self.write_line("if (k > 5) then");
                     self.write_assignments(then_branch);
-                    self.write_line(format_args!("else"));
+                    self.write_line("else");
                     self.write_assignments(else_branch);
-                    self.write_line(format_args!("end if"));
+                    self.write_line("end if");
                 }
                 Some(Item::Loop(nested_body)) => self.write_body(nested_body, None),
                 None => {}
             }
         }
         if let Some(result) = result {
-            self.write_line(format_args!("b(i) = x{}", result % self.scalars));
+            self.write_line(&format!("b(i) = x{}", result % self.scalars));
         }
-        self.write_line(format_args!("end do"));
+        self.write_line("end do");
         self.loops -= 1;
     }
 }
@@ -209,60 +198,70 @@ impl Writer {
 impl Program {
     fn text(&self) -> String {
         let mut writer = Writer { text: String::new(), scalars: self.scalars, assignments: 0, labels: 0, loops: 0 };
-        writer.write_line(format_args!("subroutine s(a, b, n, k)"));
-        writer.write_line(format_args!("integer :: n, k, i, j"));
+        writer.write_line("subroutine s(a, b, n, k)");
+        writer.write_line("integer :: n, k, i, j");
         let names: Vec<String> = (0..self.scalars).map(|scalar| format!("x{scalar}")).collect();
-        writer.write_line(format_args!("real :: a(n), b(n), {}", names.join(", ")));
+        writer.write_line(&format!("real :: a(n), b(n), {}", names.join(", ")));
         writer.write_assignments(&self.before);
         writer.write_body(&self.body, Some(self.result));
         writer.write_assignments(&self.after);
-        writer.write_line(format_args!("end"));
-        writer.write_line(format_args!("subroutine pick(u, v, w, r)\nreal :: u, v, w, r\nr = u + v\nend"));
+        writer.write_line("end");
+        writer.write_line("subroutine pick(u, v, w, r)\nreal :: u, v, w, r\nr = u + v\nend");
         writer.text
     }
 }
 
-/// The nodes that flow to a root, with their distances.
-type FlowingNodes = BTreeSet<(FlowNodeId, Distance)>;
+/// A read: the position of its statement, its distance from the root, and whether it is passed to an unknown call.
+type Read = (FlowPosition, Distance, bool);
 
 /// The oracle, which follows every data-flow path from one root that the rules of the search allow.
-struct AllPaths<'a, 't> {
-    unit: &'a UnitContext<'t>,
-    distances: Distances,
-    /// The cached definitions that reach each node.
-    reaching: BTreeMap<FlowNodeId, Rc<Inflow>>,
-    nodes: Nodes,
-    /// A search that only supplies the reads of each statement.
-    statements: RefCell<FlowSearch<'a, 't>>,
+struct AllPaths<'s, 'a, 't> {
+    /// A search that only supplies the nodes, their reads and the definitions that reach them.
+    graph: &'s mut FlowSearch<'a, 't>,
+    root: FlowPosition,
     /// The nodes from the root to the current one, each with the variable that it defines.
     path: Vec<(FlowNodeId, Option<VariableId>)>,
-    flowing: FlowingNodes,
+    /// The nodes that flow to the root, with their distances.
+    flowing: BTreeSet<(FlowNodeId, Distance)>,
     /// The nodes that flow into unknown calls.
     passed_to_unknown: BTreeSet<FlowNodeId>,
     steps: usize,
 }
 
-impl<'a, 't> AllPaths<'a, 't> {
-    fn new(unit: &'a UnitContext<'t>) -> Self {
-        AllPaths {
-            unit,
-            distances: Distances::new(),
-            reaching: BTreeMap::new(),
-            nodes: Nodes::new(unit),
-            statements: FlowSearch::new(unit).into(),
-            path: Vec::new(),
-            flowing: BTreeSet::new(),
-            passed_to_unknown: BTreeSet::new(),
-            steps: 0,
-        }
+impl<'s, 'a, 't> AllPaths<'s, 'a, 't> {
+    /// Follows all paths from the root at a position. Returns `None` if there are too many.
+    fn new(graph: &'s mut FlowSearch<'a, 't>, root: FlowPosition) -> Option<Self> {
+        let (node, variable) = (graph.nodes.statement(root), graph.target(root));
+        let (path, flowing, passed_to_unknown) = Default::default();
+        let mut all_paths = AllPaths { graph, root, path, flowing, passed_to_unknown, steps: 0 };
+        all_paths.follow(node, variable, &Distance::new())?;
+        Some(all_paths)
     }
 
-    /// Returns the nodes that flow to the root at a position, or `None` if there are too many paths.
-    fn flowing(&mut self, root: FlowPosition, variable: Option<VariableId>) -> Option<FlowingNodes> {
-        (self.path, self.flowing, self.passed_to_unknown, self.steps) =
-            (Vec::new(), BTreeSet::new(), BTreeSet::new(), 0);
-        self.follow(self.nodes.statement(root), variable, &Distance::new())?;
-        Some(std::mem::take(&mut self.flowing))
+    /// Returns the assignments that are parts of the root.
+    fn parts(&mut self) -> BTreeSet<FlowPosition> {
+        let mut nodes = BTreeSet::from_iter(self.flowing.iter().map(|&(node, _)| node));
+        nodes.remove(&self.graph.nodes.statement(self.root));
+        let mut parts = BTreeSet::new();
+        for &node in &nodes {
+            if self.reachable(node, &nodes).into_iter().all(|source| self.belonging(source).1) {
+                parts.extend(self.graph.nodes.position_of_statement(node));
+            }
+        }
+        parts
+    }
+
+    /// Returns the reads that flow to the root.
+    fn reads(mut self) -> BTreeSet<Read> {
+        let direct = self.flowing.iter().map(|(node, distance)| (*node, distance.clone(), false));
+        let passed = self.passed_to_unknown.iter().map(|&node| (node, Distance::new(), true));
+        let mut reads = BTreeSet::new();
+        for (node, distance, is_passed) in Vec::from_iter(direct.chain(passed)) {
+            if self.belonging(node).0 {
+                reads.insert((self.graph.nodes.get(node).position(), distance, is_passed));
+            }
+        }
+        reads
     }
 
     /// Returns `start` and the nodes in `candidates` that flow to it, except through an unknown call.
@@ -278,33 +277,15 @@ impl<'a, 't> AllPaths<'a, 't> {
     }
 
     fn reaching(&mut self, node: FlowNodeId) -> Rc<Inflow> {
-        let flow_node = self.nodes.get(node);
-        let direct_reads = self.direct_reads(node);
-        let find =
-            || Rc::new(reaching_definitions(self.unit, &self.nodes, flow_node, &direct_reads, &mut self.distances));
-        Rc::clone(self.reaching.entry(node).or_insert_with(find))
+        self.graph.reaching_definitions(node).expect("the programs are far below the limit")
     }
 
-    fn is_unknown_call(&self, node: FlowNodeId) -> bool {
-        self.direct_reads(node).unknown_call.is_some()
-    }
-
-    /// Returns the reads in the statement of a node.
-    fn direct_reads(&self, node: FlowNodeId) -> Rc<StatementReads> {
-        self.statements.borrow_mut().statement_reads(node)
-    }
-
-    /// Returns two flags: whether some read of a node belongs to a root, and whether all its reads do. Each node has at
-    /// most one read.
-    fn belonging(&self, root: FlowPosition, node: FlowNodeId) -> (bool, bool) {
-        let position = self.nodes.get(node).position();
-        let memberships = self
-            .direct_reads(node)
-            .statement
-            .reads
-            .iter()
-            .map(|read| belongs_to_root(self.unit, root, position, read))
-            .collect::<Vec<_>>();
+    /// Returns two flags: whether some read of a node belongs to the root, and whether all its reads do. Each node has
+    /// at most one read.
+    fn belonging(&mut self, node: FlowNodeId) -> (bool, bool) {
+        let (unit, position) = (self.graph.unit, self.graph.nodes.get(node).position());
+        let reads = &self.graph.statement_reads(node).statement.reads;
+        let memberships = Vec::from_iter(reads.iter().map(|read| belongs_to_root(unit, self.root, position, read)));
         (memberships.contains(&true), !memberships.contains(&false))
     }
 
@@ -313,16 +294,10 @@ impl<'a, 't> AllPaths<'a, 't> {
         let mut pending = vec![call];
         while let Some(node) = pending.pop() {
             if self.passed_to_unknown.insert(node) {
-                let mut visited_values = FixedBitSet::with_capacity(self.unit.values.flow.values.all.len());
-                let (direct_reads, node) = (self.direct_reads(node), self.nodes.get(node));
-                collect_unvisited_inputs(
-                    self.unit,
-                    &self.nodes,
-                    node,
-                    &direct_reads,
-                    &mut visited_values,
-                    &mut pending,
-                );
+                let reads = self.graph.statement_reads(node);
+                let FlowSearch { unit, nodes, .. } = &*self.graph;
+                let mut visited_values = FixedBitSet::with_capacity(unit.values.flow.values.all.len());
+                collect_unvisited_inputs(unit, nodes, nodes.get(node), &reads, &mut visited_values, &mut pending);
             }
         }
     }
@@ -333,14 +308,14 @@ impl<'a, 't> AllPaths<'a, 't> {
         if self.steps > MAX_STEPS {
             return None;
         }
-        if self.is_unknown_call(node) {
+        if self.graph.is_unknown_call(node) {
             self.mark_passed_to_unknown(node);
             return Some(());
         }
         self.flowing.insert((node, distance.clone()));
         self.path.push((node, variable));
         for hop in &self.reaching(node).edges {
-            let hop_distance = self.distances.get(hop.distance);
+            let hop_distance = self.graph.distances.get(hop.distance);
             let is_history =
                 hop.may_be_history && self.path.iter().any(|&(_, variable)| variable == Some(hop.variable));
             if !is_history && !self.path.iter().any(|&(node, _)| node == hop.node) {
@@ -366,81 +341,46 @@ fn compare(text: &str, tally: &Tally) -> Result<(), String> {
     let tree = parse(Path::new("s.f90"), text.as_bytes(), &SourceOptions::default());
     let index = ModuleIndex::new(names::summarise(&tree));
     let resolved = names::resolve(&tree, &index);
-    let mut result = Ok(());
-    for_each_unit(
-        &tree,
-        &resolved,
-        Origins::Loops,
-        &NoLibrary,
-        |_, _| true,
-        |unit| {
-            let mut search = FlowSearch::new(unit);
-            let mut all_paths = AllPaths::new(unit);
-            for position in
-                unit.values.flow.statements.indices().filter(|&position| unit.values.assignment(position).is_some())
-            {
-                let root = search.contributions(position);
-                let mut expected = match all_paths.flowing(position, search.target(position)) {
-                    Some(expected) if !root.is_incomplete => expected,
-                    _ => {
-                        tally.skipped.set(tally.skipped.get() + 1);
-                        continue;
-                    }
-                };
-                tally.compared.set(tally.compared.get() + 1);
-                let root_node = all_paths.nodes.statement(position);
-                let source_nodes: BTreeSet<FlowNodeId> =
-                    expected.iter().map(|&(node, _)| node).filter(|&node| node != root_node).collect();
-                let is_part = |&node: &FlowNodeId| {
-                    let sources = all_paths.reachable(node, &source_nodes);
-                    sources.into_iter().all(|source| all_paths.belonging(position, source).1)
-                };
-                let absorbed_nodes: Vec<FlowNodeId> = source_nodes.iter().copied().filter(is_part).collect();
-                let positions =
-                    absorbed_nodes.into_iter().filter_map(|node| all_paths.nodes.position_of_statement(node));
-                let expected_through: BTreeSet<FlowPosition> = positions.collect();
-                expected.retain(|&(node, _)| all_paths.belonging(position, node).0);
-                let position_of = |node: FlowNodeId| all_paths.nodes.get(node).position();
-                let passed_to_unknown =
-                    all_paths.passed_to_unknown.iter().filter(|&&node| all_paths.belonging(position, node).0);
-                let passed_to_unknown = passed_to_unknown.map(|&node| (position_of(node), Distance::new(), true));
-                let expected = expected.iter().map(|(node, distance)| (position_of(*node), distance.clone(), false));
-                let expected: BTreeSet<_> = expected.chain(passed_to_unknown).collect();
-                let actual: BTreeSet<_> = root
-                    .contributions
-                    .iter()
-                    .map(|contribution| {
-                        (
-                            contribution.position,
-                            Distance::from_slice(&contribution.distance),
-                            contribution.is_passed_to_unknown,
-                        )
-                    })
-                    .collect();
-                // The oracle does not know which values a cycle keeps.
-                let has_unknown_age =
-                    |distance: &Distance| distance.last().is_some_and(|(_, iterations)| iterations.is_none());
-                let kept: BTreeSet<_> =
-                    actual.iter().filter(|read| has_unknown_age(&read.1)).map(|read| read.0).collect();
-                let [actual, expected] = [actual, expected].map(|reads| -> BTreeSet<_> {
-                    let comparable = |(position, distance, is_passed)| {
-                        (position, (!kept.contains(&position)).then_some(distance), is_passed)
-                    };
-                    reads.into_iter().map(comparable).collect()
-                });
-                if actual != expected || !root.parts.iter().eq(&expected_through) {
-                    result = Err(format!(
-                        "{text}root {position:?}\nmissing: {:?}\ntoo many: {:?}\nthrough {:?}, expected {expected_through:?}",
-                        expected.difference(&actual).collect::<Vec<_>>(),
-                        actual.difference(&expected).collect::<Vec<_>>(),
-                        root.parts,
-                    ));
-                    return;
+    let mut differences = Vec::new();
+    let visit = |unit: &mut UnitContext<'_>| {
+        let (mut search, mut graph) = (FlowSearch::new(unit), FlowSearch::new(unit));
+        let positions = unit.values.flow.statements.indices();
+        for position in positions.filter(|&position| unit.values.assignment(position).is_some()) {
+            let root = search.contributions(position);
+            match AllPaths::new(&mut graph, position) {
+                Some(all_paths) if !root.is_incomplete => {
+                    tally.compared.set(tally.compared.get() + 1);
+                    differences.extend(difference(&root, all_paths));
                 }
+                _ => tally.skipped.set(tally.skipped.get() + 1),
             }
-        },
-    );
-    result
+        }
+    };
+    for_each_unit(&tree, &resolved, Origins::Loops, &NoLibrary, |_, _| true, visit);
+    differences.first().map_or(Ok(()), |difference| Err(format!("{text}{difference}")))
+}
+
+/// Describes how the reads and the parts of a root differ from those of the oracle, if they do.
+fn difference(root: &Root, mut all_paths: AllPaths<'_, '_, '_>) -> Option<String> {
+    let expected_parts = all_paths.parts();
+    let read =
+        |found: &Contribution| (found.position, Distance::from_slice(&found.distance), found.is_passed_to_unknown);
+    let actual: BTreeSet<Read> = root.contributions.iter().map(read).collect();
+
+    // The oracle does not know which values a cycle keeps.
+    let has_unknown_age = |distance: &Distance| distance.last().is_some_and(|(_, iterations)| iterations.is_none());
+    let kept: BTreeSet<_> = actual.iter().filter(|read| has_unknown_age(&read.1)).map(|read| read.0).collect();
+    let comparable =
+        |(position, distance, is_passed): Read| (position, (!kept.contains(&position)).then_some(distance), is_passed);
+    let [actual, expected] =
+        [actual, all_paths.reads()].map(|reads| BTreeSet::from_iter(reads.into_iter().map(comparable)));
+    if actual == expected && root.parts.iter().eq(&expected_parts) {
+        return None;
+    }
+    let (missing, surplus, Root { position, parts, .. }) = (&expected - &actual, &actual - &expected, root);
+    Some(format!(
+        "root {position:?}\nmissing: {missing:?}\ntoo many: {surplus:?}\nthrough {parts:?}, expected {expected_parts:?}"
+    ))
 }
 
 #[test]
