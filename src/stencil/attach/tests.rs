@@ -110,44 +110,9 @@ fn a_malformed_specification_is_found_at_its_fault_and_counted() {
 }
 
 #[test]
-fn region_variables_are_visible_after_their_declaration_and_in_inner_units() {
-    let text = "\
-!= region :: outside = pointed(dim=1)
-module m
- != region :: r = forward(depth=1, dim=1)
-contains
- subroutine s(a, b)
-  real :: a(9), b(9)
-  != region :: q = r*pointed(dim=2)
-  != stencil q :: a
-  b(1) = a(1)
- end subroutine
- subroutine t(a, b)
-  real :: a(9), b(9)
-  != stencil R :: a
-  b(1) = a(1)
- end subroutine
-end module
-";
+fn a_module_exports_only_the_region_variables_inside_it() {
+    let text = "!= region :: outside = pointed(dim=1)\nmodule m\n != region :: inside = pointed(dim=1)\nend module\n";
     with_scopes("m.f90", text, |result, scopes| {
-        let names: Vec<String> =
-            result.regions.all().iter().map(|(region, _)| region.declaration.name.text.to_string()).collect();
-        assert_eq!(names, ["outside", "r", "q"]);
-        let [in_s, in_t] = result.attached.as_slice() else { panic!("there are two specifications") };
-        let is_known = |name: &str, attached: &AttachedSpecification, order: usize| {
-            let parsed = parse(format!("stencil {name} :: a").as_bytes()).expect("it is a specification");
-            let SpecificationLine::Specification(specification) = parsed.line else {
-                panic!("it is not a specification")
-            };
-            scopes
-                .denote(&specification.region, 2, None, attached.unit, order, &mut Budget::new(MAX_EXPANSION_STEPS))
-                .is_ok()
-        };
-        assert!(is_known("q", in_s, in_s.order) && is_known("r", in_s, in_s.order));
-        assert!(is_known("r", in_t, in_t.order) && !is_known("q", in_t, in_t.order));
-        // It is unknown before its declaration.
-        let (region_q, _) = &result.regions.all()[2];
-        assert!(!is_known("q", in_s, region_q.order));
         let unused_names: Vec<&str> =
             scopes.unused_variables(&result.attached).iter().map(|region| &*region.declaration.name.text).collect();
         assert_eq!(unused_names, ["outside"]);

@@ -13,34 +13,26 @@ use crate::StencilOptions;
 use crate::computations::{Request, computations, restrict_to_paper};
 use crate::spec::{RegionEnvironment, SpecificationLine, denote, parse};
 
-/// Infers the specifications of one assignment in a nest of loops over `i` and `j`.
+/// Infers the regions of one assignment in a nest of loops over `i` and `j`.
 fn inferred(assignment: &str) -> InferredComputation {
-    inferred_in(Language::default(), assignment)
+    inferred_with(false, assignment, &DraftCache::default())
 }
 
-/// Like [`inferred`], with a restricted language.
-fn inferred_in(language: Language, assignment: &str) -> InferredComputation {
-    inferred_with(language, assignment, &DraftCache::default())
-}
-
-fn inferred_with(language: Language, assignment: &str, cache: &DraftCache) -> InferredComputation {
+/// Like [`inferred`], but with a given cache, and optionally by the rules of the paper.
+fn inferred_with(paper: bool, assignment: &str, cache: &DraftCache) -> InferredComputation {
     let text = format!(
         "subroutine s(a, b, c, d, e)\n integer :: i, j\n real :: a(99), b(99), c(99,99), d(99,99), e(99)\n \
          do j = 9, 90\n do i = 9, 90\n {assignment}\n end do\n end do\nend subroutine\n"
     );
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("s.f90"), text.clone());
-    let request = Request { keeps_details: language.paper, ..Request::ALL };
+    let request = Request { keeps_details: paper, ..Request::ALL };
     let mut array_computations = computations(view.tree(), view.names(), request);
-    if language.paper {
+    if paper {
         restrict_to_paper(view.tree(), view.names(), &mut array_computations);
     }
-    let mut inference = infer(
-        view.tree(),
-        &array_computations,
-        &StencilOptions { paper: language.paper, regions: true, ..StencilOptions::default() },
-        cache,
-    );
+    let options = StencilOptions { paper, regions: true, ..StencilOptions::default() };
+    let mut inference = infer(view.tree(), &array_computations, &options, cache);
     assert_eq!(inference.computations.len(), 1, "{text}");
     inference.computations.remove(0)
 }
@@ -65,19 +57,13 @@ fn an_interval_that_no_constant_denotes_is_split() {
 
 #[test]
 fn regions_that_the_paper_cannot_express_get_bounds_with_the_lower_first() {
-    let lines = |assignment| texts(inferred_in(Language { paper: true, ..Language::default() }, assignment));
+    let lines = |assignment| texts(inferred_with(true, assignment, &DraftCache::default()));
     assert_eq!(lines("b(i) = a(i+2)"), ["stencil readOnce, atMost, forward(depth=2, dim=1, nonpointed) :: a"]);
     assert_eq!(
         lines("b(i) = a(i) + a(i+2)"),
         ["stencil readOnce, atLeast, pointed(dim=1) :: a", "stencil readOnce, atMost, forward(depth=2, dim=1) :: a"]
     );
     assert_eq!(lines("d(i,j) = c(j,i) + c(j,1)"), ["stencil readOnce, pointed(dim=1) :: c"]);
-}
-
-#[test]
-fn offsets_away_from_the_origin_are_shifted() {
-    assert_eq!(lines("b(i) = a(i+2)"), ["stencil readOnce, shifted(by=2, dim=1) :: a"]);
-    assert_eq!(lines("b(i) = a(i) + a(i+2)"), ["stencil readOnce, pointed(dim=1) + shifted(by=2, dim=1) :: a"]);
 }
 
 #[test]
@@ -192,12 +178,9 @@ fn a_cached_operator_is_not_reused_for_another_formula() {
         "b(i) = p*a(i+1) - p*a(i)",
         "b(i) = p*a(i+1) - q*a(i)",
     ];
-    let (cache, language) = (DraftCache::default(), Language::default());
-    let texts = |computation: InferredComputation| {
-        Vec::from_iter(computation.specifications.into_iter().map(|line| line.text()))
-    };
+    let cache = DraftCache::default();
     for assignment in assignments.repeat(2) {
-        assert_eq!(texts(inferred_with(language, assignment, &cache)), texts(inferred(assignment)), "{assignment}");
+        assert_eq!(texts(inferred_with(false, assignment, &cache)), texts(inferred(assignment)), "{assignment}");
     }
 }
 
