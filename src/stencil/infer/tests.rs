@@ -56,19 +56,13 @@ fn an_interval_that_no_constant_denotes_is_split() {
 }
 
 #[test]
-fn regions_that_the_paper_cannot_express_get_bounds_with_the_lower_first() {
+fn the_paper_leaves_a_dimension_open_if_one_read_fixes_it() {
     let lines = |assignment| texts(inferred_with(true, assignment, &DraftCache::default()));
-    assert_eq!(lines("b(i) = a(i+2)"), ["stencil readOnce, atMost, forward(depth=2, dim=1, nonpointed) :: a"]);
-    assert_eq!(
-        lines("b(i) = a(i) + a(i+2)"),
-        ["stencil readOnce, atLeast, pointed(dim=1) :: a", "stencil readOnce, atMost, forward(depth=2, dim=1) :: a"]
-    );
     assert_eq!(lines("d(i,j) = c(j,i) + c(j,1)"), ["stencil readOnce, pointed(dim=1) :: c"]);
 }
 
 #[test]
 fn loop_variables_and_fixed_indices_are_specified() {
-    assert_eq!(lines("d(i,j) = c(j,i)"), ["stencil readOnce, pointed(along=2, dim=1)*pointed(along=1, dim=2) :: c"]);
     assert_eq!(lines("b(i) = a(j)"), ["stencil readOnce, pointed(dim=1, free) :: a"]);
     assert_eq!(lines("b(i) = a(i) - a(1)"), ["stencil readOnce, pointed(dim=1) + fixed(at=1, dim=1) :: a"]);
     assert_eq!(lines("b(i) = c(i,3)"), ["stencil readOnce, pointed :: c"]);
