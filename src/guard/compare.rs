@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_diagnostics::{Location, paths};
-use camfort_project::workspace::Side::Old;
+use camfort_project::workspace::Side::{New, Old};
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -15,7 +15,7 @@ use crate::align::namesakes::NamesakeIndex;
 use crate::align::{AlignedVersions, disambiguate, matching, types};
 use crate::footprint::{self, UnitDifferences};
 use crate::influence::{Influence, Layouts, Question, RecordedIntegers};
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
+use crate::layout::array_report::{ArrayReport, ArrayReports, ComparedUse, Doubt, UseClass};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::changes::callee_allocations::{IndirectAllocation, inline_allocations, report_indirect_allocations};
 use crate::layout::changes::elements::ElementMaps;
@@ -214,13 +214,13 @@ impl ProgramComparison {
         calls: &ProceduresByName<'_, 's>,
     ) -> ProgramComparison {
         let (old, new, correspondence) = (versions.old, versions.new, &self.correspondence);
-        let mut arrays: FxHashMap<EntityId, ArrayReport> = changes.reports(new);
+        let mut arrays = changes.reports(new);
         let edits = edited_integers(versions, changes, calls);
         let scalars = FormerScalars::new(versions, changes);
         let removed_uses = RemovedUses::new(versions, changes);
         let namesakes = &mut NamesakeIndex::new(new);
         for (array, report) in new.units.iter().flat_map(|unit| calls.stale_interfaces(unit, namesakes)) {
-            ArrayReport::entry(&mut arrays, array).uses.push(report);
+            arrays.add(array, report);
         }
         let (other_edits, followed_names, nests) =
             report_uses(versions, calls, &edits, &scalars, &removed_uses, self.trusts_calls, &mut arrays);
@@ -238,9 +238,8 @@ impl ProgramComparison {
         report_redefined_bounds(versions, changes, &edits, &mut arrays);
         let mut examined = report_new_elements(versions, changes, &edits, &mut arrays);
         examined.extend(changes.report_lost_values(versions, &mut arrays));
-        arrays.values_mut().for_each(|array| array.removed_uses = removed_uses.of(&array.array).len());
 
-        let arrays = sorted_reports(new, changes, arrays);
+        let arrays = sorted_reports(changes, &removed_uses, arrays);
         let mut wanted_words =
             changes.wanted_words(versions, scalars.layouts().map(|(array, _)| array).chain(examined));
         wanted_words.extend(followed_names.into_iter().chain(correspondence.wanted_words.iter().cloned()));
@@ -286,18 +285,15 @@ fn edited_integers<'s>(
 }
 
 /// Returns the reports that are worth showing, in their final form.
-fn sorted_reports(
-    new: &Snapshot,
-    changes: &ChangedArrays<'_>,
-    arrays: FxHashMap<EntityId, ArrayReport>,
-) -> Vec<ArrayReport> {
+fn sorted_reports(changes: &ChangedArrays<'_>, removed: &RemovedUses<'_>, arrays: ArrayReports) -> Vec<ArrayReport> {
     let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
     arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
     for array in &mut arrays {
+        array.removed_uses = removed.of(&array.array).len();
         array.omit_unchanged_branches(&changes.stale_branches(&array.array));
         merge_meanings(array);
     }
-    withhold_shared_repairs(new, &mut arrays);
+    withhold_shared_repairs(changes.programs[New], &mut arrays);
     arrays
 }
 
@@ -319,7 +315,7 @@ fn report_uses<'s>(
     scalars: &FormerScalars<'s>,
     removed_uses: &RemovedUses<'s>,
     trusts_calls: bool,
-    arrays: &mut FxHashMap<EntityId, ArrayReport>,
+    arrays: &mut ArrayReports,
 ) -> (Vec<Provenance>, BTreeSet<String>, Vec<StridedNest>) {
     let (mut other_edits, mut nests) = (Vec::new(), Vec::new());
     let changes = calls.changes;
@@ -372,7 +368,7 @@ fn report_uses<'s>(
 }
 
 /// Reports the units that still use a variable in COMMON, although others have replaced it by a module variable.
-fn report_stale_members(members: &[StaleMember], arrays: &mut FxHashMap<EntityId, ArrayReport>) {
+fn report_stale_members(members: &[StaleMember], arrays: &mut ArrayReports) {
     for StaleMember { member, name, replacement, unit, provenance } in members {
         let message = message!(
             quoted(&unit),
@@ -381,7 +377,7 @@ fn report_stale_members(members: &[StaleMember], arrays: &mut FxHashMap<EntityId
             " in COMMON, but other procedures now use ",
             quoted(replacement)
         );
-        ArrayReport::entry(arrays, member).uses.push(ComparedUse::new(UseClass::Stale, provenance, unit, message));
+        arrays.add(member, ComparedUse::new(UseClass::Stale, provenance, unit, message));
     }
 }
 
@@ -407,7 +403,7 @@ fn report_redefined_bounds(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
     edits: &Influence,
-    arrays: &mut FxHashMap<EntityId, ArrayReport>,
+    arrays: &mut ArrayReports,
 ) {
     let mut reported_names = FxHashSet::default();
     for unit in &versions.new.units {
@@ -430,7 +426,7 @@ fn report_redefined_bounds(
                     " whose lower bounds depend on it are not compared"
                 );
                 let report = ComparedUse::not_compared(Doubt::Layout, location, &unit.path, message);
-                ArrayReport::entry(arrays, array).uses.push(report);
+                arrays.add(array, report);
             }
         }
     }

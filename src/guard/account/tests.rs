@@ -9,6 +9,7 @@ use camfort_source::SourceText;
 use camfort_source::plain::PlainItem;
 
 use super::*;
+use crate::layout::array_report::ArrayReports;
 use crate::record::ProgramRecorder;
 use crate::record::affected::Reach;
 
@@ -34,9 +35,9 @@ fn record(driver: &Driver, directory: &Path) -> (Versions, RecordedVersions) {
 fn changed_arrays(program: &Snapshot) -> Vec<ArrayReport> {
     let mut swap = LayoutChange::identity(2);
     swap.old_dimensions.reverse();
-    let mut arrays = FxHashMap::default();
+    let mut arrays = ArrayReports::default();
     for declaration in program.units.iter().flat_map(|unit| &unit.arrays) {
-        ArrayReport::entry(&mut arrays, &declaration.array).layout = swap.clone();
+        arrays.entry(&declaration.array).layout = swap.clone();
     }
     arrays.into_values().collect()
 }

@@ -283,9 +283,9 @@ impl ArrayReport {
         self.uses.push(if is_waived { report.assuming(Assumption::UnrelatedBounds) } else { report });
     }
 
-    /// Returns the report for an array. If there is no report yet, creates one that records no change.
-    pub(crate) fn entry<'a>(arrays: &'a mut FxHashMap<EntityId, ArrayReport>, array: &EntityId) -> &'a mut ArrayReport {
-        arrays.entry(array.clone()).or_insert_with(|| ArrayReport {
+    /// Creates a report that records no change.
+    fn new(array: &EntityId) -> Self {
+        ArrayReport {
             array: array.clone(),
             old_declaration: None,
             new_declaration: None,
@@ -297,7 +297,7 @@ impl ArrayReport {
             is_settled: false,
             has_table: false,
             has_unrelated_bounds: false,
-        })
+        }
     }
 
     /// Removes the reports of the preprocessor branches that keep the old layout, if no subscripts are compiled with
@@ -326,5 +326,28 @@ impl ArrayReport {
         self.is_changed()
             || self.old_declaration.as_ref().map(signature) != self.new_declaration.as_ref().map(signature)
             || !self.uses.is_empty()
+    }
+}
+
+/// The reports of a comparison while they are being written, by the current identities of their arrays.
+#[derive(Default)]
+pub(crate) struct ArrayReports(FxHashMap<EntityId, ArrayReport>);
+
+impl ArrayReports {
+    /// Returns the report for an array. If there is no report yet, creates one that records no change.
+    pub(crate) fn entry(&mut self, array: &EntityId) -> &mut ArrayReport {
+        self.0.entry(array.clone()).or_insert_with_key(ArrayReport::new)
+    }
+
+    pub(crate) fn add(&mut self, array: &EntityId, report: ComparedUse) {
+        self.entry(array).uses.push(report);
+    }
+
+    pub(super) fn uses_mut(&mut self) -> impl Iterator<Item = &mut ComparedUse> {
+        self.0.values_mut().flat_map(|array| &mut array.uses)
+    }
+
+    pub(crate) fn into_values(self) -> impl Iterator<Item = ArrayReport> {
+        self.0.into_values()
     }
 }

@@ -13,7 +13,7 @@ use rustc_hash::FxHashMap;
 use crate::align::Renamings;
 use crate::align::dimensions::deduce_layout;
 use crate::layout::allocations;
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
+use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
 use crate::layout::calls::{Procedures, callee_of, find_designated, procedures_by_name};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::SymbolicSum;
@@ -191,7 +191,7 @@ fn allocated_arrays(
 pub(crate) fn report_indirect_allocations(
     [old, new]: &[Vec<IndirectAllocation>; 2],
     renamings: &Renamings,
-    arrays: &mut FxHashMap<EntityId, ArrayReport>,
+    arrays: &mut ArrayReports,
 ) {
     let mut old_calls: FxHashMap<(EntityId, &UnitPath), Vec<&IndirectAllocation>> = FxHashMap::default();
     for old in old {
@@ -210,7 +210,7 @@ pub(crate) fn report_indirect_allocations(
                 " with another layout; its uses are not compared"
             );
             let report = ComparedUse::not_compared(Doubt::Layout, &call.location, unit, message);
-            ArrayReport::entry(arrays, array).uses.push(report);
+            arrays.add(array, report);
         }
     }
 }

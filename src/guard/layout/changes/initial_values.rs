@@ -1,12 +1,12 @@
 //! Finds the arrays that have become allocatable, and have lost their initial values with that.
 
 use camfort_semantics::identity::EntityId;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
 use super::ChangedArrays;
 use crate::align::AlignedVersions;
 use crate::layout::allocations;
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
+use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
 use crate::layout::subscripts::ranges::{RangedUse, ranged_uses};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::SymbolicSubscript;
@@ -18,7 +18,7 @@ impl<'s> ChangedArrays<'s> {
     pub(crate) fn report_lost_values(
         &self,
         versions: &AlignedVersions<'s>,
-        arrays: &mut FxHashMap<EntityId, ArrayReport>,
+        arrays: &mut ArrayReports,
     ) -> Vec<&EntityId> {
         let initialised = FxHashSet::from_iter(self.declarations.keys().filter(|array| self.has_lost_value(array)));
         if initialised.is_empty() {
@@ -35,7 +35,7 @@ impl<'s> ChangedArrays<'s> {
                         message!(quoted(array.name()), " had an initial value, but gets none after this allocation");
                     let report =
                         ComparedUse::not_compared(Doubt::InitialValue, &allocation.provenance, &unit.path, message);
-                    ArrayReport::entry(arrays, array).uses.push(report);
+                    arrays.add(array, report);
                 }
             }
         }

@@ -40,7 +40,7 @@ use self::sizes::Sizes;
 use self::votes::{count_votes, withdraw_lone_swaps};
 use self::written::SourceVersions;
 use super::BoundsPair;
-use super::array_report::ArrayReport;
+use super::array_report::{ArrayReport, ArrayReports};
 use super::repair::BoundsOrigin;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, MatchedUse, Renamings};
@@ -77,7 +77,7 @@ pub(crate) struct ChangedArrays<'s> {
     /// The new names of the units and arrays that were renamed.
     pub renamings: Renamings,
     pub(super) constants: Constants<'s>,
-    pub(super) programs: [&'s Snapshot; 2],
+    pub programs: [&'s Snapshot; 2],
     /// The definitions of the integers in each version, which most commits do not need.
     sizes: [OnceCell<Sizes<'s>>; 2],
 }
@@ -328,11 +328,11 @@ impl<'s> ChangedArrays<'s> {
     }
 
     /// Returns a report for each array that both versions declare, with the faults of its bounds but no uses yet.
-    pub(crate) fn reports(&self, program: &Snapshot) -> FxHashMap<EntityId, ArrayReport> {
+    pub(crate) fn reports(&self, program: &Snapshot) -> ArrayReports {
         let dummies = program.units.iter().flat_map(|unit| unit.dummies.iter().map(|name| unit.path.entity(name)));
         let dummies = FxHashSet::from_iter(dummies);
 
-        let mut arrays = FxHashMap::default();
+        let mut arrays = ArrayReports::default();
         for (name, declarations) in &self.declarations {
             let Some(old_declaration) = declarations.replaced_declaration() else { continue };
             let Some(new_declaration) = declarations.changed_declaration() else { continue };
@@ -369,7 +369,7 @@ impl<'s> ChangedArrays<'s> {
             } else {
                 array.uses.extend(declarations.stale_rank_report());
             }
-            arrays.insert(name.clone(), array);
+            *arrays.entry(name) = array;
         }
         arrays
     }

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use crate::layout::ChangedArrays;
-use crate::layout::array_report::{ArrayReport, Cause, UseClass};
+use crate::layout::array_report::{ArrayReports, Cause, UseClass};
 use crate::layout::subscripts::LoopChange;
 use crate::layout::subscripts::loops::UnitLoops;
 use crate::message::{message, quoted};
@@ -21,11 +20,7 @@ struct LoopSubscripts<'s> {
 }
 
 /// Gives the faulty uses in a unit the header of their loop as their cause, if another range would correct them all.
-pub(crate) fn blame_headers(
-    loops: &UnitLoops<'_, '_>,
-    changes: &ChangedArrays<'_>,
-    arrays: &mut FxHashMap<EntityId, ArrayReport>,
-) {
+pub(crate) fn blame_headers(loops: &UnitLoops<'_, '_>, changes: &ChangedArrays<'_>, arrays: &mut ArrayReports) {
     let unit = loops.unit();
     if !unit.uses().any(|array_use| changes.shifts_indices(&array_use.array)) {
         return;
@@ -59,7 +54,7 @@ pub(crate) fn blame_headers(
         return;
     }
 
-    let reports = arrays.values_mut().flat_map(|array| &mut array.uses);
+    let reports = arrays.uses_mut();
     for report in reports.filter(|report| report.class <= UseClass::Stale && report.unit.as_ref() == Some(&unit.path)) {
         if let Some(cause) = causes.get(&report.location.location()) {
             report.cause = Some(cause.clone());

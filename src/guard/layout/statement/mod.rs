@@ -16,13 +16,12 @@ use std::cmp::{Reverse, min_by_key};
 use std::sync::Arc;
 
 use camfort_project::workspace::Side::New;
-use camfort_semantics::identity::EntityId;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::meetings::Operand;
 use super::ChangedArrays;
-use super::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
+use super::array_report::{ArrayReports, ComparedUse, Doubt, UseClass};
 use super::calls::ProceduresByName;
 use super::changes::sizes::SizeContext;
 use super::repair::UseRepair;
@@ -84,7 +83,7 @@ type UsePairs = FxHashMap<usize, usize>;
 
 impl<'s> ComparedStatement<'_, 's> {
     /// Classifies every array use in the statement. A use of an unchanged array is reported unless it is up to date.
-    pub(crate) fn classify_uses(self, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
+    pub(crate) fn classify_uses(self, arrays: &mut ArrayReports) {
         let statement = self.statement;
         let context = self.context();
         let verdicts = match &context {
@@ -103,7 +102,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Reports the shapes that an edit of a whole array or a section has broken, although no layout concerns its
     /// statement. In `call f(a, 1-h, n+h)`, the declaration of `a` may be the edit that was forgotten.
-    pub(crate) fn report_broken_shapes(self, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
+    pub(crate) fn report_broken_shapes(self, arrays: &mut ArrayReports) {
         let uses = &self.statement.uses;
         let Some((old_unit, old_index)) = self.loops.old_version(self.index) else { return };
         if uses.iter().all(|array_use| array_use.spanned_dimensions == 0)
@@ -119,16 +118,10 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    fn report(
-        &self,
-        array_use: &ArrayUse,
-        verdict: UseVerdict,
-        repair: Option<UseRepair>,
-        arrays: &mut FxHashMap<EntityId, ArrayReport>,
-    ) {
+    fn report(&self, array_use: &ArrayUse, verdict: UseVerdict, repair: Option<UseRepair>, arrays: &mut ArrayReports) {
         let UseVerdict { class, message, wrong_subscripts, cause, disagreement, repair: _ } = verdict;
         let locate = |(dimension, label): (usize, Message)| Some((array_use.places.get(dimension)?.clone(), label));
-        let report = ArrayReport::entry(arrays, &array_use.array);
+        let report = arrays.entry(&array_use.array);
         report.has_table |= array_use.role == UseKind::Data;
         report.uses.push(ComparedUse {
             wrong_subscripts: wrong_subscripts.into_iter().filter_map(locate).collect(),

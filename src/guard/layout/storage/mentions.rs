@@ -13,7 +13,7 @@ use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::shared_identity;
 use crate::align::namesakes::NamesakeIndex;
 use crate::layout::ChangedArrays;
-use crate::layout::array_report::{ArrayReport, Assumption, ComparedUse, Doubt};
+use crate::layout::array_report::{ArrayReports, Assumption, ComparedUse, Doubt};
 use crate::layout::shapes::callers::IndirectCalls;
 use crate::layout::shapes::scalars::FormerScalars;
 use crate::layout::subscripts::directives::compare_directive;
@@ -29,7 +29,7 @@ pub(crate) fn report_mentions(
     scalars: &FormerScalars<'_>,
     namesakes: &mut NamesakeIndex<'_>,
     trusts_calls: bool,
-    arrays: &mut FxHashMap<EntityId, ArrayReport>,
+    arrays: &mut ArrayReports,
 ) {
     let program = versions.new;
     let units = program.units_by_path();
@@ -61,7 +61,7 @@ pub(crate) fn report_mentions(
                     let report = compared.unwrap_or_else(|| {
                         ComparedUse::not_compared(Doubt::Mention, &mention.provenance, &unit.path, message)
                     });
-                    let array = ArrayReport::entry(arrays, array);
+                    let array = arrays.entry(array);
                     // Shifted subscripts would be wrong whenever the array gets its bounds here, so no use is repaired.
                     if changed_array.may_lose_shift(mention, changes) {
                         let repairs = array.uses.iter_mut().filter_map(|array_use| array_use.repair.as_mut());

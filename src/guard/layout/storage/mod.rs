@@ -10,10 +10,10 @@ pub(crate) mod namesakes;
 use std::cell::LazyCell;
 
 use camfort_semantics::identity::EntityId;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
 use super::ChangedArrays;
-use super::array_report::{ArrayReport, Cause, ComparedUse, Doubt, UseClass};
+use super::array_report::{ArrayReports, Cause, ComparedUse, Doubt, UseClass};
 use super::shapes::scalars::FormerScalars;
 use crate::align::disambiguate::shared_identity;
 use crate::message::{Message, message, quoted};
@@ -25,7 +25,7 @@ pub(crate) fn report_storage_accesses(
     program: &Snapshot,
     changes: &ChangedArrays<'_>,
     scalars: &FormerScalars<'_>,
-    arrays: &mut FxHashMap<EntityId, ArrayReport>,
+    arrays: &mut ArrayReports,
 ) {
     let mut changed_arrays = Vec::from_iter(changes.changed_arrays().chain(scalars.layouts()));
     // The elements of an allocatable array or a pointer are not stored with its neighbours.
@@ -47,7 +47,7 @@ pub(crate) fn report_storage_accesses(
             for &(array, _) in &changed_arrays {
                 let Some(message) = doubt(access, array) else { continue };
                 let report = ComparedUse::new(UseClass::NotCompared, &mention.provenance, &unit.path, message);
-                ArrayReport::entry(arrays, array).uses.push(ComparedUse { cause: Some(cause.clone()), ..report });
+                arrays.add(array, ComparedUse { cause: Some(cause.clone()), ..report });
             }
         }
     }

@@ -7,7 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::AlignedVersions;
 use crate::align::namesakes::NamesakeIndex;
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
+use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
 use crate::layout::calls::{Dummy, ProceduresByName};
 use crate::layout::changes::Helper;
 use crate::layout::{ChangedArrays, all_bounds};
@@ -18,7 +18,7 @@ use crate::snapshot::{ArrayUse, Snapshot, UseKind};
 
 /// Reports the unchanged uses that now denote a namesake with bounds that the old array never had, as after a type was
 /// split into two. A statement that both versions share in memory still denotes the same arrays.
-pub(crate) fn report_redirected_uses(versions: &AlignedVersions<'_>, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
+pub(crate) fn report_redirected_uses(versions: &AlignedVersions<'_>, arrays: &mut ArrayReports) {
     let bounds = LazyCell::new(|| [versions.old, versions.new].map(bounds_by_array));
     for (unit, [old, new]) in versions.matched_statements().filter(|&(_, [old, new])| !std::ptr::eq(old, new)) {
         for (old, new) in old.uses.iter().zip(&new.uses) {
@@ -32,7 +32,7 @@ pub(crate) fn report_redirected_uses(versions: &AlignedVersions<'_>, arrays: &mu
                 let owner = quoted(new.array.owner_name());
                 let message = message!(quoted(&new.name), " now belongs to another ", owner, ", with other bounds");
                 let report = ComparedUse::not_compared(Doubt::Namesake, &new.provenance, &unit.path, message);
-                ArrayReport::entry(arrays, &new.array).uses.push(report);
+                arrays.add(&new.array, report);
             }
         }
     }
@@ -68,7 +68,7 @@ pub(crate) fn report_namesake_callees(
     changes: &ChangedArrays<'_>,
     calls: &ProceduresByName<'_, '_>,
     namesakes: &mut NamesakeIndex<'_>,
-    arrays: &mut FxHashMap<EntityId, ArrayReport>,
+    arrays: &mut ArrayReports,
 ) {
     if changes.changed_arrays().next().is_none() {
         return;
@@ -101,7 +101,7 @@ pub(crate) fn report_namesake_callees(
                     let name = quoted(&argument.name);
                     let message = message!(name, " may be passed to ", first, " or to ", second, ", which differ");
                     let report = ComparedUse::not_compared(Doubt::Namesake, &argument.provenance, &unit.path, message);
-                    ArrayReport::entry(arrays, changed).uses.push(report);
+                    arrays.add(changed, report);
                 }
             }
         }

@@ -9,7 +9,7 @@ use super::LoopChange;
 use crate::align::{Renamings, StatementPairs};
 use crate::influence::Influence;
 use crate::layout::ChangedArrays;
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
+use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt, UseClass};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{Atom, SymbolicSum, designators_in_sum, map_atoms};
 use crate::snapshot::footprints::CounterTerm;
@@ -179,7 +179,7 @@ impl<'a, 's> UnitLoops<'a, 's> {
     }
 
     /// Reports the terms outside subscripts that no longer have their old values, because their loop was shifted.
-    pub(crate) fn report_counter_terms(&self, edits: &Influence, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
+    pub(crate) fn report_counter_terms(&self, edits: &Influence, arrays: &mut ArrayReports) {
         let Some((old, _)) = &self.old else { return };
         if self.shifted_loops.is_empty() {
             return;
@@ -229,7 +229,7 @@ impl<'a, 's> UnitLoops<'a, 's> {
                     let message = message!("This may have another value now, because ", cause);
                     ComparedUse::not_compared(Doubt::Subscripts, &term.location, &unit.path, message)
                 };
-                ArrayReport::entry(arrays, array).uses.push(report);
+                arrays.add(array, report);
             }
         }
     }

@@ -15,7 +15,7 @@ use super::ranges::{RangedUse, has_tested_index, may_contain, ranged_uses, reads
 use crate::align::AlignedVersions;
 use crate::influence::Influence;
 use crate::layout::ChangedArrays;
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
+use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
 use crate::layout::changes::sizes::is_padded_by;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{
@@ -29,7 +29,7 @@ pub(crate) fn report_new_elements<'c, 's>(
     versions: &AlignedVersions<'s>,
     changes: &'c ChangedArrays<'s>,
     edits: &Influence,
-    arrays: &mut FxHashMap<EntityId, ArrayReport>,
+    arrays: &mut ArrayReports,
 ) -> Vec<&'c EntityId> {
     let resized =
         changes.declared_arrays().filter_map(|array| Some((array, ResizedArray::new(array, changes, edits)?)));
@@ -41,7 +41,7 @@ pub(crate) fn report_new_elements<'c, 's>(
         for ranged in &uses {
             let Some(message) = resized[array].doubt(ranged, &uses) else { continue };
             let place = &ranged.array_use.provenance;
-            let reports = &mut ArrayReport::entry(arrays, array).uses;
+            let reports = &mut arrays.entry(array).uses;
             // The comparison of the statement may have found a fault already.
             if !reports.iter().any(|report| report.class.is_fault() && report.location.is_same_place(place)) {
                 reports.push(ComparedUse::not_compared(Doubt::NewElements, place, &ranged.unit.path, message));

@@ -11,7 +11,7 @@ use rustc_hash::FxHashMap;
 
 use super::loops::UnitLoops;
 use super::ranges::{has_tested_index, may_contain, ranges_of, reads_values};
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
+use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
 use crate::layout::calls::ProceduresByName;
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
@@ -79,13 +79,13 @@ impl SliceUse<'_> {
 pub(crate) fn report_overwritten_slices(
     loops: &UnitLoops<'_, '_>,
     calls: &ProceduresByName<'_, '_>,
-    arrays: &mut FxHashMap<EntityId, ArrayReport>,
+    arrays: &mut ArrayReports,
 ) {
     for (array, layout) in calls.changes.changed_arrays().filter(|(_, layout)| layout.is_known && layout.loses_slices) {
         for dimension in layout.dropped_dimensions() {
             for read in overwritten_reads(&slice_uses(loops, calls, array, dimension), loops) {
                 let location = read.provenance.location();
-                let mut reports = ArrayReport::entry(arrays, array).uses.iter_mut();
+                let mut reports = arrays.entry(array).uses.iter_mut();
                 let is_read =
                     |report: &&mut ComparedUse| !report.class.is_fault() && report.location.location() == location;
                 let Some(report) = reports.find(is_read) else { continue };

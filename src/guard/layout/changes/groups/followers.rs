@@ -8,7 +8,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::links::{End, Link};
 use crate::align::dimensions::LayoutChange;
-use crate::layout::array_report::{AWAITS_FOLLOWER, ArrayReport, Cause, ComparedUse, UseClass};
+use crate::layout::array_report::{AWAITS_FOLLOWER, ArrayReports, Cause, ComparedUse, UseClass};
 use crate::layout::changes::ChangedArrays;
 use crate::layout::changes::declarations::BoundsPlace;
 use crate::layout::repair::UseEdit;
@@ -50,8 +50,8 @@ pub(crate) struct Follower<'s> {
 impl ChangedArrays<'_> {
     /// Reports the declarations and allocations of the followers. Only a fault at a link shows that they are stale,
     /// because a call may have been adapted instead, or the old bounds may have the same values.
-    pub(crate) fn report_followers(&self, arrays: &mut FxHashMap<EntityId, ArrayReport>) {
-        let uses = arrays.values().flat_map(|array| &array.uses).filter(|report| report.class.is_fault());
+    pub(crate) fn report_followers(&self, arrays: &mut ArrayReports) {
+        let uses = arrays.uses_mut().filter(|report| report.class.is_fault());
         let faults = FxHashMap::from_iter(uses.map(|report| (report.location.location(), report.class)));
         let mut reports = Vec::new();
         let mut causes = FxHashMap::default();
@@ -63,7 +63,7 @@ impl ChangedArrays<'_> {
             causes.extend(uses.map(|array_use| (array_use.provenance.location(), (class, array))));
         }
         // The doubts at the links of a follower become one finding with its bounds.
-        for report in arrays.values_mut().flat_map(|array| &mut array.uses) {
+        for report in arrays.uses_mut() {
             if let Some(&(UseClass::NotCompared, array)) = causes.get(&report.location.location())
                 && report.class == UseClass::NotCompared
             {
@@ -72,14 +72,9 @@ impl ChangedArrays<'_> {
         }
 
         // A border edit, such as TRANSPOSE, keeps a value's old shape. It is the repair only where no array follows.
-        let statements = FxHashSet::from_iter(
-            arrays
-                .values()
-                .flat_map(|array| &array.uses)
-                .filter(|report| causes.contains_key(&report.location.location()))
-                .map(|report| report.statement_location.location()),
-        );
-        for report in arrays.values_mut().flat_map(|array| &mut array.uses) {
+        let at_links = arrays.uses_mut().filter(|report| causes.contains_key(&report.location.location()));
+        let statements = FxHashSet::from_iter(at_links.map(|report| report.statement_location.location()));
+        for report in arrays.uses_mut() {
             if report.edits().iter().any(UseEdit::is_at_border)
                 && statements.contains(&report.statement_location.location())
             {
@@ -87,7 +82,7 @@ impl ChangedArrays<'_> {
             }
         }
         for (array, report) in reports {
-            let uses = &mut ArrayReport::entry(arrays, array).uses;
+            let uses = &mut arrays.entry(array).uses;
             uses.retain(|other| other.location.location() != report.location.location());
             uses.push(report);
         }

@@ -9,7 +9,7 @@ use camfort_syntax::intrinsics::{self, ResultShape};
 use rustc_hash::FxHashMap;
 
 use super::{FormerScalars, ignores_rank};
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
+use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt, UseClass};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::subscripts::loops::UnitLoops;
 use crate::message::{message, quoted};
@@ -24,7 +24,7 @@ impl<'s> FormerScalars<'s> {
         &self,
         loops: &UnitLoops<'_, 's>,
         calls: &ProceduresByName<'_, 's>,
-        arrays: &mut FxHashMap<EntityId, ArrayReport>,
+        arrays: &mut ArrayReports,
     ) {
         let mut by_array: FxHashMap<_, Vec<_>> = FxHashMap::default();
         for (index, statement) in loops.unit().statements.iter().enumerate() {
@@ -41,7 +41,7 @@ impl<'s> FormerScalars<'s> {
                 None => uses.report(index, array_use),
                 Some(_) => uses.report_carried_value(index, array_use),
             };
-            ArrayReport::entry(arrays, &array_use.array).uses.extend(report);
+            arrays.entry(&array_use.array).uses.extend(report);
         }
     }
 }

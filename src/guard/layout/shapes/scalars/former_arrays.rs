@@ -1,13 +1,13 @@
 //! Checks the arrays that have become scalars. A use of the whole array may still compile, but has only one element.
 
 use camfort_semantics::identity::EntityId;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
 use super::statements::all_statements;
 use crate::align::AlignedVersions;
 use crate::align::disambiguate::shared_identity;
 use crate::layout::ChangedArrays;
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
+use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
 use crate::layout::calls::ProceduresByName;
 use crate::message::{message, quoted};
 use crate::snapshot::outline::UnitOutline;
@@ -18,7 +18,7 @@ pub(crate) fn report_former_arrays(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
     calls: &ProceduresByName<'_, '_>,
-    arrays: &mut FxHashMap<EntityId, ArrayReport>,
+    arrays: &mut ArrayReports,
 ) {
     let [old_scalars, new_scalars] = [versions.old, versions.new]
         .map(|program| FxHashSet::from_iter(program.outlines.iter().flat_map(UnitOutline::scalar_entities)));
@@ -40,7 +40,7 @@ pub(crate) fn report_former_arrays(
                 && unit.entities_in(statement).any(|entity| *entity == scalar)
             {
                 let message = message!(quoted(scalar.name()), " was a whole array here, and is now a scalar");
-                let report = ArrayReport::entry(arrays, &current);
+                let report = arrays.entry(&current);
                 report.old_declaration = Some(declaration.clone());
                 report.uses.push(ComparedUse::not_compared(Doubt::Elements, location, &unit.path, message));
             }

@@ -21,7 +21,7 @@ use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::shared_identity;
 use crate::layout::ChangedArrays;
-use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt};
+use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
 use crate::layout::calls::ProceduresByName;
 use crate::message::{message, quoted};
 use crate::snapshot::affine::is_status_test;
@@ -83,7 +83,7 @@ impl<'s> FormerScalars<'s> {
         &self,
         program: &'s Snapshot,
         calls: &ProceduresByName<'_, 's>,
-        arrays: &mut FxHashMap<EntityId, ArrayReport>,
+        arrays: &mut ArrayReports,
     ) {
         let units = LazyCell::new(|| {
             FxHashMap::from_iter(
@@ -91,7 +91,7 @@ impl<'s> FormerScalars<'s> {
             )
         });
         for (&array, scalar) in &self.arrays {
-            let report = ArrayReport::entry(arrays, array);
+            let report = arrays.entry(array);
             report.layout = scalar.layout.clone();
             report.new_declaration = Some(scalar.declaration.clone());
             if scalar.is_dummy {
