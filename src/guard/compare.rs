@@ -155,10 +155,7 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot, goal: Goal<'_>) ->
     };
     let (versions, changes) = matched.deduce_layouts([old, new], &kept);
     let calls = ProceduresByName::new(&versions, &changes);
-    ProgramComparison {
-        footprints: footprint::compare(&versions, &changes, &calls),
-        ..matched.classify(&versions, &changes, &calls)
-    }
+    ProgramComparison { footprints: footprint::compare(&versions, &calls), ..matched.classify(&versions, &calls) }
 }
 
 impl ProgramComparison {
@@ -182,7 +179,7 @@ impl ProgramComparison {
     pub(crate) fn keeping(&self, arrays: impl IntoIterator<Item = EntityId>, snapshots: [&Snapshot; 2]) -> Self {
         let kept = self.kept.iter().cloned().chain(arrays).collect();
         let (versions, changes) = self.deduce_layouts(snapshots, &kept);
-        self.classify(&versions, &changes, &ProceduresByName::new(&versions, &changes))
+        self.classify(&versions, &ProceduresByName::new(&versions, &changes))
     }
 
     /// Lets the layouts spread from the `first` followers to all further ones, except the `frozen` arrays. Returns the
@@ -207,15 +204,11 @@ impl ProgramComparison {
     }
 
     /// Returns a comparison of the same units that has a verdict on each use, and no footprints.
-    fn classify<'s>(
-        &self,
-        versions: &AlignedVersions<'s>,
-        changes: &ChangedArrays<'s>,
-        calls: &ProceduresByName<'_, 's>,
-    ) -> ProgramComparison {
+    fn classify<'s>(&self, versions: &AlignedVersions<'s>, calls: &ProceduresByName<'_, 's>) -> ProgramComparison {
         let (old, new, correspondence) = (versions.old, versions.new, &self.correspondence);
+        let changes = calls.changes;
         let mut arrays = changes.reports(new);
-        let edits = edited_integers(versions, changes, calls);
+        let edits = edited_integers(versions, calls);
         let scalars = FormerScalars::new(versions, changes);
         let removed_uses = RemovedUses::new(versions, changes);
         let namesakes = &mut NamesakeIndex::new(new);
@@ -226,16 +219,16 @@ impl ProgramComparison {
             report_uses(versions, calls, &edits, &scalars, &removed_uses, self.trusts_calls, &mut arrays);
 
         report_indirect_allocations(&self.indirect_allocations, &versions.renamings, &mut arrays);
-        report_namesake_callees(new, changes, calls, namesakes, &mut arrays);
+        report_namesake_callees(calls, namesakes, &mut arrays);
         // The faults that are known by now show which followers are stale.
         changes.report_followers(&mut arrays);
         report_stale_members(&correspondence.stale_members, &mut arrays);
         report_mentions(versions, changes, &scalars, namesakes, self.trusts_calls, &mut arrays);
-        report_storage_accesses(new, changes, &scalars, &mut arrays);
-        report_former_arrays(versions, changes, calls, &mut arrays);
+        report_storage_accesses(changes, &scalars, &mut arrays);
+        report_former_arrays(versions, calls, &mut arrays);
         report_redirected_uses(versions, &mut arrays);
-        scalars.complete_reports(new, calls, &mut arrays);
-        report_redefined_bounds(versions, changes, &edits, &mut arrays);
+        scalars.complete_reports(calls, &mut arrays);
+        report_redefined_bounds(changes, &edits, &mut arrays);
         let mut examined = report_new_elements(versions, changes, &edits, &mut arrays);
         examined.extend(changes.report_lost_values(versions, &mut arrays));
 
@@ -268,11 +261,8 @@ impl ProgramComparison {
 }
 
 /// Finds the integers whose values may have been adapted to the new layouts.
-fn edited_integers<'s>(
-    versions: &AlignedVersions<'s>,
-    changes: &ChangedArrays<'s>,
-    calls: &ProceduresByName<'_, 's>,
-) -> Influence {
+fn edited_integers<'s>(versions: &AlignedVersions<'s>, calls: &ProceduresByName<'_, 's>) -> Influence {
+    let changes = calls.changes;
     let mut layouts = Layouts::default();
     changes.changed_arrays().for_each(|(array, layout)| layouts.add(array, layout));
     let integers = RecordedIntegers {
@@ -335,7 +325,7 @@ fn report_uses<'s>(
         }
 
         let loops = &UnitLoops::new(unit, pairs.as_ref(), changes);
-        let new_dimensions = &NewDimensions::new(loops, changes);
+        let new_dimensions = &NewDimensions::new(loops);
         for (index, statement) in unit.statements.iter().enumerate() {
             let compared = ComparedStatement {
                 changes,
@@ -359,10 +349,10 @@ fn report_uses<'s>(
             }
         }
         loops.report_counter_terms(edits, arrays);
-        blame_headers(loops, changes, arrays);
+        blame_headers(loops, arrays);
         report_overwritten_slices(loops, calls, arrays);
         scalars.report_uses(loops, calls, arrays);
-        nests.extend(strided_nests(loops, changes));
+        nests.extend(strided_nests(loops));
     }
     (other_edits, contiguity.take_wanted_words(), nests)
 }
@@ -399,14 +389,9 @@ fn has_lost_global_bounds(old: &Snapshot, new: &Snapshot) -> bool {
 
 /// Reports the lower bounds that have the same text as before, but depend on a variable or a constant that was edited.
 /// Each such name is reported once, for an array that has bounds in both versions.
-fn report_redefined_bounds(
-    versions: &AlignedVersions<'_>,
-    changes: &ChangedArrays<'_>,
-    edits: &Influence,
-    arrays: &mut ArrayReports,
-) {
+fn report_redefined_bounds(changes: &ChangedArrays<'_>, edits: &Influence, arrays: &mut ArrayReports) {
     let mut reported_names = FxHashSet::default();
-    for unit in &versions.new.units {
+    for unit in &changes.programs[New].units {
         for (array, bounds, location) in all_bounds(unit) {
             // The uses of a changed array are compared, but only a changed file has all of them recorded.
             if changes.is_changed(array) && unit.footprints.is_some() {

@@ -32,7 +32,6 @@ pub(crate) use self::difference::FootprintChange;
 use self::pairing::TargetFootprints;
 use crate::align::AlignedVersions;
 use crate::align::correspondence::Correspondence;
-use crate::layout::ChangedArrays;
 use crate::layout::calls::ProceduresByName;
 use crate::rules::FORMULA_CHANGED;
 use crate::snapshot::UnitSnapshot;
@@ -62,20 +61,16 @@ pub(crate) struct UnitDifferences {
 }
 
 /// Returns the differences between the footprints of each unit whose statements or formulas changed.
-pub(crate) fn compare(
-    versions: &AlignedVersions<'_>,
-    arrays: &ChangedArrays<'_>,
-    calls: &ProceduresByName<'_, '_>,
-) -> Vec<UnitDifferences> {
+pub(crate) fn compare(versions: &AlignedVersions<'_>, calls: &ProceduresByName<'_, '_>) -> Vec<UnitDifferences> {
     let pairs = versions.units.iter().map(|&(old, new)| [&versions.old.units[old], &versions.new.units[new]]);
-    pairs.filter_map(|units| compare_unit(units, versions.correspondence, arrays, calls)).collect()
+    pairs.filter_map(|units| compare_unit(units, versions.correspondence, calls)).collect()
 }
 
 /// Returns the differences in a unit, or `None` if neither its text nor one of its formulas has changed.
 fn compare_unit(
     units: [&UnitSnapshot; 2],
     correspondence: &Correspondence,
-    arrays: &ChangedArrays<'_>,
+
     calls: &ProceduresByName<'_, '_>,
 ) -> Option<UnitDifferences> {
     let old = units[Old].footprints.as_deref()?;
@@ -86,6 +81,7 @@ fn compare_unit(
         return None;
     }
 
+    let arrays = calls.changes;
     let names = new_names(correspondence, units[Old]);
     let reshaped_arrays =
         arrays_of(units[New]).filter(|(_, array)| arrays.moves_indices(array)).map(|(name, _)| name).collect();

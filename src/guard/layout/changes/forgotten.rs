@@ -109,7 +109,7 @@ fn witnesses<'s>(
         let loops = UnitLoops::new(unit, pairs.as_ref(), changes);
         for index in 0..unit.statements.len() {
             let around = [loops.around_old(index).unwrap_or_default(), loops.around(index)];
-            for uses @ [old, new] in loops.matched_uses(index, &changes.renamings) {
+            for uses @ [old, new] in loops.matched_uses(index) {
                 let (Some(old_values), Some(new_values)) = (&old.values, &new.values) else { continue };
                 if !is_wanted(is_edited, &new.array) || new.has_bounds() || old_values.len() != new_values.len() {
                     continue;

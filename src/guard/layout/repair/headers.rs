@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
-use crate::layout::ChangedArrays;
+use crate::align::dimensions::LayoutChange;
 use crate::layout::array_report::{ArrayReports, Cause, UseClass};
 use crate::layout::subscripts::LoopChange;
 use crate::layout::subscripts::loops::UnitLoops;
@@ -20,14 +20,14 @@ struct LoopSubscripts<'s> {
 }
 
 /// Gives the faulty uses in a unit the header of their loop as their cause, if another range would correct them all.
-pub(crate) fn blame_headers(loops: &UnitLoops<'_, '_>, changes: &ChangedArrays<'_>, arrays: &mut ArrayReports) {
+pub(crate) fn blame_headers(loops: &UnitLoops<'_, '_>, arrays: &mut ArrayReports) {
     let unit = loops.unit();
-    if !unit.uses().any(|array_use| changes.shifts_indices(&array_use.array)) {
+    if !unit.uses().any(|array_use| loops.changes.shifts_indices(&array_use.array)) {
         return;
     }
 
     let mut causes = FxHashMap::default();
-    for ((header, variable), LoopSubscripts { bounds, errors }) in subscripts_by_loop(loops, changes) {
+    for ((header, variable), LoopSubscripts { bounds, errors }) in subscripts_by_loop(loops) {
         // A single subscript is as likely to be wrong as the header.
         let [(_, error), _, ..] = &errors[..] else { continue };
         // Another range corrects the subscripts only if all are off by the same amount.
@@ -63,20 +63,18 @@ pub(crate) fn blame_headers(loops: &UnitLoops<'_, '_>, changes: &ChangedArrays<'
 }
 
 /// Returns the subscripts of each loop, by the index of its header and its variable.
-fn subscripts_by_loop<'s>(
-    loops: &UnitLoops<'_, 's>,
-    changes: &ChangedArrays<'_>,
-) -> BTreeMap<(usize, &'s str), LoopSubscripts<'s>> {
+fn subscripts_by_loop<'s>(loops: &UnitLoops<'_, 's>) -> BTreeMap<(usize, &'s str), LoopSubscripts<'s>> {
     let mut subscripts = BTreeMap::new();
     for index in 0..loops.unit().statements.len() {
         let Some(change) = loops.change(index) else { continue };
-        for uses @ [_, new] in loops.matched_uses(index, &changes.renamings) {
+        for uses @ [_, new] in loops.matched_uses(index) {
+            let layout = &loops.changes.layout_of_use(new);
             for (header, LoopBounds { variable, bounds }) in loops.with_headers(index) {
                 let entry =
                     subscripts.entry((header, &**variable)).or_insert(LoopSubscripts { bounds, errors: Vec::new() });
                 entry
                     .errors
-                    .extend(index_errors(uses, variable, &change, changes).into_iter().map(|error| (new, error)));
+                    .extend(index_errors(uses, variable, &change, layout).into_iter().map(|error| (new, error)));
             }
         }
     }
@@ -88,9 +86,8 @@ fn index_errors(
     [old, new]: [&ArrayUse; 2],
     variable: &str,
     change: &LoopChange,
-    changes: &ChangedArrays<'_>,
+    layout: &LayoutChange,
 ) -> Vec<SymbolicSum> {
-    let layout = changes.layout_of_use(new);
     let mut errors = Vec::new();
     for (old_dimension, dimension) in layout.common_dimensions() {
         let Some((old_index, index)) = first_index(old, old_dimension).zip(first_index(new, dimension)) else {

@@ -45,7 +45,8 @@ struct References<'s> {
 
 /// Returns the nests in whose innermost loop most references are strided, and more than before a swap. A reference is
 /// *strided* if the loop's variable first occurs after its first subscript, as in `a(j,i)` for a loop over `i`.
-pub(crate) fn strided_nests(loops: &UnitLoops<'_, '_>, changes: &ChangedArrays<'_>) -> Vec<StridedNest> {
+pub(crate) fn strided_nests(loops: &UnitLoops<'_, '_>) -> Vec<StridedNest> {
+    let changes = loops.changes;
     let statements = &loops.unit().statements;
     let is_swapped = |array: &EntityId| changes.moves_indices(array) && !changes.layout(array, 0).keeps_order();
     if !loops.unit().uses().any(|array_use| is_swapped(&array_use.array)) {
@@ -74,7 +75,7 @@ pub(crate) fn strided_nests(loops: &UnitLoops<'_, '_>, changes: &ChangedArrays<'
         let old_inner = loops.around_old(index).and_then(|around| around.last().copied()).unwrap_or(inner);
         let references = by_loop.entry(header).or_default();
         references.statements.push(statement.provenance.clone());
-        for [old, new] in loops.matched_uses(index, &changes.renamings) {
+        for [old, new] in loops.matched_uses(index) {
             references.has_edited_use |= is_swapped(&new.array) && old.subscripts != new.subscripts;
             let subscripts = &repaired_subscripts([old, new], changes);
             let Some(dimension) = indexed_dimension(subscripts, inner) else { continue };

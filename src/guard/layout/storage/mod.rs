@@ -9,6 +9,7 @@ pub(crate) mod namesakes;
 
 use std::cell::LazyCell;
 
+use camfort_project::workspace::Side::New;
 use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashSet;
 
@@ -17,12 +18,11 @@ use super::array_report::{ArrayReports, Cause, ComparedUse, Doubt, UseClass};
 use super::shapes::scalars::FormerScalars;
 use crate::align::disambiguate::shared_identity;
 use crate::message::{Message, message, quoted};
+use crate::snapshot::MentionKind;
 use crate::snapshot::storage::StorageAccess;
-use crate::snapshot::{MentionKind, Snapshot};
 
 /// Reports each access to the storage of an array that has another number or order of elements.
 pub(crate) fn report_storage_accesses(
-    program: &Snapshot,
     changes: &ChangedArrays<'_>,
     scalars: &FormerScalars<'_>,
     arrays: &mut ArrayReports,
@@ -34,6 +34,7 @@ pub(crate) fn report_storage_accesses(
         return;
     }
 
+    let program = changes.programs[New];
     let defined = LazyCell::new(|| FxHashSet::from_iter(program.outlines.iter().map(|unit| unit.path.name())));
     for unit in &program.units {
         for mention in &unit.mentions {

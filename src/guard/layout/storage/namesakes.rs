@@ -7,10 +7,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::AlignedVersions;
 use crate::align::namesakes::NamesakeIndex;
+use crate::layout::all_bounds;
 use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
 use crate::layout::calls::{Dummy, ProceduresByName};
 use crate::layout::changes::Helper;
-use crate::layout::{ChangedArrays, all_bounds};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum};
 use crate::snapshot::footprints::substituted_subscript;
@@ -64,17 +64,16 @@ fn bounds_by_array(program: &Snapshot) -> FxHashMap<&EntityId, FxHashSet<&[Symbo
 /// Reports the arguments that may be passed to a namesake of their callee, whose dummy array has not changed alike. A
 /// call is compared with only one namesake, so after a swap the others must declare the array as that one does.
 pub(crate) fn report_namesake_callees(
-    program: &Snapshot,
-    changes: &ChangedArrays<'_>,
     calls: &ProceduresByName<'_, '_>,
     namesakes: &mut NamesakeIndex<'_>,
     arrays: &mut ArrayReports,
 ) {
+    let changes = calls.changes;
     if changes.changed_arrays().next().is_none() {
         return;
     }
     let is_indifferent = |dummy: &EntityId| changes.helper(dummy) == Some(Helper::Indifferent);
-    for unit in &program.units {
+    for unit in &calls.program.units {
         for argument in unit.uses() {
             let UseKind::Argument(_, Some(position)) = &argument.role else { continue };
             let Some((callee, dummy)) = calls.dummy(unit, argument) else { continue };

@@ -6,7 +6,7 @@ use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use super::LoopChange;
-use crate::align::{Renamings, StatementPairs};
+use crate::align::StatementPairs;
 use crate::influence::Influence;
 use crate::layout::ChangedArrays;
 use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt, UseClass};
@@ -57,6 +57,7 @@ struct ShiftedLoop<'s> {
 }
 
 pub(crate) struct UnitLoops<'a, 's> {
+    pub changes: &'a ChangedArrays<'s>,
     new: LoopNest<'s>,
     /// The old version, unless the unit is new.
     old: Option<(LoopNest<'s>, &'a StatementPairs)>,
@@ -68,10 +69,10 @@ impl<'a, 's> UnitLoops<'a, 's> {
     pub(crate) fn new(
         unit: &'s UnitSnapshot,
         old: Option<&'a (&'s UnitSnapshot, StatementPairs)>,
-        changes: &ChangedArrays<'_>,
+        changes: &'a ChangedArrays<'s>,
     ) -> Self {
         let old = old.map(|(old_unit, pairs)| (LoopNest::new(old_unit), pairs));
-        let mut loops = UnitLoops { new: LoopNest::new(unit), old, shifted_loops: BTreeMap::new() };
+        let mut loops = UnitLoops { changes, new: LoopNest::new(unit), old, shifted_loops: BTreeMap::new() };
         for (index, statement) in unit.statements.iter().enumerate() {
             for array_use in statement.uses.iter().filter(|array_use| changes.shifts_indices(&array_use.array)) {
                 let Some(change) = loops.change(index) else { continue };
@@ -100,19 +101,18 @@ impl<'a, 's> UnitLoops<'a, 's> {
     }
 
     /// Returns the old and the new version of the uses in a statement that have both.
-    pub(crate) fn matched_uses(&self, index: usize, renamings: &Renamings) -> Vec<[&'s ArrayUse; 2]> {
+    pub(crate) fn matched_uses(&self, index: usize) -> Vec<[&'s ArrayUse; 2]> {
         let Some((old_unit, old_index)) = self.old_version(index) else { return Vec::new() };
-        renamings.matched_uses([&old_unit.statements[old_index], &self.unit().statements[index]])
+        self.changes.renamings.matched_uses([&old_unit.statements[old_index], &self.unit().statements[index]])
     }
 
     /// Returns the uses in a statement that `is_wanted` accepts, each with its old version if it has one.
     pub(crate) fn uses_with_history(
         &self,
         index: usize,
-        renamings: &Renamings,
         is_wanted: impl Fn(&ArrayUse) -> bool,
     ) -> Vec<(&'s ArrayUse, Option<&'s ArrayUse>)> {
-        let pairs = self.matched_uses(index, renamings).into_iter();
+        let pairs = self.matched_uses(index).into_iter();
         let old_uses = FxHashMap::from_iter(pairs.map(|[old, new]| (std::ptr::from_ref(new), old)));
         let uses = self.unit().statements[index].uses.iter().filter(|array_use| is_wanted(array_use));
         uses.map(|new| (new, old_uses.get(&std::ptr::from_ref(new)).copied())).collect()

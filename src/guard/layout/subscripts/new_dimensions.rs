@@ -23,7 +23,8 @@ pub(crate) struct NewDimensions<'s> {
 }
 
 impl<'s> NewDimensions<'s> {
-    pub(crate) fn new(loops: &UnitLoops<'_, 's>, changes: &ChangedArrays<'_>) -> Self {
+    pub(crate) fn new(loops: &UnitLoops<'_, 's>) -> Self {
+        let changes = loops.changes;
         let mut dimensions: FxHashMap<_, Vec<&LoopBounds>> = FxHashMap::default();
         let mut forwards = FxHashSet::default();
         for (index, statement) in loops.unit().statements.iter().enumerate() {

@@ -38,7 +38,7 @@ pub(crate) fn has_tested_index(array_use: &ArrayUse, unit: &UnitSnapshot) -> boo
 /// Returns the uses of the arrays that `is_wanted` accepts, except their allocations.
 pub(crate) fn ranged_uses<'s>(
     versions: &AlignedVersions<'s>,
-    changes: &ChangedArrays<'_>,
+    changes: &ChangedArrays<'s>,
     is_wanted: &dyn Fn(&EntityId) -> bool,
 ) -> FxHashMap<&'s EntityId, Vec<RangedUse<'s>>> {
     let is_listed = |array_use: &ArrayUse| !array_use.has_bounds() && is_wanted(&array_use.array);
@@ -47,7 +47,7 @@ pub(crate) fn ranged_uses<'s>(
         let loops = LazyCell::new(|| UnitLoops::new(unit, pairs.as_ref(), changes));
         let statements = unit.statements.iter().enumerate();
         for (index, statement) in statements.filter(|(_, statement)| statement.uses.iter().any(is_listed)) {
-            for (array_use, old) in loops.uses_with_history(index, &changes.renamings, is_listed) {
+            for (array_use, old) in loops.uses_with_history(index, is_listed) {
                 let old_ranges = old.zip(loops.around_old(index)).map(|(old, around)| ranges_of(old, &around));
                 let ranges = ranges_of(array_use, &loops.around(index));
                 uses.entry(&array_use.array).or_default().push(RangedUse {

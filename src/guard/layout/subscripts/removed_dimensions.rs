@@ -107,7 +107,7 @@ fn slice_uses<'s>(
     let is_wanted = |array_use: &ArrayUse| array_use.array == *array;
     let statements = loops.unit().statements.iter().enumerate();
     for (index, statement) in statements.filter(|(_, statement)| statement.uses.iter().any(is_wanted)) {
-        for (array_use, old) in loops.uses_with_history(index, &calls.changes.renamings, is_wanted) {
+        for (array_use, old) in loops.uses_with_history(index, is_wanted) {
             let slice = old.and_then(|old| old.values.as_deref()?.get(dimension));
             let is_read = reads_values(array_use, statement)
                 || calls.dummy(loops.unit(), array_use).is_some_and(|(_, dummy)| dummy.is_intent_in);

@@ -6,7 +6,6 @@ use rustc_hash::FxHashSet;
 use super::statements::all_statements;
 use crate::align::AlignedVersions;
 use crate::align::disambiguate::shared_identity;
-use crate::layout::ChangedArrays;
 use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
 use crate::layout::calls::ProceduresByName;
 use crate::message::{message, quoted};
@@ -16,7 +15,7 @@ use crate::snapshot::{ArrayUse, Snapshot, UnitSnapshot, UseKind};
 /// Reports the statements of the changed files that took all elements of an array, and now get a scalar.
 pub(crate) fn report_former_arrays(
     versions: &AlignedVersions<'_>,
-    changes: &ChangedArrays<'_>,
+
     calls: &ProceduresByName<'_, '_>,
     arrays: &mut ArrayReports,
 ) {
@@ -24,7 +23,7 @@ pub(crate) fn report_former_arrays(
         .map(|program| FxHashSet::from_iter(program.outlines.iter().flat_map(UnitOutline::scalar_entities)));
     for declaration in versions.old.units.iter().flat_map(|unit| &unit.arrays) {
         let current = versions.renamings.current_name(&declaration.array);
-        if changes.declaration(&current).is_some() {
+        if calls.changes.declaration(&current).is_some() {
             continue;
         }
         let scalar = shared_identity(&current);

@@ -26,7 +26,7 @@ use crate::layout::calls::ProceduresByName;
 use crate::message::{message, quoted};
 use crate::snapshot::affine::is_status_test;
 use crate::snapshot::outline::UnitOutline;
-use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, UnitSnapshot};
 use crate::snapshot::{Mention, MentionKind};
 
 pub(crate) struct FormerScalars<'s> {
@@ -79,23 +79,15 @@ impl<'s> FormerScalars<'s> {
     }
 
     /// Adds the calls and the change of rank to the reports.
-    pub(crate) fn complete_reports(
-        &self,
-        program: &'s Snapshot,
-        calls: &ProceduresByName<'_, 's>,
-        arrays: &mut ArrayReports,
-    ) {
-        let units = LazyCell::new(|| {
-            FxHashMap::from_iter(
-                program.units.iter().map(|unit| ((unit.file.as_str(), unit.path.with_file(None)), unit)),
-            )
-        });
+    pub(crate) fn complete_reports(&self, calls: &ProceduresByName<'_, 's>, arrays: &mut ArrayReports) {
+        let units = calls.program.units.iter().map(|unit| ((unit.file.as_str(), unit.path.with_file(None)), unit));
+        let units = LazyCell::new(|| FxHashMap::from_iter(units));
         for (&array, scalar) in &self.arrays {
             let report = arrays.entry(array);
             report.layout = scalar.layout.clone();
             report.new_declaration = Some(scalar.declaration.clone());
             if scalar.is_dummy {
-                report.uses.extend(call_reports(array, program, &units, calls));
+                report.uses.extend(call_reports(array, &units, calls));
             }
         }
     }
@@ -104,13 +96,12 @@ impl<'s> FormerScalars<'s> {
 /// Reports the calls that may still pass a scalar for a dummy array.
 fn call_reports<'s>(
     array: &EntityId,
-    program: &'s Snapshot,
     units: &FxHashMap<(&'s str, UnitPath), &UnitSnapshot>,
-    calls: &ProceduresByName<'_, '_>,
+    calls: &ProceduresByName<'_, 's>,
 ) -> Vec<ComparedUse> {
     let mut reports = Vec::new();
     let procedure = array.owner_name();
-    for outline in program.outlines.iter().filter(|outline| outline.callees.contains_key(procedure)) {
+    for outline in calls.program.outlines.iter().filter(|outline| outline.callees.contains_key(procedure)) {
         // A caller that has no arrays may have no snapshot.
         let caller = units.get(&(outline.file.as_str(), outline.path.clone())).copied();
         let callee = caller.and_then(|caller| calls.callee(New, caller, procedure));
