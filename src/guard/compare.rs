@@ -38,7 +38,7 @@ use crate::layout::subscripts::removed_uses::RemovedUses;
 use crate::layout::{ChangedArrays, KeptArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, designators_in_sum, is_inquiry};
-use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
 
 /// The result of comparing two programs.
 #[derive(Clone, Debug, Default)]
@@ -446,8 +446,7 @@ fn withhold_shared_repairs(program: &Snapshot, arrays: &mut [ArrayReport]) {
         }
     }
 
-    let statements = program.units.iter().flat_map(|unit| unit.statements.iter());
-    for ArrayUse { array, provenance, .. } in statements.flat_map(|statement| &statement.uses) {
+    for ArrayUse { array, provenance, .. } in program.units.iter().flat_map(UnitSnapshot::uses) {
         let Some(repairs) = repairs.get_mut(&(provenance.start, provenance.end)) else { continue };
         let is_here =
             |path: &Path| *path == *provenance.path || paths::canonical(path) == paths::canonical(&provenance.path);

@@ -33,7 +33,7 @@ use self::footprints::{CounterTerm, UnitFootprints};
 pub(crate) use self::mentions::{Mention, MentionKind};
 use self::outline::UnitOutline;
 pub(crate) use self::sharing::{Interner, collect_exact};
-pub(crate) use self::statements::{Action, Block, Blocks, Head, ImpliedLoop, LoopBounds, StatementSnapshot};
+pub(crate) use self::statements::{Action, Block, Blocks, Head, ImpliedLoop, LoopBounds, Site, StatementSnapshot};
 use self::written::{UnexpandedSource, WrittenBounds};
 use crate::snapshot::designators::PartName;
 
@@ -102,6 +102,14 @@ impl UnitSnapshot {
     /// Returns the array uses of all statements, in source order.
     pub(crate) fn uses(&self) -> impl Iterator<Item = &ArrayUse> {
         self.statements.iter().flat_map(|statement| &statement.uses)
+    }
+
+    /// Like [`Self::uses`], but each use comes with its statement.
+    pub(crate) fn sites(&self) -> impl Iterator<Item = Site<'_, '_>> {
+        let statements = self.statements.iter().enumerate();
+        statements.flat_map(move |(index, statement)| {
+            statement.uses.iter().map(move |array_use| Site { unit: self, index, array_use })
+        })
     }
 
     pub(crate) fn dummy_at(&self, position: &ArgumentPosition) -> Option<&String> {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use thin_vec::ThinVec;
 
 use super::affine::{Atom, NewNames, SymbolicSubscript, renamed};
-use super::{ArrayUse, Provenance};
+use super::{ArrayUse, Provenance, UnitSnapshot};
 
 /// A statement that uses arrays or opens a loop.
 #[derive(Clone, Debug, PartialEq)]
@@ -57,6 +57,11 @@ pub(crate) enum Action {
 }
 
 impl StatementSnapshot {
+    /// Returns the other arrays and sections that must conform to one of the uses.
+    pub(crate) fn operands_with(&self, array_use: &ArrayUse) -> impl Iterator<Item = &ArrayUse> {
+        self.uses.iter().filter(move |other| array_use.is_combined_with(other))
+    }
+
     /// Returns whether this is a DO or FORALL statement that opens a counted loop.
     pub(crate) fn is_loop_header(&self) -> bool {
         !self.loops.is_empty() && self.opens_loop
@@ -87,6 +92,21 @@ impl StatementSnapshot {
 
     pub(crate) fn is_data(&self) -> bool {
         self.head.action == Action::Data
+    }
+}
+
+/// A use of an array in its statement. The use may be a copy, in which a repair is tried.
+#[derive(Clone, Copy)]
+pub(crate) struct Site<'s, 'u> {
+    pub unit: &'s UnitSnapshot,
+    /// The index of the statement in its unit.
+    pub index: usize,
+    pub array_use: &'u ArrayUse,
+}
+
+impl<'s> Site<'s, '_> {
+    pub(crate) fn statement(self) -> &'s StatementSnapshot {
+        &self.unit.statements[self.index]
     }
 }
 

@@ -5,7 +5,7 @@ use camfort_syntax::intrinsics::{self, IntrinsicClass};
 
 use crate::layout::calls::{Dummy, ProceduresByName};
 use crate::snapshot::affine::SymbolicSubscript;
-use crate::snapshot::{ArrayUse, DeclarationKind, StatementSnapshot, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayUse, DeclarationKind, Site, UseKind};
 
 /// The maximum number of further procedures through which a dummy array is followed.
 const MAX_CALL_DEPTH: usize = 3;
@@ -40,23 +40,17 @@ impl NewExtent<'_, '_> {
             if unit.mentions.iter().any(|mention| mention.name.borrowed() == (&dummy.array).into()) {
                 return false;
             }
-            for statement in unit.statements.iter() {
-                let mut uses = statement.uses.iter().filter(|array_use| array_use.array == dummy.array);
-                if !uses.all(|array_use| self.is_ignored_by_use(unit, statement, array_use, depth)) {
-                    return false;
-                }
+            let mut sites = unit.sites().filter(|site| site.array_use.array == dummy.array);
+            if !sites.all(|site| self.is_ignored_by_use(site, depth)) {
+                return false;
             }
         }
         true
     }
 
-    fn is_ignored_by_use(
-        &self,
-        unit: &UnitSnapshot,
-        statement: &StatementSnapshot,
-        array_use: &ArrayUse,
-        depth: usize,
-    ) -> bool {
+    fn is_ignored_by_use(&self, site: Site<'_, '_>, depth: usize) -> bool {
+        let array_use = site.array_use;
+        let mut operands = site.statement().operands_with(array_use);
         let subscript = array_use.subscripts.as_deref().and_then(|subscripts| subscripts.get(self.dimension));
         // `x(i)` and `x(:n)` select the same elements if the array only grows.
         if let Some(SymbolicSubscript::Index(_) | SymbolicSubscript::Section(_, Some(_), _)) = subscript {
@@ -69,7 +63,6 @@ impl NewExtent<'_, '_> {
             UseKind::Write if self.has_other_values => false,
             // `x = 2*x` gives each old element the same value as before.
             UseKind::Read | UseKind::Write => {
-                let mut operands = statement.uses.iter().filter(|other| array_use.is_combined_with(other));
                 let is_same = |other: &ArrayUse| {
                     other.array == array_use.array
                         && other.subscripts == array_use.subscripts
@@ -88,13 +81,9 @@ impl NewExtent<'_, '_> {
             }
             // `call f(x)` leaves the question to `f`, but in `call f(x+y)` the extent must match that of `y`.
             UseKind::Argument(_, Some(_)) => {
-                let is_alone = !statement.uses.iter().any(|other| array_use.is_combined_with(other));
                 let extent = NewExtent { dimension, ..*self };
-                is_alone
-                    && self
-                        .calls
-                        .dummy(unit, array_use)
-                        .is_some_and(|dummy| extent.is_ignored_at_depth(dummy, depth + 1))
+                let dummy = self.calls.dummy(site.unit, array_use);
+                operands.next().is_none() && dummy.is_some_and(|dummy| extent.is_ignored_at_depth(dummy, depth + 1))
             }
             _ => false,
         }

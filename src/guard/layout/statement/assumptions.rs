@@ -25,7 +25,7 @@ impl<'s> ComparedStatement<'_, 's> {
         if verdict.class != UseClass::NotCompared || depends_on_all {
             return verdict;
         }
-        let operands = self.statement.uses.iter().filter(|other| array_use.is_combined_with(other));
+        let operands = self.statement.operands_with(array_use);
         let dummy = self.calls.dummy(self.unit, array_use).map(|(_, dummy)| &dummy.array);
         let arrays = operands.chain([array_use]).map(|operand| &operand.array).chain(dummy);
         let changed = Vec::from_iter(arrays.filter(|array| self.changes.is_changed(array)));

@@ -12,13 +12,13 @@ use crate::layout::array_report::{Cause, Doubt, UseClass};
 use crate::layout::calls::Dummy;
 use crate::layout::changes::Helper;
 use crate::layout::shapes::ShapeChange;
-use crate::layout::shapes::agreement::{Agreement, Meeting, Party, Site};
+use crate::layout::shapes::agreement::{Agreement, Meeting, Party};
 use crate::layout::shapes::assumed_shapes::NewExtent;
 use crate::layout::subscripts::UseVerdict;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, designators_in_list, is_never_negative, is_zero, names_in_sum};
 use crate::snapshot::footprints::substituted_subscript;
-use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, UseKind, subscripted};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, Site, UseKind, subscripted};
 
 /// A use that was a whole array or a section.
 pub(super) struct Operand {

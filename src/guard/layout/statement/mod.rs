@@ -26,7 +26,7 @@ use super::calls::ProceduresByName;
 use super::changes::sizes::SizeContext;
 use super::repair::UseRepair;
 use super::shapes::ShapeChange;
-use super::shapes::agreement::{ShapeComparer, Site};
+use super::shapes::agreement::ShapeComparer;
 use super::storage::contiguity::Contiguity;
 use super::subscripts::loops::UnitLoops;
 use super::subscripts::new_dimensions::NewDimensions;
@@ -39,7 +39,7 @@ use crate::align::matching;
 use crate::influence::Influence;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{NewNames, SymbolicSubscript, renamed_sum, replace_references};
-use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayUse, LoopBounds, Site, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
 const MAX_NESTED_USES: usize = 32;

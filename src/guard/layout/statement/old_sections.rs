@@ -13,7 +13,7 @@ use crate::layout::storage::contiguity::lost_contiguity;
 use crate::layout::subscripts::BOUND_INQUIRIES;
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_never_negative, is_zero, names_in_sum, plus_scaled};
 use crate::snapshot::footprints::inquiry_atom;
-use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, StatementSnapshot, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, Site, UnitSnapshot, UseKind};
 
 impl ComparedStatement<'_, '_> {
     /// Extends the replacement that moves the subscripts of a use, so that it *cuts* off a halo or a new dimension.
@@ -145,22 +145,18 @@ impl ComparedStatement<'_, '_> {
         let Some(owner) = self.changes.size_context(array, New, None).units.into_iter().find(is_procedure) else {
             return false;
         };
-        let takes_bounds = |unit: &UnitSnapshot, uses: &[ArrayUse], whole: &ArrayUse| {
+        let takes_bounds = |site @ Site { unit, array_use: whole, .. }: Site<'_, '_>| {
             let is_passed = self.calls.dummy(unit, whole).is_some_and(|(_, dummy)| dummy.has_deferred_shape());
-            let has_operand = uses.iter().any(|other| whole.is_combined_with(other));
+            let has_operand = site.statement().operands_with(whole).next().is_some();
             let is_assigned = whole.may_take_shape()
-                && !whole.is_own_operand(uses)
+                && !whole.is_own_operand(&site.statement().uses)
                 && (has_operand || whole.operands.has_unknown_extents());
             is_passed || is_assigned || whole.operands.shares_bounds && whole.role != UseKind::Read
         };
-        let reallocates = |unit: &UnitSnapshot| {
-            unit.statements.iter().any(|StatementSnapshot { uses, .. }| {
-                uses.iter()
-                    .any(|whole| whole.array == *array && whole.subscripts.is_none() && takes_bounds(unit, uses, whole))
-            })
-        };
-        let mut units = self.calls.program.units.iter().filter(|unit| owner.path.encloses(&unit.path));
-        self.changes.has_deferred_shape(array) && (owner.has_dummy(array.name()) || units.any(reallocates))
+        let units = self.calls.program.units.iter().filter(|unit| owner.path.encloses(&unit.path));
+        let sites = units.flat_map(UnitSnapshot::sites);
+        let mut whole_uses = sites.filter(|site| site.array_use.array == *array && site.array_use.subscripts.is_none());
+        self.changes.has_deferred_shape(array) && (owner.has_dummy(array.name()) || whole_uses.any(takes_bounds))
     }
 
     /// Returns whether neither a section nor an expression can be passed in place of an actual argument. An allocatable

@@ -175,7 +175,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let is_alike = |other: &ArrayUse| {
             other.spanned_dimensions == array_use.spanned_dimensions && dropped(other) == dropped(array_use)
         };
-        let mut operands = self.statement.uses.iter().filter(|other| array_use.is_combined_with(other));
+        let mut operands = self.statement.operands_with(array_use);
         // `w(:,2) = v(:,2)` stays valid if both arrays have lost the same dimension.
         let accepts_any_rank =
             matches!(array_use.role, UseKind::Read | UseKind::Write | UseKind::Allocate | UseKind::InputOutput)

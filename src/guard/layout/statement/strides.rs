@@ -2,11 +2,11 @@
 
 use super::ComparedStatement;
 use crate::layout::array_report::{Doubt, UseClass};
-use crate::layout::storage::contiguity::{Certainty, Hazard, LocatedUse, can_be_remapped, lost_contiguity};
+use crate::layout::storage::contiguity::{Certainty, Hazard, can_be_remapped, lost_contiguity};
 use crate::layout::subscripts::UseVerdict;
 use crate::message::{message, quoted};
 use crate::snapshot::affine::SymbolicSubscript;
-use crate::snapshot::{ArrayUse, UseKind};
+use crate::snapshot::{ArrayUse, Site, UseKind};
 
 impl ComparedStatement<'_, '_> {
     /// Adds the check of the strides to a verdict. An error stays, and otherwise the worse of the two verdicts wins.
@@ -62,6 +62,6 @@ impl ComparedStatement<'_, '_> {
         // The statement may be a copy with other subscripts, which lead to the same places.
         let statement = &self.unit.statements[self.index];
         let position = self.statement.uses.iter().position(|other| std::ptr::eq(other, array_use))?;
-        self.contiguity.hazard(LocatedUse { unit: self.unit, statement, array_use: &statement.uses[position] })
+        self.contiguity.hazard(Site { unit: self.unit, index: self.index, array_use: &statement.uses[position] })
     }
 }

@@ -13,7 +13,7 @@ use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt, UseClass};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{Atom, SymbolicSum, designators_in_sum, map_atoms};
 use crate::snapshot::footprints::CounterTerm;
-use crate::snapshot::{ArrayUse, LoopBounds, UnitSnapshot};
+use crate::snapshot::{ArrayUse, LoopBounds, Site, UnitSnapshot};
 
 struct LoopNest<'s> {
     unit: &'s UnitSnapshot,
@@ -73,17 +73,12 @@ impl<'a, 's> UnitLoops<'a, 's> {
     ) -> Self {
         let old = old.map(|(old_unit, pairs)| (LoopNest::new(old_unit), pairs));
         let mut loops = UnitLoops { changes, new: LoopNest::new(unit), old, shifted_loops: BTreeMap::new() };
-        for (index, statement) in unit.statements.iter().enumerate() {
-            for array_use in statement.uses.iter().filter(|array_use| changes.shifts_indices(&array_use.array)) {
-                let Some(change) = loops.change(index) else { continue };
-                for header in loops.new.headers(index) {
-                    for variable in unit.statements[header].loops.iter().map(|opened_loop| &*opened_loop.variable) {
-                        if change.shift.contains_key(variable) && array_use.is_indexed_by(variable) {
-                            let shifted_loop =
-                                ShiftedLoop { array: &array_use.array, change: change.of_loop(variable) };
-                            loops.shifted_loops.entry((header, variable)).or_insert(shifted_loop);
-                        }
-                    }
+        for Site { index, array_use, .. } in unit.sites().filter(|site| changes.shifts_indices(&site.array_use.array)) {
+            let Some(change) = loops.change(index) else { continue };
+            for (header, LoopBounds { variable, .. }) in Vec::from_iter(loops.with_headers(index)) {
+                if change.shift.contains_key(&**variable) && array_use.is_indexed_by(variable) {
+                    let shifted_loop = ShiftedLoop { array: &array_use.array, change: change.of_loop(variable) };
+                    loops.shifted_loops.entry((header, variable)).or_insert(shifted_loop);
                 }
             }
         }

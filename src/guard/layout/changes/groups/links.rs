@@ -14,7 +14,7 @@ use crate::layout::calls::{
     Dummy, definitions_by_path, dummy_declaration, interface_arrays, namesake_dummies, procedures_by_name,
 };
 use crate::layout::shapes::callers::IndirectCalls;
-use crate::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, Site, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// One of two arrays that meet.
 #[derive(Clone, Copy)]
@@ -103,7 +103,7 @@ pub(crate) struct Links<'s> {
     /// The declarations of the same dummy array or result, in a procedure and in its interface bodies.
     counterparts: FxHashMap<&'s EntityId, Vec<[Dummy<'s>; 2]>>,
     /// The uses of each dummy array, with their statements.
-    dummy_uses: FxHashMap<&'s EntityId, Vec<(&'s StatementSnapshot, &'s ArrayUse)>>,
+    dummy_uses: FxHashMap<&'s EntityId, Vec<Site<'s, 's>>>,
 }
 
 impl<'s> Links<'s> {
@@ -182,11 +182,9 @@ impl<'s> Links<'s> {
 
         let dummies = program.units.iter().flat_map(|unit| &unit.arrays).filter(|array| array.is_dummy_or_result);
         self.dummy_uses.extend(dummies.map(|dummy| (&dummy.array, Vec::new())));
-        for statement in units.iter().flat_map(|unit| unit.statements.iter()) {
-            for array_use in &statement.uses {
-                if let Some(uses) = self.dummy_uses.get_mut(&array_use.array) {
-                    uses.push((statement, array_use));
-                }
+        for site in units.into_iter().flat_map(UnitSnapshot::sites) {
+            if let Some(uses) = self.dummy_uses.get_mut(&site.array_use.array) {
+                uses.push(site);
             }
         }
     }
@@ -231,7 +229,7 @@ impl<'s> Links<'s> {
     }
 
     pub(super) fn uses_of(&self, dummy: &EntityId) -> impl Iterator<Item = &'s ArrayUse> + Clone {
-        self.dummy_uses.get(dummy).into_iter().flatten().map(|&(_, array_use)| array_use)
+        self.dummy_uses.get(dummy).into_iter().flatten().map(|site| site.array_use)
     }
 
     pub(crate) fn is_allocated(&self, dummy: &ArrayDeclaration) -> bool {
@@ -240,11 +238,11 @@ impl<'s> Links<'s> {
 
     /// Returns whether a procedure only allocates, tests or frees its dummy array, or fills it as in `x = 0`.
     pub(super) fn only_manages_storage(&self, dummy: &ArrayDeclaration) -> bool {
-        let is_managed = |&(statement, array_use): &(&StatementSnapshot, &ArrayUse)| {
-            statement.is_deallocation()
-                || statement.is_fill()
-                || array_use.role == UseKind::Allocate
-                || array_use.is_status_test()
+        let is_managed = |site: &Site<'_, '_>| {
+            site.statement().is_deallocation()
+                || site.statement().is_fill()
+                || site.array_use.role == UseKind::Allocate
+                || site.array_use.is_status_test()
         };
         dummy.has_deferred_shape() && self.dummy_uses.get(&dummy.array).is_some_and(|uses| uses.iter().all(is_managed))
     }

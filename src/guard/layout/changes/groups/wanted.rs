@@ -15,7 +15,7 @@ use crate::layout::calls::{dummy_declaration, procedures_by_name};
 use crate::layout::changes::ChangedArrays;
 use crate::layout::shapes::callers::IndirectCalls;
 use crate::snapshot::affine::{designators_in_list, designators_in_sum};
-use crate::snapshot::{StatementSnapshot, UseKind};
+use crate::snapshot::{Site, UnitSnapshot, UseKind};
 
 impl ChangedArrays<'_> {
     /// Returns the words whose files the comparison must record: the changed arrays, those that must follow them, and
@@ -78,18 +78,14 @@ impl ChangedArrays<'_> {
 
         let procedures = procedures_by_name(versions.new);
         let lacks_bounds = |array: &EntityId| self.declaration(array).is_none() || self.has_unknown_bounds(array);
-        for unit in &versions.new.units {
-            for StatementSnapshot { uses, .. } in unit.statements.iter() {
-                for partner in
-                    uses.iter().filter(|partner| partner.spanned_dimensions != 0 && lacks_bounds(&partner.array))
-                {
-                    let operands =
-                        uses.iter().filter(|other| partner.is_combined_with(other)).map(|other| &other.array);
-                    let dummy = dummy_declaration(&procedures, unit, partner).map(|(_, dummy)| &dummy.array);
-                    if operands.chain(dummy).any(|array| self.is_changed(array)) && !unit.declares(&partner.array) {
-                        names.insert(partner.public_name().to_owned());
-                    }
-                }
+        for site @ Site { unit, array_use: partner, .. } in versions.new.units.iter().flat_map(UnitSnapshot::sites) {
+            if partner.spanned_dimensions == 0 || !lacks_bounds(&partner.array) {
+                continue;
+            }
+            let operands = site.statement().operands_with(partner).map(|other| &other.array);
+            let dummy = dummy_declaration(&procedures, unit, partner).map(|(_, dummy)| &dummy.array);
+            if operands.chain(dummy).any(|array| self.is_changed(array)) && !unit.declares(&partner.array) {
+                names.insert(partner.public_name().to_owned());
             }
         }
         names

@@ -16,7 +16,7 @@ use std::cmp::Ordering;
 use camfort_project::workspace::Side::{self, New, Old};
 
 use self::case::{Case, Outcome};
-pub(crate) use self::shapes::Site;
+
 use self::shapes::{Dimension, Shape, Shapes, in_terms_of_caller};
 use super::{AxisChange, ShapeChange};
 use crate::influence::Influence;
@@ -25,8 +25,8 @@ use crate::layout::calls::Dummy;
 use crate::layout::changes::sizes::SizeContext;
 use crate::layout::subscripts::LoopChange;
 use crate::message::Message;
-use crate::snapshot::Provenance;
 use crate::snapshot::footprints::substituted;
+use crate::snapshot::{Provenance, Site};
 
 pub(crate) enum Agreement {
     Kept,
@@ -100,7 +100,7 @@ impl<'a, 's> ShapeComparer<'a, 's> {
     }
 
     fn shapes_at(&self, side: Side, site: Site<'s, '_>) -> Vec<Shape<'s>> {
-        self.shapes[side].get_or_init(|| Shapes::new(self.changes.programs[side])).at(site)
+        self.shapes[side].get_or_init(|| Shapes::new(self.changes.programs[side])).at(site, 0)
     }
 
     /// Returns whether a use of the new version certainly has some number of elements in its first dimension.

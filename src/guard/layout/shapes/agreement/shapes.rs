@@ -10,28 +10,15 @@ use crate::snapshot::affine::{
     Atom, SymbolicSubscript, SymbolicSum, last_index, minus, replace_references, shifted, written,
 };
 use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
-use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
+use crate::snapshot::{
+    ArrayDeclaration, ArrayUse, Provenance, Site, Snapshot, StatementSnapshot, UnitSnapshot, UseKind,
+};
 
 /// The maximum number of pointer assignments through which bounds are followed.
 const MAX_POINTER_DEPTH: usize = 2;
 
 /// The maximum number of allocations and targets of one array that are compared one by one.
 const MAX_ORIGINS: usize = 12;
-
-/// A use of an array in its statement.
-#[derive(Clone, Copy)]
-pub(crate) struct Site<'s, 'u> {
-    pub unit: &'s UnitSnapshot,
-    /// The index of the statement in its unit.
-    pub index: usize,
-    pub array_use: &'u ArrayUse,
-}
-
-impl<'s> Site<'s, '_> {
-    pub(super) fn statement(self) -> &'s StatementSnapshot {
-        &self.unit.statements[self.index]
-    }
-}
 
 /// A declaration, an allocation or a pointer assignment that gives an array its bounds.
 #[derive(Clone)]
@@ -170,24 +157,18 @@ impl<'s> Shapes<'s> {
             for declaration in &unit.arrays {
                 shapes.declarations.entry(&declaration.array).or_default().push((unit, declaration));
             }
-            for (index, statement) in unit.statements.iter().enumerate() {
-                for array_use in &statement.uses {
-                    let takes_bounds = array_use.may_take_shape() && array_use.operands.shares_bounds;
-                    if array_use.role == UseKind::Allocate || takes_bounds {
-                        shapes.statements.entry(&array_use.array).or_default().push(Site { unit, index, array_use });
-                    }
+            for site @ Site { array_use, .. } in unit.sites() {
+                let takes_bounds = array_use.may_take_shape() && array_use.operands.shares_bounds;
+                if array_use.role == UseKind::Allocate || takes_bounds {
+                    shapes.statements.entry(&array_use.array).or_default().push(site);
                 }
             }
         }
         shapes
     }
 
-    /// Returns the shapes that a use may have. There is at least one.
-    pub(super) fn at(&self, site: Site<'s, '_>) -> Vec<Shape<'s>> {
-        self.shapes_at(site, 0)
-    }
-
-    fn shapes_at(&self, site: Site<'s, '_>, depth: usize) -> Vec<Shape<'s>> {
+    /// Returns the shapes that a use may have. There is at least one. `depth` counts the pointers followed so far.
+    pub(super) fn at(&self, site: Site<'s, '_>, depth: usize) -> Vec<Shape<'s>> {
         // The bounds of a result are in terms of the function's own variables.
         let is_hidden = site.array_use.is_result || limits::exceeds!(depth, MAX_POINTER_DEPTH);
         let origins = if is_hidden { Vec::new() } else { self.origins(site, depth) };
@@ -291,7 +272,7 @@ impl<'s> Shapes<'s> {
         let Some(source) = statement.uses.iter().find(|source| target.is_combined_with(source)) else {
             return Vec::new();
         };
-        let shapes = self.shapes_at(Site { array_use: source, ..definition }, depth + 1);
+        let shapes = self.at(Site { array_use: source, ..definition }, depth + 1);
         shapes.iter().map(|shape| origin(bounds_taken_from(source, shape))).collect()
     }
 }

@@ -13,7 +13,7 @@ use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt, UseClass};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::subscripts::loops::UnitLoops;
 use crate::message::{message, quoted};
-use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UseKind};
+use crate::snapshot::{ArrayUse, LoopBounds, Site, StatementSnapshot, UseKind};
 
 /// A use with the index of its statement.
 type PlacedUse<'s> = (usize, &'s ArrayUse);
@@ -27,11 +27,9 @@ impl<'s> FormerScalars<'s> {
         arrays: &mut ArrayReports,
     ) {
         let mut by_array: FxHashMap<_, Vec<_>> = FxHashMap::default();
-        for (index, statement) in loops.unit().statements.iter().enumerate() {
-            for array_use in statement.uses.iter().filter(|array_use| self.contains(array_use)) {
-                if array_use.subscripts.is_none() || !array_use.has_bounds() {
-                    by_array.entry(&array_use.array).or_default().push((index, array_use));
-                }
+        for Site { index, array_use, .. } in loops.unit().sites().filter(|site| self.contains(site.array_use)) {
+            if array_use.subscripts.is_none() || !array_use.has_bounds() {
+                by_array.entry(&array_use.array).or_default().push((index, array_use));
             }
         }
 
@@ -148,7 +146,7 @@ impl<'s> UnitUses<'_, 's> {
 
     /// Returns the arrays that must conform to a use.
     fn partners(&self, index: usize, bare: &ArrayUse) -> impl Iterator<Item = &'s ArrayUse> {
-        self.statement(index).uses.iter().filter(move |other| bare.is_combined_with(other))
+        self.statement(index).operands_with(bare)
     }
 
     /// Returns whether a use does to each element what it did to the scalar.

@@ -49,18 +49,10 @@ pub(crate) fn report_former_arrays(
 
 /// Returns the shapes (hashes of the text without names) of the old statements that need all elements of an array.
 fn shapes_with_all_elements(old: &Snapshot, array: &EntityId, calls: &ProceduresByName<'_, '_>) -> FxHashSet<u64> {
-    let mut locations = FxHashSet::default();
-    for unit in &old.units {
-        for statement in unit.statements.iter() {
-            if statement
-                .uses
-                .iter()
-                .any(|array_use| array_use.array == *array && needs_all_elements(unit, array_use, calls))
-            {
-                locations.insert(statement.provenance.location());
-            }
-        }
-    }
+    let sites = old.units.iter().flat_map(UnitSnapshot::sites);
+    let sites =
+        sites.filter(|site| site.array_use.array == *array && needs_all_elements(site.unit, site.array_use, calls));
+    let locations = FxHashSet::from_iter(sites.map(|site| site.statement().provenance.location()));
     all_statements(&old.outlines)
         .filter(|(_, statement)| statement.location.as_ref().is_some_and(|place| locations.contains(&place.location())))
         .map(|(_, statement)| statement.shape)

@@ -7,12 +7,12 @@ use rustc_hash::FxHashSet;
 use super::Certainty::{self, Certain, Possible};
 use super::aliases::Aliases;
 use super::libraries::{BufferUse, buffer_use};
-use super::{AddressIndex, Hazard, LocatedUse, located_uses};
+use super::{AddressIndex, Hazard};
 use crate::layout::array_report::{Cause, Doubt};
 use crate::layout::calls::ProceduresByName;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::designators::PartName;
-use crate::snapshot::{ArgumentPosition, ArrayDeclaration, ArrayUse, DeclarationKind, StorageUse, UseKind};
+use crate::snapshot::{ArgumentPosition, ArrayDeclaration, ArrayUse, DeclarationKind, Site, StorageUse, UseKind};
 
 /// The memory that a name denotes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -26,10 +26,10 @@ enum Memory {
 pub(super) struct AddressSearch<'s, 'p> {
     index: &'s AddressIndex<'s>,
     calls: &'s ProceduresByName<'s, 'p>,
-    pending: Vec<(LocatedUse<'s>, Memory)>,
+    pending: Vec<(Site<'s, 's>, Memory)>,
     visited: FxHashSet<(&'s EntityId, Memory)>,
     /// The actual arguments that are strided.
-    arguments: Vec<LocatedUse<'s>>,
+    arguments: Vec<Site<'s, 's>>,
     /// The procedures for which a copy is made.
     copying_callees: Vec<&'s str>,
     /// The names that were followed. The files that mention them must be recorded too.
@@ -51,10 +51,10 @@ impl<'s, 'p> AddressSearch<'s, 'p> {
         }
     }
 
-    pub(super) fn run(&mut self, section: LocatedUse<'s>) {
+    pub(super) fn run(&mut self, section: Site<'s, 's>) {
         self.pending.push((section, Memory::Strided));
-        while let Some((located, memory)) = self.pending.pop() {
-            self.visit(located, memory);
+        while let Some((site, memory)) = self.pending.pop() {
+            self.visit(site, memory);
         }
         if self.hazard.is_some() || self.copying_callees.is_empty() {
             return;
@@ -78,19 +78,19 @@ impl<'s, 'p> AddressSearch<'s, 'p> {
 
     fn follow(&mut self, array: &'s EntityId, memory: Memory) {
         if self.visited.insert((array, memory)) {
-            self.pending.extend(self.index.uses_of(array).map(|located| (located, memory)));
+            self.pending.extend(self.index.uses_of(array).map(|site| (site, memory)));
         }
     }
 
     /// Reports a use that relies on the address of its elements, and follows the other names that it gives them.
-    fn visit(&mut self, located: LocatedUse<'s>, memory: Memory) {
-        let LocatedUse { unit, array_use, .. } = located;
+    fn visit(&mut self, site: Site<'s, 's>, memory: Memory) {
+        let Site { unit, array_use, .. } = site;
         let name = || quoted(&array_use.name);
         match (&array_use.storage, &array_use.role) {
             (StorageUse::Value, _) => {}
             (StorageUse::Selector(associate_name), _) => {
                 self.wanted_words.insert(unit.path.name());
-                for other in located_uses(unit).filter(|other| other.array_use.name.path() == &**associate_name) {
+                for other in unit.sites().filter(|other| other.array_use.name.path() == &**associate_name) {
                     self.follow(&other.array_use.array, memory);
                 }
             }
@@ -102,7 +102,7 @@ impl<'s, 'p> AddressSearch<'s, 'p> {
                 let certainty = if array_use.spanned_dimensions == 0 { Possible } else { Certain };
                 self.report(certainty, message!("the address of ", name(), " is taken"));
             }
-            (_, UseKind::Argument(procedure, Some(_))) => self.visit_argument(located, procedure, memory),
+            (_, UseKind::Argument(procedure, Some(_))) => self.visit_argument(site, procedure, memory),
             (_, UseKind::Argument(function, None)) if function.text() == "is_contiguous" => {
                 self.report(Possible, message!("IS_CONTIGUOUS tests ", name()));
             }
@@ -111,7 +111,7 @@ impl<'s, 'p> AddressSearch<'s, 'p> {
             (_, UseKind::Sequence) if array_use.operands.shares_bounds && self.may_be_target(array_use) => {
                 self.report(Possible, message!("a component may point to ", name()));
             }
-            _ if let Some(pointer) = located.pointer() => self.visit_target(located, pointer, memory),
+            _ if let Some(pointer) = site.pointer() => self.visit_target(site, pointer, memory),
             _ => {}
         }
     }
@@ -124,7 +124,7 @@ impl<'s, 'p> AddressSearch<'s, 'p> {
     }
 
     /// Checks `p => x`. A returned or nonlocal `p` outlives a copy. `p(1:n) => x` or a CONTIGUOUS `p` forbids strides.
-    fn visit_target(&mut self, target: LocatedUse<'s>, pointer: &'s EntityId, memory: Memory) {
+    fn visit_target(&mut self, target: Site<'s, 's>, pointer: &'s EntityId, memory: Memory) {
         let declaration = self.index.declarations.get(pointer);
         let subject = message!("the pointer ", quoted(pointer.name()));
         let is_returned = declaration.is_some_and(|pointer| pointer.is_dummy_or_result);
@@ -151,8 +151,8 @@ impl<'s, 'p> AddressSearch<'s, 'p> {
     }
 
     /// Checks an actual argument. A callee that keeps its address, such as MPI_ISEND, must not get a copy.
-    fn visit_argument(&mut self, argument: LocatedUse<'s>, procedure: &'s PartName, memory: Memory) {
-        let LocatedUse { unit, array_use, .. } = argument;
+    fn visit_argument(&mut self, argument: Site<'s, 's>, procedure: &'s PartName, memory: Memory) {
+        let Site { unit, array_use, .. } = argument;
         let name = quoted(procedure.text());
         let is_element = array_use.spanned_dimensions == 0;
         let library = procedure.borrowed().plain().and_then(buffer_use);

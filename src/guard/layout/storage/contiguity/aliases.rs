@@ -6,12 +6,12 @@ use camfort_semantics::identity::EntityId;
 use camfort_syntax::intrinsics::{self, library_procedure};
 use rustc_hash::FxHashSet;
 
+use super::AddressIndex;
 use super::libraries::buffer_use;
-use super::{AddressIndex, LocatedUse};
 use crate::layout::calls::ProceduresByName;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, minus};
-use crate::snapshot::{ArrayUse, StorageUse, UseKind};
+use crate::snapshot::{ArrayUse, Site, StorageUse, UseKind};
 
 /// The arrays that may share the storage of one array, which is among them.
 pub(super) struct Aliases<'s, 'p> {
@@ -35,7 +35,7 @@ impl<'s, 'p> Aliases<'s, 'p> {
     /// Describes an access that may bypass the copies which some `callees` get of the strided `arguments`.
     pub(super) fn conflict(
         &self,
-        arguments: &[LocatedUse<'s>],
+        arguments: &[Site<'s, 's>],
         callees: &[&'s str],
         wanted_words: &mut FxHashSet<&'s str>,
     ) -> Option<Message> {
@@ -52,9 +52,7 @@ impl<'s, 'p> Aliases<'s, 'p> {
         // A copy goes unnoticed by `size(a)`, and by a read of `a` unless the callee defines the copy.
         let is_read_only = arguments.iter().all(|&argument| self.is_read_only(argument));
         let mut uses = self.nonlocal_uses();
-        uses.retain(|located| {
-            !(located.array_use.is_inquiry() || is_read_only && located.array_use.role == UseKind::Read)
-        });
+        uses.retain(|site| !(site.array_use.is_inquiry() || is_read_only && site.array_use.role == UseKind::Read));
         // A global array may have uses in files that are not recorded yet, which `wanted_words` asks for.
         if uses.is_empty() && !self.arrays.iter().any(|array| self.index.is_global(array)) {
             return None;
@@ -63,24 +61,24 @@ impl<'s, 'p> Aliases<'s, 'p> {
         let (procedures, has_indirect_calls) = self.reachable_procedures(callees);
         wanted_words.extend(&procedures);
         // An unknown call may reach any procedure, but hardly the caller, which is waiting for it.
-        let is_caller = |located: &LocatedUse<'_>| arguments.iter().any(|call| call.unit.path == located.unit.path);
-        let LocatedUse { unit, array_use, .. } = uses.iter().find(|located| {
-            procedures.contains(located.unit.path.name()) || has_indirect_calls && !is_caller(located)
-        })?;
+        let is_caller = |site: &Site<'_, '_>| arguments.iter().any(|call| call.unit.path == site.unit.path);
+        let Site { unit, array_use, .. } = uses
+            .iter()
+            .find(|site| procedures.contains(site.unit.path.name()) || has_indirect_calls && !is_caller(site))?;
         let user = quoted(unit.path.name());
         Some(message!(user, " may use ", quoted(&array_use.name), " while a callee has a temporary copy"))
     }
 
-    fn is_read_only(&self, argument: LocatedUse<'_>) -> bool {
+    fn is_read_only(&self, argument: Site<'_, '_>) -> bool {
         self.calls.dummy(argument.unit, argument.array_use).is_some_and(|(_, dummy)| dummy.is_intent_in)
     }
 
     /// Returns another argument of a call that may have some of the same elements, unless both are only read.
-    fn overlapping_argument(&self, argument: LocatedUse<'s>) -> Option<&'s ArrayUse> {
-        let LocatedUse { statement, array_use, .. } = argument;
+    fn overlapping_argument(&self, argument: Site<'s, 's>) -> Option<&'s ArrayUse> {
+        let array_use = argument.array_use;
         let UseKind::Argument(procedure, _) = &array_use.role else { return None };
         let is_library = buffer_use(procedure.text()).is_some();
-        let mut others = statement.uses.iter().filter(|other| is_in_same_call(array_use, other));
+        let mut others = argument.statement().uses.iter().filter(|other| is_in_same_call(array_use, other));
         others.find(|&other| {
             let may_overlap = if is_library {
                 // The libraries forbid buffers that overlap, so `a(1,:)` is not `a(n,:)` in MPI_SENDRECV.
@@ -91,21 +89,20 @@ impl<'s, 'p> Aliases<'s, 'p> {
             } else {
                 self.arrays.contains(&other.array)
             };
-            may_overlap
-                && !(self.is_read_only(argument) && self.is_read_only(LocatedUse { array_use: other, ..argument }))
+            may_overlap && !(self.is_read_only(argument) && self.is_read_only(Site { array_use: other, ..argument }))
         })
     }
 
     /// Returns the uses of the storage through a module, a host, a component or a COMMON block.
-    fn nonlocal_uses(&self) -> Vec<LocatedUse<'s>> {
+    fn nonlocal_uses(&self) -> Vec<Site<'s, 's>> {
         let mut uses = Vec::new();
         for &array in &self.arrays {
-            uses.extend(self.index.uses_of(array).filter(|located| array.unit() != Some(&located.unit.path)));
+            uses.extend(self.index.uses_of(array).filter(|site| array.unit() != Some(&site.unit.path)));
             let Some(block) = array.common_block() else { continue };
 
             // Another unit may have other names for the members of the block.
             for member in self.index.common_members.get(block).into_iter().flatten() {
-                uses.extend(self.index.uses_of(member).filter(|located| !located.unit.declares(array)));
+                uses.extend(self.index.uses_of(member).filter(|site| !site.unit.declares(array)));
             }
         }
         uses

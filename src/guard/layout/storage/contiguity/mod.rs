@@ -24,7 +24,7 @@ use crate::layout::array_report::Cause;
 use crate::layout::calls::ProceduresByName;
 use crate::message::Message;
 use crate::snapshot::outline::UnitOutline;
-use crate::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, StorageUse, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, Site, Snapshot, StorageUse, UseKind};
 
 /// A reason why a section must stay contiguous.
 #[derive(Clone)]
@@ -36,18 +36,10 @@ pub(crate) struct Hazard {
     pub cause: Cause,
 }
 
-/// A use in the new version, with its place.
-#[derive(Clone, Copy)]
-pub(crate) struct LocatedUse<'s> {
-    pub unit: &'s UnitSnapshot,
-    pub statement: &'s StatementSnapshot,
-    pub array_use: &'s ArrayUse,
-}
-
-impl<'s> LocatedUse<'s> {
+impl<'s> Site<'s, 's> {
     /// Returns `p` if this use is `a` in `p => a` or `p(1:n) => a`. In the latter, the roles are Allocate and Sequence.
     fn pointer(self) -> Option<&'s EntityId> {
-        let LocatedUse { statement, array_use, .. } = self;
+        let (statement, array_use) = (self.statement(), self.array_use);
         let is_target = statement.is_pointer_assignment()
             && matches!(array_use.role, UseKind::Read | UseKind::Sequence)
             && array_use.spanned_dimensions != 0;
@@ -62,7 +54,7 @@ impl<'s> LocatedUse<'s> {
 /// The tables in which addresses are followed.
 #[derive(Default)]
 struct AddressIndex<'s> {
-    uses: FxHashMap<&'s EntityId, Vec<LocatedUse<'s>>>,
+    uses: FxHashMap<&'s EntityId, Vec<Site<'s, 's>>>,
     declarations: FxHashMap<&'s EntityId, &'s ArrayDeclaration>,
     /// The actual arguments of each dummy array, the targets of each pointer, and the pointers to each target.
     associations: FxHashMap<&'s EntityId, Vec<&'s EntityId>>,
@@ -81,7 +73,7 @@ impl<'s> AddressIndex<'s> {
         }
         for unit in &program.units {
             index.declarations.extend(unit.arrays.iter().map(|declaration| (&declaration.array, declaration)));
-            located_uses(unit).for_each(|located| index.add(located, calls));
+            unit.sites().for_each(|site| index.add(site, calls));
         }
         for &array in index.uses.keys() {
             if let Some(block) = array.common_block() {
@@ -91,21 +83,21 @@ impl<'s> AddressIndex<'s> {
         index
     }
 
-    fn add(&mut self, located: LocatedUse<'s>, calls: &ProceduresByName<'_, 's>) {
-        let array = &located.array_use.array;
-        self.uses.entry(array).or_default().push(located);
-        if located.array_use.storage == StorageUse::Value {
+    fn add(&mut self, site: Site<'s, 's>, calls: &ProceduresByName<'_, 's>) {
+        let array = &site.array_use.array;
+        self.uses.entry(array).or_default().push(site);
+        if site.array_use.storage == StorageUse::Value {
             return;
         }
-        if let Some((_, dummy)) = calls.dummy(located.unit, located.array_use) {
+        if let Some((_, dummy)) = calls.dummy(site.unit, site.array_use) {
             self.associations.entry(&dummy.array).or_default().push(array);
-        } else if let Some(pointer) = located.pointer() {
+        } else if let Some(pointer) = site.pointer() {
             self.associations.entry(pointer).or_default().push(array);
             self.associations.entry(array).or_default().push(pointer);
         }
     }
 
-    fn uses_of(&self, array: &EntityId) -> impl Iterator<Item = LocatedUse<'s>> {
+    fn uses_of(&self, array: &EntityId) -> impl Iterator<Item = Site<'s, 's>> {
         self.uses.get(array).into_iter().flatten().copied()
     }
 
@@ -113,13 +105,6 @@ impl<'s> AddressIndex<'s> {
     fn is_global(&self, array: &EntityId) -> bool {
         array.unit().is_none_or(|owner| self.modules.contains(owner)) || !self.declarations.contains_key(array)
     }
-}
-
-fn located_uses(unit: &UnitSnapshot) -> impl Iterator<Item = LocatedUse<'_>> {
-    let statements = unit.statements.iter();
-    statements.flat_map(move |statement| {
-        statement.uses.iter().map(move |array_use| LocatedUse { unit, statement, array_use })
-    })
 }
 
 /// The analysis of the strided sections of the new version.
@@ -138,13 +123,13 @@ impl<'a, 's> Contiguity<'a, 's> {
     }
 
     /// Returns the most certain reason why a section must not be strided.
-    pub(crate) fn hazard(&self, section: LocatedUse<'_>) -> Option<Hazard> {
+    pub(crate) fn hazard(&self, section: Site<'_, '_>) -> Option<Hazard> {
         let key = std::ptr::from_ref(section.array_use);
-        debug_assert!(section.statement.uses.as_ptr_range().contains(&key), "the use is not a copy");
+        debug_assert!(section.statement().uses.as_ptr_range().contains(&key), "the use is not a copy");
         self.hazards.borrow_mut().entry(key).or_insert_with(|| self.search(section)).clone()
     }
 
-    fn search(&self, section: LocatedUse<'_>) -> Option<Hazard> {
+    fn search(&self, section: Site<'_, '_>) -> Option<Hazard> {
         let index = self.index.get_or_init(|| AddressIndex::new(self.calls.program, self.calls));
         let mut search = addresses::AddressSearch::new(index, self.calls);
         search.run(section);
