@@ -77,13 +77,6 @@ impl<'s> Link<'s> {
         is_shared && self.uses().all(|array_use| array_use.subscripts.is_none())
     }
 
-    fn add_to(self, by_array: &mut FxHashMap<&'s EntityId, Vec<Link<'s>>>) {
-        let arrays = [&self.first[New].array, self.second.array()];
-        if arrays[0] != arrays[1] {
-            arrays.into_iter().for_each(|array| by_array.entry(array).or_default().push(self));
-        }
-    }
-
     /// Returns whether the link is a call whose integer arguments were edited.
     pub(super) fn has_edited_sizes(self) -> bool {
         !self.first[Old].has_same_integer_arguments(self.first[New])
@@ -93,8 +86,7 @@ impl<'s> Link<'s> {
 #[derive(Default)]
 pub(crate) struct Links<'s> {
     by_array: FxHashMap<&'s EntityId, Vec<Link<'s>>>,
-    /// The calls with [sequence association](Link::is_sequence), which `by_array` omits.
-    sequences: FxHashMap<&'s EntityId, Vec<Link<'s>>>,
+
     /// The dummy arrays with an actual argument that is new, or that had another rank.
     partly_linked: FxHashSet<&'s EntityId>,
     pub indirect_calls: IndirectCalls<'s>,
@@ -142,7 +134,7 @@ impl<'s> Links<'s> {
                         match actual.zip(old_dummy) {
                             Some(((_, &first), (_, old))) => {
                                 let is_sequence = rank(first[Old]) != old.bounds.len();
-                                links.add_call(Link { unit, statement, first, second: End::Dummy(dummy), is_sequence });
+                                links.add(Link { unit, statement, first, second: End::Dummy(dummy), is_sequence });
                             }
                             None => _ = links.partly_linked.insert(&dummy.1.array),
                         }
@@ -153,12 +145,13 @@ impl<'s> Links<'s> {
         links
     }
 
-    fn add_call(&mut self, call: Link<'s>) {
-        if call.is_sequence {
-            call.add_to(&mut self.sequences);
-            self.partly_linked.insert(call.second.array());
-        } else {
-            call.add_to(&mut self.by_array);
+    fn add(&mut self, link: Link<'s>) {
+        if link.is_sequence {
+            self.partly_linked.insert(link.second.array());
+        }
+        let arrays = [&link.first[New].array, link.second.array()];
+        if arrays[0] != arrays[1] {
+            arrays.into_iter().for_each(|array| self.by_array.entry(array).or_default().push(link));
         }
     }
 
@@ -197,25 +190,25 @@ impl<'s> Links<'s> {
                 first[New].is_combined_with(second[New]) && rank(first[Old]) == rank(second[Old])
             };
             if let Some(&first) = values[..position].iter().find(conforms) {
-                Link { unit, statement, first, second: End::Use(second), is_sequence: false }
-                    .add_to(&mut self.by_array);
+                self.add(Link { unit, statement, first, second: End::Use(second), is_sequence: false });
             }
         }
     }
 
     /// Returns the arrays that have links, in alphabetical order.
     pub(crate) fn arrays(&self) -> impl Iterator<Item = &'s EntityId> {
-        let arrays = self.by_array.keys().chain(self.sequences.keys()).chain(self.counterparts.keys());
+        let arrays = self.by_array.keys().chain(self.counterparts.keys());
         BTreeSet::from_iter(arrays.copied()).into_iter()
     }
 
+    /// Returns the links of an array, except the calls with [sequence association](Link::is_sequence).
     pub(crate) fn of(&self, array: &EntityId) -> impl Iterator<Item = Link<'s>> {
-        self.by_array.get(array).into_iter().flatten().copied()
+        self.by_array.get(array).into_iter().flatten().copied().filter(|link| !link.is_sequence)
     }
 
     /// Returns the calls in which an array meets one of another rank.
     pub(crate) fn sequences(&self, array: &EntityId) -> impl Iterator<Item = Link<'s>> {
-        self.sequences.get(array).into_iter().flatten().copied()
+        self.by_array.get(array).into_iter().flatten().copied().filter(|link| link.is_sequence)
     }
 
     /// Returns the links of a dummy array with its actual arguments.
