@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::causes::MAX_NAMED_PLACES;
 use crate::compare::ProgramComparison;
-use crate::layout::array_report::{ArrayReport, Cause, ChangedAllocation, ComparedUse, UseClass};
+use crate::layout::array_report::{ArrayReport, Cause, ComparedUse, UseClass};
 use crate::layout::repair::nests::StridedNest;
 use crate::message::{Message, fortran, message, quoted};
 use crate::record::spelling::Speller;
@@ -119,12 +119,9 @@ pub(crate) fn findings_by_array(comparison: &ProgramComparison, speller: Speller
 }
 
 fn array_findings(array: &ArrayReport, nests: &[StridedNest], speller: Speller<'_>) -> Option<ArrayFindings> {
-    let allocation_location = array.allocation.as_ref().map(|allocation| &allocation.location);
     let declaration_location = array.new_declaration.as_ref().map(|declaration| &declaration.provenance);
-    let location = allocation_location
-        .or(declaration_location)
-        .or(array.uses.first().map(|array_use| &array_use.location))?
-        .location();
+    let first_use = array.uses.first().map(|array_use| &array_use.location);
+    let location = array.allocation.as_ref().or(declaration_location).or(first_use)?.location();
     let headline = headline(array);
     let is_edited = headline.is_some() && !inherits_layout(array);
     let message =
@@ -188,8 +185,9 @@ fn headline(array: &ArrayReport) -> Option<Message> {
     if old_declaration.bounds != new_declaration.bounds {
         clauses.push(change(shape(old_declaration), shape(new_declaration)));
     }
-    if let Some(ChangedAllocation { old_bounds, new_bounds, .. }) = &array.allocation {
-        clauses.push(change(fortran(old_bounds), fortran(new_bounds)));
+    if array.allocation.is_some() {
+        let [old, new] = array.bounds.each_ref().map(|bounds| fortran(&subscripts_text(bounds)));
+        clauses.push(change(old, new));
     }
     if old_declaration.kind != new_declaration.kind {
         clauses.push(change(message!(old_declaration.kind.name()), message!(new_declaration.kind.name())));

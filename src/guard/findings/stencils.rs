@@ -19,9 +19,7 @@ use crate::snapshot::affine::Atom;
 #[derive(Default)]
 pub(crate) struct Origins(FxHashMap<(&'static str, Location), Origin>);
 
-#[derive(Default)]
 struct Origin {
-    units: Vec<ComparedUnit>,
     /// The indices or arrays that differ.
     difference: Vec<String>,
     stencils: Vec<ChangedStencil>,
@@ -68,7 +66,7 @@ impl Origins {
         let mut findings = Vec::new();
         for ((_, rule), mut group) in by_place {
             group.sort_by_key(|(_, change, _)| change.rule.code);
-            let units = group.iter().map(|(unit, ..)| unit.unit.clone()).collect();
+
             let stencils = group.iter().map(|(unit, change, _)| ChangedStencil {
                 unit: unit.unit.clone(),
                 rule_code: rule.code,
@@ -87,15 +85,15 @@ impl Origins {
                 .filter(|&statement| Some(statement) != first.statement());
             add_places(&mut finding, "statement", Vec::from_iter(BTreeSet::from_iter(statements.cloned())));
             let is_marked = !unmarked.contains(&key(&finding));
-            self.0.insert(key(&finding), Origin { units, difference: first.difference.clone(), stencils, is_marked });
+            self.0.insert(key(&finding), Origin { difference: first.difference.clone(), stencils, is_marked });
             findings.push(finding);
         }
         findings
     }
 
     /// Returns the units in which a finding has been made. There are none if it is not about footprints.
-    pub(super) fn units(&self, finding: &Finding) -> &[ComparedUnit] {
-        self.0.get(&key(finding)).map_or(&[], |origin| &origin.units)
+    pub(super) fn units(&self, finding: &Finding) -> impl Iterator<Item = &ComparedUnit> {
+        self.0.get(&key(finding)).into_iter().flat_map(|origin| &origin.stencils).map(|stencil| &stencil.unit)
     }
 }
 

@@ -91,7 +91,7 @@ impl GuardOutcome {
             procedures.iter().any(|procedure| procedure.file == unit.file && procedure.path.encloses(&unit.path))
         };
         self.footprints.retain(|finding| {
-            finding.rule == &rules::SPECIFICATION_REMOVED || !self.origins.units(finding).iter().all(is_same)
+            finding.rule == &rules::SPECIFICATION_REMOVED || !self.origins.units(finding).all(is_same)
         });
 
         self.comparison.arrays.retain_mut(|array| {

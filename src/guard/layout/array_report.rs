@@ -1,7 +1,6 @@
 //! The result of a comparison for one array and each of its uses.
 
 use camfort_diagnostics::Location;
-use camfort_semantics::code::Code;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use rustc_hash::FxHashMap;
 
@@ -223,22 +222,13 @@ impl ComparedUse {
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct ChangedAllocation {
-    /// The old bounds: `(m,n)`.
-    pub old_bounds: Code,
-    pub new_bounds: Code,
-    /// The location of the array in the ALLOCATE statement.
-    pub location: Provenance,
-}
-
-#[derive(Clone, Debug)]
 pub(crate) struct ArrayReport {
     /// The current identity of the array.
     pub array: EntityId,
     pub old_declaration: Option<ArrayDeclaration>,
     pub new_declaration: Option<ArrayDeclaration>,
-    /// The ALLOCATE statement that changed the layout, if the declaration has no bounds.
-    pub allocation: Option<ChangedAllocation>,
+    /// The array in the ALLOCATE statement that changed the layout, if the declaration has no bounds.
+    pub allocation: Option<Provenance>,
     /// The old and the new bounds of the declaration or allocation. They are empty if they are not known.
     pub(crate) bounds: [Vec<SymbolicSubscript>; 2],
     pub layout: LayoutChange,

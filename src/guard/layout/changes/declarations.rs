@@ -10,7 +10,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::constants::Constants;
 use super::written::SourceVersions;
 use crate::align::dimensions::{self, LayoutChange};
-use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, Doubt, UseClass};
+use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use crate::layout::repair::{BoundsOrigin, UseEdit};
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
@@ -290,14 +290,10 @@ impl<'s> DeclarationPair<'s> {
             || old.len() == new.len() && old.iter().zip(new).all(has_same_moves)
     }
 
-    pub(super) fn changed_allocation(&self) -> Option<ChangedAllocation> {
-        let [old_bounds, new_bounds] = self.bounds()?;
-        let location = Provenance::clone(self.new.allocations.get(new_bounds)?);
-        (old_bounds != new_bounds).then(|| ChangedAllocation {
-            old_bounds: subscripts_text(old_bounds),
-            new_bounds: subscripts_text(new_bounds),
-            location,
-        })
+    /// Returns the place of the allocation that has the new bounds, if these are not the old ones.
+    pub(super) fn changed_allocation(&self) -> Option<Provenance> {
+        let [_, new] = self.bounds().filter(|[old, new]| old != new)?;
+        self.new.allocations.get(new).copied().cloned()
     }
 
     /// Returns the declarations that keep bounds which another replaced: in other units of a COMMON, or other branches.
