@@ -14,7 +14,7 @@ use crate::align::correspondence::{Correspondence, StaleMember};
 use crate::align::namesakes::NamesakeIndex;
 use crate::align::{AlignedVersions, disambiguate, matching, types};
 use crate::footprint::{self, UnitDifferences};
-use crate::influence::{Influence, Layouts, Question, RecordedIntegers};
+use crate::influence::{Influence, Layouts, RecordedIntegers};
 use crate::layout::array_report::{ArrayReport, ArrayReports, ComparedUse, Doubt, UseClass};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::changes::callee_allocations::{IndirectAllocation, inline_allocations, report_indirect_allocations};
@@ -271,7 +271,7 @@ fn edited_integers<'s>(versions: &AlignedVersions<'s>, calls: &ProceduresByName<
         unchanged_constants: changes.unchanged_constants(versions),
         sizes: changes.sizes_of_shifted_arrays(),
     };
-    Influence::new(Question::Integers(integers), &layouts)
+    Influence::of_integers(integers, &layouts)
 }
 
 /// Returns the reports that are worth showing, in their final form.

@@ -2,7 +2,7 @@
 //! leave that alone: a subscript that looks stale may be right, because its index was adapted where it is computed.
 
 use crate::compare::ProgramComparison;
-use crate::influence::{Influence, Layouts, Question, Subject};
+use crate::influence::{Influence, Layouts, Subject};
 use crate::layout::array_report::{ComparedUse, Doubt, UseClass};
 use crate::message::{message, quoted};
 use crate::record::Sources;
@@ -13,10 +13,9 @@ pub(crate) fn influence_on(subject: Subject, sources: Sources<'_>, comparison: &
     let mut layouts = Layouts::default();
     for array in arrays.iter().filter(|array| array.is_changed()) {
         for name in array.old_declaration.iter().map(|old| &old.array).chain([&array.array]) {
-            correspondence
-                .moved_types
-                .old_identities(&name.with_file(None))
-                .for_each(|old| layouts.add(&old, &array.layout));
+            for old in correspondence.moved_types.old_identities(&name.with_file(None)) {
+                layouts.add(&old, &array.layout);
+            }
             layouts.add(name, &array.layout);
         }
     }
@@ -29,7 +28,7 @@ pub(crate) fn influence_on(subject: Subject, sources: Sources<'_>, comparison: &
     };
     let edited_uses = arrays.iter().flat_map(|array| &array.uses).filter(is_edit);
     layouts.edited_uses = edited_uses.map(|array_use| array_use.location.location()).collect();
-    Influence::new(Question::Text { subject, sources }, &layouts)
+    Influence::of_text(subject, sources, &layouts)
 }
 
 /// Leaves each use for review whose repair would shift a subscript that an edit may influence.

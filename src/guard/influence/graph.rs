@@ -229,20 +229,10 @@ impl DependenceGraph {
             Node::Variable(variable) => !self.known_procedures.contains(variable.owner_name()) && is_named(variable),
             Node::Common { block, .. } => words.contains("common") && (block.is_empty() || words.contains(block)),
             Node::Constant(constant) => is_read && is_named(constant),
-            Node::Input(name, _) | Node::Calls(name) => {
-                if is_read {
-                    is_callee(name)
-                } else {
-                    is_called(name)
-                }
-            }
-            Node::Output(name, _) | Node::Result(name) => {
-                if is_read {
-                    is_called(name)
-                } else {
-                    is_callee(name)
-                }
-            }
+            Node::Input(name, _) | Node::Calls(name) if is_read => is_callee(name),
+            Node::Input(name, _) | Node::Calls(name) => is_called(name),
+            Node::Output(name, _) | Node::Result(name) if is_read => is_called(name),
+            Node::Output(name, _) | Node::Result(name) => is_callee(name),
             Node::Files | Node::StandardInput => words.contains("read") || !is_read && words.contains("write"),
             Node::AnyAppended => is_read && words.contains("rewind"),
             Node::Text(_) | Node::Value(_) | Node::Passed(_) | Node::Tested(_) => false,

@@ -210,12 +210,8 @@ impl Influence {
         if self.redefined.is_empty() {
             return None;
         }
-        Some(
-            self.varying_names(unit, designators)
-                .into_iter()
-                .find(|&name| reaches(&self.redefined, unit, name))?
-                .text(),
-        )
+        let names = self.varying_names(unit, designators);
+        Some(names.into_iter().find(|&name| reaches(&self.redefined, unit, name))?.text())
     }
 
     /// Returns whether one of some designators in a unit may have another value.

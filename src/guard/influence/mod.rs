@@ -2,9 +2,9 @@
 //! right, because its index was adapted elsewhere: in an earlier statement, a named constant, an index array or a
 //! caller.
 //!
-//! Entry point: [`Influence::new`].
+//! Entry points: [`Influence::of_integers`] and [`Influence::of_text`].
 //!
-//! The edited parts of both versions are followed through one dependence [`graph`]. The [`Question`] decides what the
+//! The edited parts of both versions are followed through one dependence [`graph`]. The entry point decides what the
 //! graph contains. A verdict on code that is being rewritten by hand needs only the definitions of [`integers`], which
 //! the snapshots have. A fix changes text, so it follows all values and conditions. For that, the recorded files are
 //! read again and divided into [`steps`]. A step counts as edited unless the other version has the same text in the
@@ -29,14 +29,6 @@ use crate::align::dimensions::LayoutChange;
 use crate::record::Sources;
 use crate::snapshot::{ArrayUse, Provenance, UseKind};
 
-/// The part of a program about which an [`Influence`] can tell.
-pub(crate) enum Question<'q, 's> {
-    /// The integers of the new version. Neither the order of statements nor the conditions around them count.
-    Integers(RecordedIntegers<'q, 's>),
-    /// The text that a fix would change, in the recorded files.
-    Text { subject: Subject, sources: Sources<'q> },
-}
-
 /// The text that a fix would change.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Subject {
@@ -57,18 +49,18 @@ pub(crate) struct Influence {
 }
 
 impl Influence {
-    /// Follows the edits that some new layouts do not explain.
-    pub(crate) fn new(question: Question<'_, '_>, layouts: &Layouts<'_>) -> Self {
-        let (mut graph, integers, subject) = match question {
-            Question::Integers(recorded) => {
-                let (graph, integers) = recorded.graph(layouts);
-                (graph, integers, Subject::Subscripts)
-            }
-            Question::Text { subject, sources } => {
-                (graph_of_files(sources, subject, layouts), IntegerFacts::default(), subject)
-            }
-        };
+    /// Follows the edits to the integers of the new version. Neither the order of statements nor conditions count.
+    pub(crate) fn of_integers(recorded: RecordedIntegers<'_, '_>, layouts: &Layouts<'_>) -> Self {
+        let (graph, integers) = recorded.graph(layouts);
+        Influence { integers, ..Influence::new(graph, Subject::Subscripts) }
+    }
 
+    /// Follows the edits that some new layouts do not explain to the text that a fix would change.
+    pub(crate) fn of_text(subject: Subject, sources: Sources<'_>, layouts: &Layouts<'_>) -> Self {
+        Influence::new(graph_of_files(sources, subject, layouts), subject)
+    }
+
+    fn new(mut graph: DependenceGraph, subject: Subject) -> Self {
         let (analysed, replaced) = (std::mem::take(&mut graph.analysed), std::mem::take(&mut graph.replaced));
         let (edits, dependents) = graph.finish();
         let follows = |source: &Node, _: &Node| subject == Subject::Subscripts || !source.is_opaque_to_claims();
@@ -76,7 +68,8 @@ impl Influence {
         let is_computed = |_: &Node, target: &Node| matches!(target, Node::Variable(_));
         let redefined =
             dependents.reachable_from(replaced.into_iter().map(|node| (node, None)).collect(), &is_computed);
-        Influence { edits: dependents.reachable_from(edits, &follows), redefined, analysed, integers }
+        let edits = dependents.reachable_from(edits, &follows);
+        Influence { edits, redefined, analysed, integers: IntegerFacts::default() }
     }
 
     /// Returns an edit that may influence a statement or some subscripts.
