@@ -297,6 +297,10 @@ impl SymbolicSubscript {
         self.designators().map(Atom::path)
     }
 
+    pub(crate) fn has_name(&self, name: &str) -> bool {
+        self.names().any(|other| other == name)
+    }
+
     /// Returns the numbers of the loop counters anywhere in the subscript.
     pub(crate) fn counters(&self) -> impl Iterator<Item = usize> {
         self.sums().flat_map(SymbolicSum::atoms).flat_map(Atom::counters)

@@ -27,7 +27,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;
 
-use self::affine::{Atom, SymbolicSubscript, SymbolicSum, is_inquiry, names_in_list};
+use self::affine::{Atom, SymbolicSubscript, SymbolicSum, is_inquiry};
 pub(crate) use self::definitions::{IntegerDefinition, Target};
 use self::footprints::{CounterTerm, UnitFootprints};
 pub(crate) use self::mentions::{Mention, MentionKind};
@@ -412,6 +412,16 @@ pub(crate) fn subscripts_text(subscripts: &[SymbolicSubscript]) -> Code {
 }
 
 impl ArrayUse {
+    /// Returns the subscripts. A whole array has none.
+    pub(crate) fn subscript_list(&self) -> &[SymbolicSubscript] {
+        self.subscripts.as_deref().unwrap_or_default()
+    }
+
+    /// Returns the [values](Self::values) of the subscripts. A whole array has none.
+    pub(crate) fn value_list(&self) -> &[SymbolicSubscript] {
+        self.values.as_deref().unwrap_or_default()
+    }
+
     /// Returns whether the use has several elements in a dimension, counted from 0.
     pub(crate) fn spans(&self, dimension: usize) -> bool {
         dimension < 16 && self.spanned_dimensions >> dimension & 1 == 1
@@ -505,7 +515,7 @@ impl ArrayUse {
 
     /// Returns whether the value of a subscript depends on a variable.
     pub(crate) fn is_indexed_by(&self, variable: &str) -> bool {
-        names_in_list(self.values.as_deref().unwrap_or_default()).any(|name| name == variable)
+        self.value_list().iter().any(|value| value.has_name(variable))
     }
 
     /// Returns the text of the reference for messages, such as `temp(i,j)`.

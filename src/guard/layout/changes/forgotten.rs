@@ -15,7 +15,7 @@ use crate::align::AlignedVersions;
 use crate::align::dimensions::{LayoutChange, candidate_mappings, extent};
 use crate::layout::array_report::{Cause, ComparedUse, Doubt, UseClass};
 use crate::layout::subscripts::loops::UnitLoops;
-use crate::layout::subscripts::ranges::{Misfit, range_in_loops};
+use crate::layout::subscripts::ranges::{Misfit, has_tested_index, range_in_loops};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, is_zero, minus, names_in_list};
 use crate::snapshot::footprints::range_ends;
@@ -43,19 +43,14 @@ impl Witness<'_> {
         self.uses[Old].subscripts != self.uses[New].subscripts
     }
 
-    /// Returns whether a condition of the unit restricts a variable in the subscripts, as in `if (i < n)`.
-    fn has_tested_index(&self) -> bool {
-        names_in_list(self.uses[New].values.as_deref().unwrap_or_default()).any(|name| self.unit.tests(name))
-    }
-
     fn has_named_index(&self) -> bool {
-        names_in_list(self.uses[New].subscripts.as_deref().unwrap_or_default()).next().is_some()
+        names_in_list(self.uses[New].subscript_list()).next().is_some()
     }
 
     /// Returns whether the use selects its old elements if the array has a given layout. `a(i,j)` follows a swap as
     /// `a(j,i)`, or if the loops over `i` and `j` have exchanged their ranges.
     fn follows(&self, layout: &LayoutChange) -> bool {
-        let [old, new] = self.uses.map(|array_use| array_use.subscripts.as_deref().unwrap_or_default());
+        let [old, new] = self.uses.map(ArrayUse::subscript_list);
         let moves_to = |old, new: &[SymbolicSubscript]| layout.moved_subscripts(old).is_some_and(|moved| moved == new);
         self.is_edited() && moves_to(old, new) || moves_to(&self.ranges[Old], &self.ranges[New])
     }
@@ -85,11 +80,8 @@ pub(super) fn layouts_of_uses<'s>(
     if suspects.is_empty() {
         return Vec::new();
     }
-    let all_witnesses = witnesses(versions, changes, &|_, array| suspects.contains_key(array));
-    all_witnesses
-        .iter()
-        .filter_map(|(&array, witnesses)| Some((array, layout_of_uses(changes, array, witnesses)?)))
-        .collect()
+    let all_witnesses = witnesses(versions, changes, &|_, array| suspects.contains_key(array)).into_iter();
+    all_witnesses.filter_map(|(array, uses)| Some((array, layout_of_uses(changes, array, &uses)?))).collect()
 }
 
 /// Returns the uses of the arrays that `is_wanted` accepts. It is also told whether the unit was edited.
@@ -192,8 +184,8 @@ fn is_shift_confirmed(changes: &ChangedArrays<'_>, bounds: &[SymbolicSubscript],
     let is_part_of_shift = changes.changed_arrays().any(|(_, other)| other.shifts_indices());
     // Unless another array has shifted too, it takes several statements and a write: reads alone are a new stencil. `if
     // (i == n) cycle` may keep the uses inside, and an old `a(1)` stands for `a(*)`.
-    let has_moved_write =
-        followers.iter().any(|witness| witness.uses[New].role == UseKind::Write && !witness.has_tested_index());
+    let mut writes = followers.iter().filter(|witness| witness.uses[New].role == UseKind::Write);
+    let has_moved_write = writes.any(|write| !has_tested_index(write.uses[New], write.unit));
     let has_true_bounds = bounds.last().and_then(extent).is_none_or(|extent| !is_zero(&extent));
     has_edited_use
         && has_left_bounds

@@ -7,7 +7,7 @@ use crate::align::MatchedUse;
 use crate::align::dimensions::LayoutChange;
 use crate::layout::array_report::UseClass;
 use crate::layout::subscripts::{LoopChange, UsePair};
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
+use crate::snapshot::affine::SymbolicSubscript::Index;
 use crate::snapshot::{ArrayUse, StatementSnapshot};
 
 /// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.
@@ -24,22 +24,17 @@ fn votes_for(layout: &LayoutChange, old: &ArrayUse, new: &ArrayUse) -> bool {
 
     // A new dimension at the same rank replaces one. That needs other variables, as from `a(i,j)` to `a(i,k)`; new
     // bounds in an allocation show only another size.
-    let has_other_variables = |dimension| {
-        !new.has_bounds()
-            && index_in(old, dimension).zip(index_in(new, dimension)).is_some_and(|(old, new)| !old.has_same_terms(new))
-    };
+    let has_other_variables =
+        |dimension: usize| match [old, new].map(|array_use| array_use.subscript_list().get(dimension)) {
+            [Some(Index(before)), Some(Index(after))] => !new.has_bounds() && !before.has_same_terms(after),
+            _ => false,
+        };
     if layout.rank() == layout.old_rank && !layout.added_dimensions().into_iter().all(has_other_variables) {
         return false;
     }
 
     let pair = UsePair { old, new, layout, bounds: None, loop_change: &LoopChange::default(), may_resize: false };
     pair.verdict().class == UseClass::UpToDate
-}
-
-/// Returns the subscript of a use in a dimension, if it is a single index.
-fn index_in(array_use: &ArrayUse, dimension: usize) -> Option<&SymbolicSum> {
-    let SymbolicSubscript::Index(index) = array_use.subscripts.as_deref()?.get(dimension)? else { return None };
-    Some(index)
 }
 
 /// Returns the statements with a use that follows a new layout, and does not fit the old one.

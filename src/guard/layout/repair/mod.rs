@@ -131,9 +131,9 @@ impl Replacement {
     /// Returns a use as it will be recorded after the edit. Implied loops count as the reordering that they achieve.
     pub(crate) fn applied_to(&self, stale: &ArrayUse) -> ArrayUse {
         let mut new = stale.clone();
-        if let Some(subscripts) = self.new_list(stale.subscripts.as_deref().unwrap_or_default()) {
+        if let Some(subscripts) = self.new_list(stale.subscript_list()) {
             new.subscripts = Some(subscripts);
-            new.values = self.new_list(stale.values.as_deref().unwrap_or_default());
+            new.values = self.new_list(stale.value_list());
             new.inlined_values = stale.inlined_values.as_deref().and_then(|values| self.new_list(values));
             let is_spanned = |item: &NewSubscript| match item {
                 NewSubscript::Moved { position, .. } => stale.spans(*position),

@@ -84,8 +84,7 @@ pub(crate) fn strided_nests(loops: &UnitLoops<'_, '_>) -> Vec<StridedNest> {
                 continue;
             }
             references.count += 1;
-            references.formerly_strided +=
-                usize::from(indexed_dimension(old.values.as_deref().unwrap_or_default(), old_inner) > Some(0));
+            references.formerly_strided += usize::from(indexed_dimension(old.value_list(), old_inner) > Some(0));
             if dimension > 0 {
                 references
                     .strided
@@ -119,7 +118,7 @@ pub(crate) fn strided_nests(loops: &UnitLoops<'_, '_>) -> Vec<StridedNest> {
 
 /// Returns the subscripts that a use has once it is up to date. An edited use is taken to be so already.
 fn repaired_subscripts([old, new]: [&ArrayUse; 2], changes: &ChangedArrays<'_>) -> Vec<SymbolicSubscript> {
-    let present = new.values.as_deref().unwrap_or_default();
+    let present = new.value_list();
     let moved =
         if old.subscripts == new.subscripts { changes.layout_of_use(new).moved_subscripts(present) } else { None };
     moved.unwrap_or_else(|| present.to_vec())
@@ -127,5 +126,5 @@ fn repaired_subscripts([old, new]: [&ArrayUse; 2], changes: &ChangedArrays<'_>) 
 
 /// Returns the first dimension whose subscript depends on the variable of a loop.
 fn indexed_dimension(subscripts: &[SymbolicSubscript], around: &LoopBounds) -> Option<usize> {
-    subscripts.iter().position(|subscript| subscript.names().any(|name| *name == *around.variable))
+    subscripts.iter().position(|subscript| subscript.has_name(&around.variable))
 }

@@ -51,7 +51,7 @@ impl NewExtent<'_, '_> {
     fn is_ignored_by_use(&self, site: Site<'_, '_>, depth: usize) -> bool {
         let array_use = site.array_use;
         let mut operands = site.statement().operands_with(array_use);
-        let subscript = array_use.subscripts.as_deref().and_then(|subscripts| subscripts.get(self.dimension));
+        let subscript = array_use.subscript_list().get(self.dimension);
         // `x(i)` and `x(:n)` select the same elements if the array only grows.
         if let Some(SymbolicSubscript::Index(_) | SymbolicSubscript::Section(_, Some(_), _)) = subscript {
             return self.only_grows;

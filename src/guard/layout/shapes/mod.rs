@@ -228,7 +228,7 @@ impl ShapeChange {
 
     /// Returns whether a section with a stride, such as `a(::2)`, may start or end at another element.
     fn has_moved_stride(&self, array_use: &ArrayUse) -> bool {
-        let mut subscripts = array_use.subscripts.as_deref().unwrap_or_default().iter();
+        let mut subscripts = array_use.subscript_list().iter();
         subscripts.any(|subscript| matches!(subscript, SymbolicSubscript::Section(.., Some(_))))
             && self.axes.iter().any(|axis| axis.growth.is_none())
     }

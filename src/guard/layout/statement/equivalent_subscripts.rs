@@ -39,7 +39,7 @@ impl ComparedStatement<'_, '_> {
     /// `a(west(i))` is up to date by its text, but the body of `west` may have been edited.
     pub(super) fn has_edited_index_function(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> bool {
         let is_call = |atom: &Atom| atom.subscripts().is_some() && atom.as_array_element().is_none();
-        let mut ranges = pair.new.values.as_deref().unwrap_or_default().iter().filter_map(range_ends);
+        let mut ranges = pair.new.value_list().iter().filter_map(range_ends);
         pair.old.inlined_values.is_some()
             && pair.new.inlined_values.is_some()
             && self.changes.is_changed(&pair.new.array)

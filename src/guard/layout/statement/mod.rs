@@ -462,7 +462,7 @@ impl<'s> ComparedStatement<'_, 's> {
 /// Returns the names in the subscripts of a use, after some variables are renamed.
 fn subscript_names(array_use: &ArrayUse, renamings: &NewNames) -> FxHashSet<String> {
     let mut names = FxHashSet::default();
-    for subscript in array_use.subscripts.as_deref().unwrap_or_default() {
+    for subscript in array_use.subscript_list() {
         let renamed = subscript.map(&|sum| renamed_sum(sum, renamings));
         names.extend(renamed.names().map(str::to_owned));
     }

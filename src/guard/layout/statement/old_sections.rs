@@ -27,7 +27,7 @@ impl ComparedStatement<'_, '_> {
         let layout = &self.changes.layout(&array_use.array, 0);
         let mut replacement = self.with_list(array_use, moved)?;
         let mut is_cut = array_use.subscripts.is_none() && layout.rank() > layout.old_rank;
-        let present = replacement.new_list(array_use.subscripts.as_deref().unwrap_or_default())?;
+        let present = replacement.new_list(array_use.subscript_list())?;
         for (dimension, (subscript, change)) in present.iter().zip(&layout.bounds).enumerate() {
             let SymbolicSubscript::Section(..) = subscript else { continue };
             // An open end would include the new elements: after `a(n)` has become `a(0:n)`, `a(:)` needs a `1:`.
@@ -48,7 +48,7 @@ impl ComparedStatement<'_, '_> {
             return Some(moved.clone());
         }
 
-        let new = replacement.new_list(array_use.subscripts.as_deref().unwrap_or_default())?;
+        let new = replacement.new_list(array_use.subscript_list())?;
         // The author may have meant an edited use as it is, and a function result `f(x)` cannot take subscripts.
         let is_valid =
             context.has_unedited(array_use) && !array_use.is_result && self.accepts_section(array_use, &new, context);
@@ -63,7 +63,7 @@ impl ComparedStatement<'_, '_> {
         replacement: &mut Replacement,
     ) -> Option<()> {
         *replacement = self.with_list(array_use, replacement)?;
-        let list = replacement.new_list(array_use.subscripts.as_deref().unwrap_or_default())?;
+        let list = replacement.new_list(array_use.subscript_list())?;
         let subscript @ SymbolicSubscript::Section(..) = list.get(dimension)? else { return None };
 
         let starts_at_one = self.changes.declaration(&array_use.array).is_some_and(|declaration| {

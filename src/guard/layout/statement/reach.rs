@@ -92,7 +92,7 @@ impl ComparedStatement<'_, '_> {
         }
 
         let (old_bounds, index) = old_bounds.zip(indices[0])?;
-        let is_size = |name: &str| old_bounds.names().chain(bounds.names()).any(|other| other == name);
+        let is_size = |name: &str| old_bounds.has_name(name) || bounds.has_name(name);
         let is_inside =
             |distance: &SymbolicSum| names_in_sum(distance).all(is_size) && sizes.is_never_negative(distance, &context);
         // `a(n)` is inside `a(n+h)`, as sizes are not negative. `a(3)` is inside `a(n)` if the program sets `n` to 4.
@@ -116,7 +116,7 @@ impl ComparedStatement<'_, '_> {
         }
 
         // `a(i)` in `do i = 1, n+h` is stale after `a(n+h)` has become `a(n)`.
-        let has_lost_name = names_in_sum(growth).any(|name| bounds.names().all(|other| other != name));
+        let has_lost_name = names_in_sum(growth).any(|name| !bounds.has_name(name));
         let runs_to_old_bound = || {
             distances(old_bounds).iter().any(|distance| sizes.recorded_value(distance, &context).is_some())
                 && matches!(range_in_loops(index, &loops), SymbolicSubscript::Section(..))
@@ -135,7 +135,7 @@ impl ComparedStatement<'_, '_> {
     /// Blames the header of the loop that takes a subscript to an old bound.
     fn header_of(&self, subscript: &SymbolicSubscript) -> Option<Cause> {
         let mut loops = self.loops.with_headers(self.index);
-        let (header, around) = loops.find(|(_, around)| subscript.names().any(|name| *name == *around.variable))?;
+        let (header, around) = loops.find(|(_, around)| subscript.has_name(&around.variable))?;
         Some(Cause::Header {
             location: self.unit.statements[header].provenance.location(),
             message: message!(

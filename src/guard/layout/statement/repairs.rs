@@ -201,7 +201,7 @@ impl<'s> ComparedStatement<'_, 's> {
             || !loop_change.shift.is_empty()
             || layout.shifts_indices() && new_loops.iter().any(|new_loop| !old_loops.contains(new_loop));
         let mut shift_names = layout.bounds.iter().flat_map(|change| names_in_sum(&change.shift));
-        let subscripts = array_use.subscripts.as_deref().unwrap_or_default();
+        let subscripts = array_use.subscript_list();
         // After a conversion, the consumer gets elements or a copy, so the section need not be contiguous.
         let new_subscripts = if replacement.conversion.is_none() { replacement.new_list(subscripts) } else { None };
 

@@ -130,15 +130,14 @@ impl<'s> NewDimensions<'s> {
 
 /// Returns the dimensions of a use whose subscripts depend on the variable of a loop.
 fn indexed_by(array_use: &ArrayUse, around: &LoopBounds) -> Vec<usize> {
-    let subscripts = array_use.values.iter().flat_map(|values| values.iter()).enumerate();
-    let has_variable = |subscript: &SymbolicSubscript| subscript.names().any(|name| *name == *around.variable);
-    subscripts.filter(|(_, subscript)| has_variable(subscript)).map(|(dimension, _)| dimension).collect()
+    let subscripts = array_use.value_list();
+    (0..subscripts.len()).filter(|&dimension| subscripts[dimension].has_name(&around.variable)).collect()
 }
 
 /// Returns the coefficient of a loop's variable in each subscript of a use. That of a section is 0.
 fn strides(array_use: &ArrayUse, around: &LoopBounds) -> impl Iterator<Item = i64> {
     let variable = Atom::variable(&around.variable);
-    array_use.values.iter().flat_map(|values| values.iter()).map(move |subscript| match subscript {
+    array_use.value_list().iter().map(move |subscript| match subscript {
         SymbolicSubscript::Index(index) => index.coefficient(&variable),
         _ => 0,
     })
@@ -168,7 +167,7 @@ impl<'a> StatementOffsets<'a> {
             let counter = self.loops.iter().find(|around| is_offset_from(index, &around.variable))?;
             Some((&counter.variable, index.constant_term()))
         };
-        array_use.values.iter().flat_map(|values| values.iter()).map(offset).collect()
+        array_use.value_list().iter().map(offset).collect()
     }
 
     /// Returns whether an index falls with a loop variable, while the indices of the statement's other arrays grow.

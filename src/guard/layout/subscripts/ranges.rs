@@ -32,7 +32,7 @@ impl RangedUse<'_> {
 
 /// Returns whether a condition in its unit may keep a subscript of a use from the ends of its range.
 pub(crate) fn has_tested_index(array_use: &ArrayUse, unit: &UnitSnapshot) -> bool {
-    names_in_list(array_use.values.as_deref().unwrap_or_default()).any(|name| unit.tests(name))
+    names_in_list(array_use.value_list()).any(|name| unit.tests(name))
 }
 
 /// Returns the uses of the arrays that `is_wanted` accepts, except their allocations.
@@ -75,7 +75,7 @@ pub(crate) fn reads_values(array_use: &ArrayUse, statement: &StatementSnapshot) 
 
 /// Returns the indices that each subscript of a use takes in some loops.
 pub(crate) fn ranges_of(array_use: &ArrayUse, loops: &[&LoopBounds]) -> Vec<SymbolicSubscript> {
-    array_use.values.iter().flat_map(|values| values.iter()).map(|value| range_in_loops(value, loops)).collect()
+    array_use.value_list().iter().map(|value| range_in_loops(value, loops)).collect()
 }
 
 /// Returns the indices that a subscript takes in some loops, which are listed outermost first.

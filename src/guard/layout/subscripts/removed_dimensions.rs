@@ -38,7 +38,7 @@ impl SliceUse<'_> {
     fn selecting_loop(&self, loops: &UnitLoops<'_, '_>) -> Option<usize> {
         let slice = self.slice?;
         let mut headers = loops.with_headers(self.statement);
-        headers.find(|(_, around)| slice.names().any(|name| *name == *around.variable)).map(|(header, _)| header)
+        headers.find(|(_, around)| slice.has_name(&around.variable)).map(|(header, _)| header)
     }
 
     /// Returns false if the use is shown to miss an index in a dimension.
@@ -49,8 +49,7 @@ impl SliceUse<'_> {
     /// Returns whether the use now overwrites the neighbours that its own statement reads in other iterations, as after
     /// `c(i,2) = c(i-1,1)` has become `c(i) = c(i-1)`.
     fn updates_in_place(&self, read: &Self) -> bool {
-        let mut dimensions =
-            self.array_use.values.iter().zip(&read.array_use.values).flat_map(|(to, from)| to.iter().zip(&**from));
+        let mut dimensions = self.array_use.value_list().iter().zip(read.array_use.value_list());
         let is_neighbour = |indices: (&SymbolicSubscript, &SymbolicSubscript)| match indices {
             (SymbolicSubscript::Index(to), SymbolicSubscript::Index(from)) => {
                 to.as_constant().is_none() && to.distance_from(from).is_some_and(|offset| offset != 0)
@@ -167,12 +166,8 @@ fn cover_all_paths(statements: Vec<VecDeque<&Block>>) -> bool {
     let mut constructs: FxHashMap<_, FxHashMap<_, Vec<_>>> = FxHashMap::default();
     for mut blocks in statements {
         let Some(block) = blocks.pop_front() else { return true };
-        constructs
-            .entry((block.construct, block.alternatives))
-            .or_default()
-            .entry(block.header)
-            .or_default()
-            .push(blocks);
+        let construct = constructs.entry((block.construct, block.alternatives)).or_default();
+        construct.entry(block.header).or_default().push(blocks);
     }
     constructs.into_iter().any(|((_, alternatives), blocks)| {
         alternatives.map(usize::from) == Some(blocks.len()) && blocks.into_values().all(cover_all_paths)

@@ -33,7 +33,7 @@ use super::collect::argument_position;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum};
 use crate::snapshot::footprints::{ActualArgument, ConfigurationId, Footprint, FootprintKind, UnitFootprints};
-use crate::snapshot::{Provenance, UnitSnapshot};
+use crate::snapshot::{ArrayUse, Provenance, UnitSnapshot};
 
 /// An array of a file: the symbol of its first name, and all its names.
 type FileArray = (Option<SymbolId>, Atom);
@@ -79,8 +79,7 @@ pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
     let declared_bounds = unit.arrays.iter().flat_map(|array| array.bounds.iter());
     let loops =
         unit.statements.iter().flat_map(|statement| &statement.loops).map(|enclosing_loop| &*enclosing_loop.bounds);
-    let uses = unit.uses();
-    let subscripts = uses.flat_map(|array_use| array_use.subscripts.as_deref().unwrap_or_default());
+    let subscripts = unit.uses().flat_map(ArrayUse::subscript_list);
     let sections = subscripts.filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..)));
     let names: FxHashSet<&str> =
         declared_bounds.chain(loops).chain(sections).flat_map(SymbolicSubscript::names).collect();

@@ -358,8 +358,7 @@ impl<'s> ChangedArrays<'s> {
             let uses = Vec::from_iter(links.uses_of(&dummy.array));
             // `x = 2*x` and `x(:,:) = 0` suit any layout, and `do i = 1, size(x,1)` may.
             let is_elementwise = |array_use: &&ArrayUse| {
-                let subscripts = array_use.subscripts.as_deref().unwrap_or_default();
-                subscripts.iter().all(|index| *index == SymbolicSubscript::WHOLE)
+                array_use.subscript_list().iter().all(|index| *index == SymbolicSubscript::WHOLE)
                     && matches!(array_use.role, UseKind::Read | UseKind::Write)
                     && !array_use.operands.has_unknown_shape
                     && array_use.axis_order.is_empty()
@@ -417,10 +416,7 @@ fn are_same_bounds(left: &[SymbolicSubscript], right: &[SymbolicSubscript]) -> b
 
 /// Returns whether a use has all elements of a dimension, as `a` and `a(:)` do, but not `a(1:n)`.
 fn is_open(array_use: &ArrayUse, dimension: usize) -> bool {
-    array_use
-        .subscripts
-        .as_deref()
-        .is_none_or(|subscripts| subscripts.get(dimension) == Some(&SymbolicSubscript::WHOLE))
+    array_use.subscripts.is_none() || array_use.subscript_list().get(dimension) == Some(&SymbolicSubscript::WHOLE)
 }
 
 /// Returns whether a dummy array should keep its extents: it adapts to the new ones by itself, its callers choose
@@ -448,11 +444,8 @@ fn needs_old_extents(links: &Links<'_>, (procedure, dummy): Dummy<'_>, layout: &
     links.uses_of(&dummy.array).any(|array_use| {
         // `x(2:)` has other elements after a change of size, but `x(2:n)` does not.
         let has_open_end = |&dimension: &usize| {
-            let subscript = array_use.subscripts.as_deref().and_then(|subscripts| subscripts.get(dimension));
-            matches!(
-                subscript,
-                None | Some(SymbolicSubscript::Section(None, ..) | SymbolicSubscript::Section(_, None, _))
-            )
+            use SymbolicSubscript::Section;
+            matches!(array_use.subscript_list().get(dimension), None | Some(Section(None, ..) | Section(_, None, _)))
         };
         // A callee that gets no other array can follow too.
         let is_passed_on = |link: Link<'_>| {

@@ -146,7 +146,7 @@ fn is_in_same_call(argument: &ArrayUse, other: &ArrayUse) -> bool {
 }
 
 fn are_disjoint(left: &ArrayUse, right: &ArrayUse) -> bool {
-    let [left, right] = [left, right].map(|array_use| array_use.values.as_deref().unwrap_or_default());
+    let [left, right] = [left, right].map(ArrayUse::value_list);
     let is_before = |lower, upper| {
         let distance = ends(upper)[0].zip(ends(lower)[1]).and_then(|(first, last)| minus(first, last).as_constant());
         distance > Some(0)

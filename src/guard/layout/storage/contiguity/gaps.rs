@@ -54,7 +54,7 @@ pub(crate) fn can_be_remapped(subscripts: &[SymbolicSubscript]) -> bool {
 }
 
 fn has_vector_subscript(array_use: &ArrayUse) -> bool {
-    let mut subscripts = array_use.subscripts.as_deref().unwrap_or_default().iter().enumerate();
+    let mut subscripts = array_use.subscript_list().iter().enumerate();
     subscripts.any(|(dimension, index)| matches!(index, SymbolicSubscript::Index(_)) && array_use.spans(dimension))
 }
 
