@@ -244,12 +244,7 @@ impl LayoutChange {
 
     /// Returns whether the rank or the order of the dimensions changed.
     pub(crate) fn moves_dimensions(&self) -> bool {
-        self.rank() != self.old_rank
-            || self
-                .old_dimensions
-                .iter()
-                .enumerate()
-                .any(|(dimension, old_dimension)| *old_dimension != Some(dimension))
+        !self.old_dimensions.iter().copied().eq((0..self.old_rank).map(Some))
     }
 
     /// Returns whether the indices of some dimension are higher or lower than before.

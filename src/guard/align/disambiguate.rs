@@ -133,20 +133,13 @@ type ArrayRenamings = FxHashMap<EntityId, EntityId>;
 
 /// Returns the replacement names of the arrays that a unit uses.
 fn array_renamings(unit: &UnitSnapshot, version: Side, new_name: ArrayRenamer<'_>) -> ArrayRenamings {
-    let mut seen_arrays: FxHashSet<&EntityId> = FxHashSet::default();
-    let mut names = ArrayRenamings::default();
-    for array_use in unit.uses() {
-        let is_first_use = seen_arrays.insert(&array_use.array);
-        if is_first_use && let Some(name) = new_name(version, unit, &array_use.array) {
-            names.insert(array_use.array.clone(), name);
-        }
-    }
-    names
+    let arrays = FxHashSet::from_iter(unit.uses().map(|array_use| &array_use.array));
+    arrays.into_iter().filter_map(|array| Some((array.clone(), new_name(version, unit, array)?))).collect()
 }
 
 fn rename_uses(unit: &mut UnitSnapshot, names: &ArrayRenamings) {
     // The statements stay shared if none is renamed.
-    if names.is_empty() || unit.statements.is_empty() {
+    if names.is_empty() {
         return;
     }
     for array_use in Arc::make_mut(&mut unit.statements).iter_mut().flat_map(|statement| &mut statement.uses) {

@@ -100,9 +100,7 @@ pub(super) fn match_statements(
     renamings: &NewNames,
 ) -> Vec<(usize, usize)> {
     let tokens = (old_tokens, new_tokens);
-    let pairs = Vec::new();
-    let old_unmatched = Vec::new();
-    let new_unmatched = Vec::new();
+    let (pairs, old_unmatched, new_unmatched) = Default::default();
     let mut matching = StatementMatching { old, new, tokens, renamings, pairs, old_unmatched, new_unmatched };
     matching.align(AlignmentLevel::Token, 0..old.len(), 0..new.len());
     // A moved statement is found by its text or, if it was edited too, by its description, arrays and loop variables.

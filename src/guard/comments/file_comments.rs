@@ -134,7 +134,7 @@ impl FileComments {
     /// Collects the comments of a file. Operators are moved to the new layouts of `outcomes`, if that is given.
     pub(crate) fn new(input: CheckInput<'_>, solver: &mut dyn Solver, outcomes: Option<&UseOutcomes<'_>>) -> Self {
         let scopes = input.scopes;
-        let specifications = input.specifications.attached.iter().enumerate();
+        let tree = scopes.tree;
         let comment_location = |text: &SpecificationText, is_editable: bool| CommentLocation {
             location: Location::from_span(&scopes.tree.source.texts, whole_span(text)),
             lines: CommentLines::new(&scopes.tree.source.texts, text),
@@ -142,35 +142,29 @@ impl FileComments {
         };
         let budget = &mut Budget::new(MAX_EXPANSION_STEPS);
         let file = FileRecorder::new(scopes.tree, scopes.resolved);
-        let comments = specifications.map(|(number, attachment)| SpecificationComment {
-            specification: attachment.specification.clone(),
-            subject: (
-                attachment.unit.map(|unit| UnitPath::new(scopes.tree, unit)),
-                statement_head(&scopes.tree.statements[attachment.statement].kind, &file),
-            ),
-            location: comment_location(&attachment.text, !is_expanded(scopes.tree, attachment.statement)),
-            mentioned_variables: mentioned_variables(
-                scopes,
-                &attachment.specification.region,
-                attachment.unit,
-                attachment.order,
-            ),
-            region: paper_region(scopes, attachment, budget),
-            claims: comment_claims(input, (number, attachment), outcomes, solver, budget),
-        });
-        let comments = comments.collect();
-        let regions = scopes.regions.all().iter().map(|(variable, _)| RecordedRegion {
-            id: region_variable_id(scopes, variable),
-            declaration: variable.declaration.clone(),
-            location: comment_location(&variable.text, true),
-            mentioned_variables: mentioned_variables(
-                scopes,
-                &variable.declaration.region,
-                variable.unit,
-                variable.order,
-            ),
-        });
-        FileComments { path: scopes.tree.source.texts.root().path.clone(), comments, regions: regions.collect() }
+        let mut comments = Vec::new();
+        for (number, attachment) in input.specifications.attached.iter().enumerate() {
+            let &AttachedSpecification { ref specification, statement, unit, order, .. } = attachment;
+            let head = statement_head(&tree.statements[statement].kind, &file);
+            comments.push(SpecificationComment {
+                specification: specification.clone(),
+                subject: (unit.map(|unit| UnitPath::new(tree, unit)), head),
+                location: comment_location(&attachment.text, !is_expanded(tree, statement)),
+                mentioned_variables: mentioned_variables(scopes, &specification.region, unit, order),
+                region: paper_region(scopes, attachment, budget),
+                claims: comment_claims(input, (number, attachment), outcomes, solver, budget),
+            });
+        }
+        let regions =
+            scopes.regions.all().iter().map(|(variable @ DeclaredRegion { declaration, unit, order, .. }, _)| {
+                RecordedRegion {
+                    id: region_variable_id(scopes, variable),
+                    declaration: declaration.clone(),
+                    location: comment_location(&variable.text, true),
+                    mentioned_variables: mentioned_variables(scopes, &declaration.region, *unit, *order),
+                }
+            });
+        FileComments { path: tree.source.texts.root().path.clone(), comments, regions: regions.collect() }
     }
 
     /// Adds the comments of another configuration of the file, and the region variables that only it declares.

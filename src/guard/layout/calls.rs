@@ -51,17 +51,12 @@ impl<'a, 's> ProceduresByName<'a, 's> {
 
     /// Returns the old and new version of a procedure that both versions of a unit call.
     pub(crate) fn callees(&self, [old, new]: [&UnitSnapshot; 2], procedure: &str) -> Option<[&'s UnitSnapshot; 2]> {
-        Some([self.callee(Old, old, procedure)?, self.callee(New, new, procedure)?])
+        Some([self.callee(Old, old, procedure.into())?, self.callee(New, new, procedure.into())?])
     }
 
     /// Returns the procedure that a unit of one version calls.
-    pub(crate) fn callee<'n>(
-        &self,
-        side: Side,
-        caller: &UnitSnapshot,
-        procedure: impl Into<PartName<&'n str>>,
-    ) -> Option<&'s UnitSnapshot> {
-        find_callee(&self.by_name[side], caller, procedure)
+    pub(crate) fn callee(&self, side: Side, caller: &UnitSnapshot, name: PartName<&str>) -> Option<&'s UnitSnapshot> {
+        find_callee(&self.by_name[side], caller, name)
     }
 
     /// Returns the procedure that a current use is passed to, or else an interface body for it.
@@ -238,11 +233,8 @@ pub(super) fn namesake_dummies<'s>(
     callee: &UnitSnapshot,
 ) -> Vec<Dummy<'s>> {
     let UseKind::Argument(_, Some(position)) = &array_use.role else { return Vec::new() };
-    namesakes
-        .alternatives(callee, &caller.file)
-        .into_iter()
-        .filter_map(|namesake| dummy_at(namesake, position))
-        .collect()
+    let alternatives = namesakes.alternatives(callee, &caller.file);
+    alternatives.into_iter().filter_map(|namesake| dummy_at(namesake, position)).collect()
 }
 
 /// Returns the procedure that a use is passed to, or else an interface body for it.

@@ -368,9 +368,10 @@ impl OperandSet {
 }
 
 /// The ways in which an array can be used. The operands of an array expression are used as the expression is.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub(crate) enum UseKind {
     /// The array's value is read. This includes a whole array or a section in an elementwise expression.
+    #[default]
     Read,
     /// The order and number of the elements matter, as in an array constructor or the selector of an ASSOCIATE.
     Sequence,

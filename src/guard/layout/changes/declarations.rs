@@ -239,10 +239,8 @@ impl<'s> DeclarationPair<'s> {
     /// Returns the index of the only element in a dimension of one version, if that is a known constant.
     fn only_index(&self, side: Side, dimension: usize) -> Option<i64> {
         let version = [&self.old, &self.new][side];
-        let declared = version.declarations.iter().map(|declaration| &declaration.written_bounds);
-        let written = declared.chain(version.written_allocations.iter().flatten().copied());
         let value = |name: &Atom| {
-            written.clone().find_map(|written| written.value(name.as_variable()?)).map(SymbolicSum::constant)
+            version.written_bounds().find_map(|written| written.value(name.as_variable()?)).map(SymbolicSum::constant)
         };
         let bounds = substituted_subscript(self.bounds()?[side].get(dimension)?, &value);
         // `extent` returns one less than the number of elements.
@@ -305,8 +303,8 @@ impl<'s> DeclarationPair<'s> {
 
     /// Reports a declaration that has kept its rank, although the array now gets another, perhaps in a callee.
     pub(super) fn stale_rank_report(&self) -> Option<ComparedUse> {
-        let [declaration] = self.new.declarations[..] else { return None };
-        let rank = declaration.bounds.len();
+        let [ArrayDeclaration { array, bounds, provenance, .. }] = self.new.declarations[..] else { return None };
+        let rank = bounds.len();
         let new = *self.new.allocations.keys().find(|bounds| bounds.len() != rank)?;
         let [old, _] = self.bounds()?;
         // A mismatch that the old version had is not caused by the edit.
@@ -314,22 +312,16 @@ impl<'s> DeclarationPair<'s> {
             return None;
         }
 
-        let name = quoted(declaration.array.name());
+        let name = quoted(array.name());
         let message = message!(name, " is declared with rank ", rank, ", but is now allocated with rank ", new.len());
         let layout = dimensions::deduce_layout(old, new, &|_| 0);
         let required = vec![SymbolicSubscript::WHOLE; new.len()];
         // An ALLOCATE statement with the wrong rank may itself be the slip.
         let follows_callee = self.new.written_allocations.iter().all(Option::is_none);
+        let repair = UseEdit::of_bounds(array, provenance, &layout, [bounds, &required]);
         Some(ComparedUse {
-            repair: follows_callee.then(|| {
-                UseEdit::of_bounds(
-                    &declaration.array,
-                    &declaration.provenance,
-                    &layout,
-                    [&declaration.bounds, &required],
-                )
-            }),
-            ..ComparedUse::new(UseClass::Stale, &declaration.provenance, declaration.array.unit(), message)
+            repair: follows_callee.then_some(repair),
+            ..ComparedUse::new(UseClass::Stale, provenance, array.unit(), message)
         })
     }
 
@@ -436,6 +428,12 @@ pub(super) fn add_declarations<'s>(
 }
 
 impl<'s> ProgramDeclarations<'s> {
+    /// Returns the source text of the declarations, and of the allocations that have one.
+    pub(super) fn written_bounds(&self) -> impl Iterator<Item = &'s WrittenBounds> {
+        let declared = self.declarations.iter().map(|declaration| &declaration.written_bounds);
+        declared.chain(self.written_allocations.iter().flatten().copied())
+    }
+
     fn full_allocation_count(&self) -> usize {
         self.written_allocations.len() - self.placeholders.len()
     }

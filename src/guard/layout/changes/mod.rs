@@ -189,10 +189,8 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns whether a macro may supply a part of the bounds that an array has now.
     pub(super) fn may_have_macro_in_bounds(&self, array: &EntityId) -> bool {
-        self.declarations.get(array).is_some_and(|DeclarationPair { new, .. }| {
-            let declared = new.declarations.iter().map(|declaration| &declaration.written_bounds);
-            declared.chain(new.written_allocations.iter().flatten().copied()).any(|bounds| bounds.may_have_macro)
-        })
+        let mut written = self.declarations.get(array).into_iter().flat_map(|pair| pair.new.written_bounds());
+        written.any(|bounds| bounds.may_have_macro)
     }
 
     /// Returns whether either version allocates an array with explicit bounds.

@@ -111,10 +111,8 @@ pub(crate) fn report_namesake_callees(
 fn bounds_in_call((callee, dummy): Dummy<'_>, argument: &ArrayUse) -> Vec<SymbolicSubscript> {
     let value = |name: &Atom| {
         let name = name.as_variable()?;
-        argument
-            .actual_argument(callee, name)
-            .cloned()
-            .or_else(|| callee.constants.get(name).copied().map(SymbolicSum::constant))
+        let constant = callee.constants.get(name).copied().map(SymbolicSum::constant);
+        argument.actual_argument(callee, name).cloned().or(constant)
     };
     dummy.bounds.iter().map(|bounds| substituted_subscript(bounds, &value)).collect()
 }

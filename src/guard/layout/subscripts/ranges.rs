@@ -50,14 +50,8 @@ pub(crate) fn ranged_uses<'s>(
             for (array_use, old) in loops.uses_with_history(index, is_listed) {
                 let old_ranges = old.zip(loops.around_old(index)).map(|(old, around)| ranges_of(old, &around));
                 let ranges = ranges_of(array_use, &loops.around(index));
-                uses.entry(&array_use.array).or_default().push(RangedUse {
-                    unit,
-                    statement,
-                    array_use,
-                    ranges,
-                    old,
-                    old_ranges,
-                });
+                let ranged = RangedUse { unit, statement, array_use, ranges, old, old_ranges };
+                uses.entry(&array_use.array).or_default().push(ranged);
             }
         }
     }

@@ -5,12 +5,13 @@
 
 use std::sync::Arc;
 
+use super::ranges::range_in_loops;
 use super::{UseMessage, UsePair, UseVerdict};
 use crate::align::dimensions::Growth;
 use crate::layout::array_report::{Doubt, UseClass};
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, last_index, minus, plus_scaled};
-use crate::snapshot::footprints::{inquiry_atom, swept_range, triplet};
+use crate::snapshot::footprints::{inquiry_atom, triplet};
 use crate::snapshot::{ArrayUse, ImpliedLoop, LoopBounds, UseKind};
 
 /// An old use in the form of its new version.
@@ -163,11 +164,8 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
     let mut converted = ConvertedUse { old: with_subscripts(pair), is_uncertain: false, range_verdict: None };
     for (position, axis) in axes.iter().enumerate() {
         let guide = operands.iter().find_map(|(operand, operand_axes)| {
-            Some((
-                operand,
-                &operand_axes[position],
-                loop_index(operand.new, operand_axes[position].new_dimension, loops)?,
-            ))
+            let axis = &operand_axes[position];
+            Some((operand, axis, loop_index(operand.new, axis.new_dimension, loops)?))
         });
         let Some((guide, guide_axis, (index, indexing_loop))) = guide else { continue };
 
@@ -187,11 +185,7 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
 
         if std::ptr::eq(guide.new, pair.new) {
             let lengths = operands.iter().map(|(_, operand_axes)| &operand_axes[position].length);
-            let range = swept_range(
-                &SymbolicSubscript::Index(old_index),
-                &Atom::variable(&indexing_loop.variable),
-                &indexing_loop.bounds,
-            );
+            let range = range_in_loops(&SymbolicSubscript::Index(old_index), &[indexing_loop]);
             let verdict = || range_verdict(pair, axis, &range, lengths.collect());
             converted.range_verdict = converted.range_verdict.or_else(verdict);
         } else if axis.stride != guide_axis.stride {
@@ -257,10 +251,10 @@ fn swept_dimensions<'u>(pair: UsePair<'u>, removed_loops: &'u [LoopBounds]) -> V
     let mut dimensions = Vec::new();
     for (old_dimension, new_dimension) in pair.layout.common_dimensions() {
         if pair.new.spans(new_dimension)
-            && let Some((index, LoopBounds { variable, bounds })) = loop_index(pair.old, old_dimension, removed_loops)
+            && let Some((index, around)) = loop_index(pair.old, old_dimension, removed_loops)
         {
-            let range = swept_range(&SymbolicSubscript::Index(index.clone()), &Atom::variable(variable), bounds);
-            dimensions.push(SweptDimension { old_dimension, new_dimension, loop_variable: variable, range });
+            let range = range_in_loops(&SymbolicSubscript::Index(index.clone()), &[around]);
+            dimensions.push(SweptDimension { old_dimension, new_dimension, loop_variable: &around.variable, range });
         }
     }
     dimensions.sort_by_key(|swept| pair.new.axes().iter().position(|&axis| axis == swept.new_dimension));

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use camfort_project::program::calls::{CallForm, CallSite, call_site};
 use camfort_semantics::identity::UnitPath;
-use camfort_semantics::names::{PartClass, ProcedureInterface, SpecificProcedure, SymbolId, SymbolKind, TypeCategory};
+use camfort_semantics::names::{PartClass, ProcedureInterface, SpecificProcedure, Symbol, SymbolKind, TypeCategory};
 use camfort_source::Span;
 use camfort_syntax::intrinsics::{self, Intrinsic, ResultShape};
 use camfort_syntax::visit::{Access, Visitor, walk_argument};
@@ -18,10 +18,10 @@ use crate::snapshot::{ArgumentPosition, CallArgument, Callee, MentionKind, Stora
 
 impl<'t> UseCollector<'_, 't> {
     /// Visits the arguments of a procedure that is not intrinsic, and records its result if that may be an array.
-    pub(super) fn collect_call(&mut self, procedure: &PartName, symbol: Option<SymbolId>, call: &'t Reference) {
+    pub(super) fn collect_call(&mut self, procedure: &PartName, symbol: Option<&Symbol>, call: &'t Reference) {
         let recorder = self.recorder;
         let names = &self.recorder.tree.names;
-        let kind = symbol.map(|symbol| &recorder.resolved.symbol(symbol).kind);
+        let kind = symbol.map(|symbol| &symbol.kind);
         let interface: Option<&ProcedureInterface> = kind.and_then(|kind| kind.interface()).map(AsRef::as_ref);
         let arguments = call.arguments();
         // `f(a)` then works element by element, as `sin(a)` does.
@@ -33,7 +33,7 @@ impl<'t> UseCollector<'_, 't> {
 
         let target = CallTarget::new(recorder, self.id, call);
         // Without an explicit interface, a function returns a scalar. But `procedure(name)` may give a variable one.
-        let is_variable = symbol.map(|id| recorder.resolved.symbol(id)).is_some_and(|symbol| match symbol.kind {
+        let is_variable = symbol.is_some_and(|symbol| match symbol.kind {
             SymbolKind::ExternalProcedure => symbol.is_dummy,
             SymbolKind::ProcedurePointer => true,
             _ => false,
@@ -46,9 +46,7 @@ impl<'t> UseCollector<'_, 't> {
 
         // A binding, a generic name or a missing module may hide an explicit interface with `x(:,:)`.
         let is_indirect = call.parts.len() > 1 || matches!(kind, Some(SymbolKind::Generic { .. }));
-        let is_imported = symbol
-            .map(|symbol| recorder.resolved.symbol(symbol))
-            .is_some_and(|symbol| symbol.is_doubtful || symbol.use_associated && !is_external);
+        let is_imported = symbol.is_some_and(|symbol| symbol.is_doubtful || symbol.use_associated && !is_external);
         let may_pass_descriptor = is_indirect || is_variable || is_imported || interface.is_some();
 
         let mut argument_sets = Vec::new();

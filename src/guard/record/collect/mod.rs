@@ -52,7 +52,7 @@ pub(crate) struct UseCollector<'r, 't> {
 }
 
 /// The consumer of the value at the current position.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 struct Consumer {
     kind: UseKind,
     /// The number of the set of operands that the value belongs to.
@@ -167,15 +167,8 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
 
 impl<'r, 't> UseCollector<'r, 't> {
     pub(crate) fn collect(recorder: &'r FileRecorder<'t>, id: StatementId, evaluate: IndexEvaluator<'r>) -> Self {
-        let (uses, loops, mentions, masked_spans, layout_spans) = Default::default();
-        let consumer = Consumer {
-            kind: UseKind::Read,
-            operands: 0,
-            is_operand: false,
-            is_in_subscript: false,
-            is_in_implied_do: false,
-            implied_loops: ThinVec::new(),
-        };
+        let (uses, loops, mentions, masked_spans, layout_spans, consumer) = Default::default();
+
         let operand_sets = vec![OperandSet::default()];
         let mut collector = UseCollector {
             recorder,
@@ -317,15 +310,16 @@ impl<'r, 't> UseCollector<'r, 't> {
         for (part_index, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
             let name = tree.names.text(part.name.name);
             let is_last = part_index + 1 == reference.parts.len();
-            let symbol = if part_index == 0 { resolved.symbol_at(self.id, part.name.name) } else { None };
+            let symbol_id = if part_index == 0 { resolved.symbol_at(self.id, part.name.name) } else { None };
+            let symbol = symbol_id.map(|id| resolved.symbol(id));
             let component = type_.and_then(|owner| resolved.component_with_owner(owner.derived()?, name));
             type_ = match component {
                 Some((component, _)) => component.type_,
-                None => symbol.and_then(|symbol| resolved.symbol(symbol).type_),
+                None => symbol.and_then(|symbol| symbol.type_),
             };
             let span = Span::new(reference.parts[0].name.span.start, part.end());
 
-            let is_doubtful = symbol.is_some_and(|symbol| resolved.symbol(symbol).is_doubtful);
+            let is_doubtful = symbol.is_some_and(|symbol| symbol.is_doubtful);
             // A bare name from a missing module may be an array. With a list, as in `u(1:n)`, it counts as a call, and
             // `collect_call` decides whether its shape is unknown.
             if (*class == PartClass::Unknown || is_doubtful) && !(is_last && access == Access::Called) {
@@ -336,7 +330,7 @@ impl<'r, 't> UseCollector<'r, 't> {
                 self.collect_call(procedure, symbol, reference);
                 self.collect_passed_storage(procedure, symbol, reference);
             } else if let PartClass::Array { rank } = *class {
-                let array = match (symbol, component) {
+                let array = match (symbol_id, component) {
                     (Some(symbol), _) => self.array_of(symbol),
                     (None, Some((_, owner))) => self.recorder.component(owner, name),
                     // The owner is unknown: `t` in `grid%t(i)` is only inferred from its uses if `grid` has no type.
@@ -373,7 +367,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             }
 
             // A procedure that is passed on, as in `call solve(f)`, gets arguments that are not known here.
-            let names_procedure = symbol.is_some_and(|symbol| is_procedure(&resolved.symbol(symbol).kind));
+            let names_procedure = symbol.is_some_and(|symbol| is_procedure(&symbol.kind));
             if part.lists.is_empty() && access != Access::Called && names_procedure {
                 self.mention(MentionKind::Procedure, name, span);
             } else if is_last && depends_on_storage(&role) {

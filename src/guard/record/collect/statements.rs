@@ -7,7 +7,7 @@ use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_statement, w
 use camfort_syntax::*;
 use thin_vec::ThinVec;
 
-use super::{UseCollector, last_list};
+use super::{UseCollector, last_list, listed_values};
 use crate::snapshot::affine::{SymbolicSubscript, sum_of};
 use crate::snapshot::{ArrayUse, ImpliedLoop, LoopBounds, MentionKind, StorageUse, UseKind};
 
@@ -239,8 +239,7 @@ fn reshape_shape(
     context: ExpressionContext<'_>,
 ) -> Option<Vec<SymbolicSubscript>> {
     let names = &context.tree.names;
-    let ExpressionKind::Reference(Reference { parts }) = &value.kind else { return None };
-    let [part] = parts.as_slice() else { return None };
+    let [part] = as_reference(value)?.parts.as_slice() else { return None };
     let function = intrinsics::function(names.text(part.name.name))?;
     if last_list(target).is_some() || function.shape != ResultShape::Reshaped {
         return None;
@@ -250,7 +249,7 @@ fn reshape_shape(
 
 /// Returns the extents in a shape such as `[m,n]`.
 pub(super) fn listed_extents(shape: &Expression, context: ExpressionContext<'_>) -> Option<Vec<SymbolicSubscript>> {
-    let ExpressionKind::ArrayConstructor { values, .. } = &shape.kind else { return None };
+    let values = listed_values(shape)?;
     let is_explicit_value = |value: &Expression| !matches!(value.kind, ExpressionKind::ImpliedDo(_));
     let extents = values.iter().map(|value| SymbolicSubscript::Index(sum_of(value, context)));
     values.iter().all(is_explicit_value).then(|| extents.collect())

@@ -1,6 +1,6 @@
 //! Collects the statements that share storage with other variables, or with code outside the program.
 
-use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::names::{Symbol, SymbolKind};
 use camfort_syntax::*;
 use thin_vec::ThinVec;
 
@@ -20,8 +20,8 @@ impl UseCollector<'_, '_> {
     }
 
     /// Records the bounds that a call gives to a pointer, or the structures that it passes to an external procedure.
-    pub(super) fn collect_passed_storage(&mut self, procedure: &PartName, symbol: Option<SymbolId>, call: &Reference) {
-        let Some(symbol) = symbol.map(|id| self.recorder.resolved.symbol(id)) else { return };
+    pub(super) fn collect_passed_storage(&mut self, procedure: &PartName, symbol: Option<&Symbol>, call: &Reference) {
+        let Some(symbol) = symbol else { return };
         if procedure.text() == "c_f_pointer" {
             let allocation = self.allocation_from_address(call);
             return self.uses.extend(allocation);

@@ -324,9 +324,8 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns whether a use such as `b = a` or `p => a` gives its array its extents, and no ALLOCATE gives it others.
     fn takes_shape(&self, array_use: &ArrayUse) -> bool {
-        let is_allocatable = self
-            .declaration(&array_use.array)
-            .is_some_and(|declaration| declaration.kind == DeclarationKind::Allocatable);
+        let kind = self.declaration(&array_use.array).map(|declaration| declaration.kind);
+        let is_allocatable = kind == Some(DeclarationKind::Allocatable);
         array_use.may_take_shape()
             && (is_allocatable || array_use.operands.shares_bounds)
             && !self.is_allocated(&array_use.array)
@@ -384,11 +383,8 @@ impl<'s> ChangedArrays<'s> {
                     continue;
                 }
                 let Some(extent) = bounds.get(dimension).and_then(extent) else { continue };
-                if !first_extents
-                    .entry((&unit.path, position))
-                    .or_insert_with(|| extent.clone())
-                    .has_same_terms(&extent)
-                {
+                let first = first_extents.entry((&unit.path, position)).or_insert_with(|| extent.clone());
+                if !first.has_same_terms(&extent) {
                     return true;
                 }
             }
@@ -399,11 +395,8 @@ impl<'s> ChangedArrays<'s> {
 
 /// Returns the kind of helper that only allocates or frees its dummy array. Only an ALLOCATE depends on the layout.
 fn storage_helper(links: &Links<'_>, dummy: &ArrayDeclaration) -> Option<Helper> {
-    links.only_manages_storage(dummy).then_some(if links.is_allocated(dummy) {
-        Helper::General
-    } else {
-        Helper::Indifferent
-    })
+    let helper = if links.is_allocated(dummy) { Helper::General } else { Helper::Indifferent };
+    links.only_manages_storage(dummy).then_some(helper)
 }
 
 fn has_explicit_extents_of(bounds: &[SymbolicSubscript], other: &[SymbolicSubscript]) -> bool {

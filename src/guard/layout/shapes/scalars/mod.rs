@@ -104,7 +104,7 @@ fn call_reports<'s>(
     for outline in calls.program.outlines.iter().filter(|outline| outline.callees.contains_key(procedure)) {
         // A caller that has no arrays may have no snapshot.
         let caller = units.get(&(outline.file.as_str(), outline.path.clone())).copied();
-        let callee = caller.and_then(|caller| calls.callee(New, caller, procedure));
+        let callee = caller.and_then(|caller| calls.callee(New, caller, procedure.into()));
         // The caller means another procedure of the same name.
         if callee.is_some_and(|callee| Some(&callee.path) != array.unit()) {
             continue;
