@@ -360,13 +360,8 @@ fn report_uses<'s>(
 /// Reports the units that still use a variable in COMMON, although others have replaced it by a module variable.
 fn report_stale_members(members: &[StaleMember], arrays: &mut ArrayReports) {
     for StaleMember { member, name, replacement, unit, provenance } in members {
-        let message = message!(
-            quoted(&unit),
-            " still has ",
-            quoted(name),
-            " in COMMON, but other procedures now use ",
-            quoted(replacement)
-        );
+        let (user, name, variable) = (quoted(unit), quoted(name), quoted(replacement));
+        let message = message!(user, " still has ", name, " in COMMON, but other procedures now use ", variable);
         arrays.add(member, ComparedUse::new(UseClass::Stale, provenance, unit, message));
     }
 }

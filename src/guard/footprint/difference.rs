@@ -231,13 +231,9 @@ fn lost_specification(old: &Footprint, new: &Footprint) -> Option<FootprintChang
     }
 
     let names = quoted_list(arrays.iter());
-    let message = message!(
-        "The assignment to ",
-        quoted(&new.target),
-        " was changed, and its specification of ",
-        names,
-        " was removed"
-    );
+    let target = quoted(&new.target);
+    let message =
+        message!("The assignment to ", target, " was changed, and its specification of ", names, " was removed");
     let remark = message!("restore the specification, or let `infer --update` rewrite it");
     Some(FootprintChange::new(&SPECIFICATION_REMOVED, &new.location, message, remark, vec![names.plain_text()]))
 }
@@ -283,23 +279,13 @@ fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
         [old, new].map(|footprint| displayed_indices(footprint, &footprint.target, &footprint.range));
     let verb = if new.kind == FootprintKind::Bounds { "has other bounds" } else { "is written for another range" };
     let conditions = if old.region_hash == new.region_hash { "" } else { ", under other conditions" };
-    let remark = message!(
-        "was ",
-        fortran(&subscripts_text(&old_range)),
-        ", now ",
-        fortran(&subscripts_text(&new_range)),
-        conditions
-    );
+    let [old_text, new_text] = [&old_range, &new_range].map(|range| fortran(&subscripts_text(range)));
+    let remark = message!("was ", old_text, ", now ", new_text, conditions);
     let [old_ranges, new_ranges] = [old_range, new_range]
         .map(|range| changed_dimensions.iter().map(|&dimension| range[dimension].written()).collect::<Vec<_>>());
     let difference = [merging_key(&old_ranges, &new_ranges), vec![verb.to_owned()]].concat();
-    let change = FootprintChange::new(
-        &RANGE_CHANGED,
-        &new.location,
-        message!(quoted(&new.target), " ", verb),
-        remark,
-        difference,
-    );
+    let message = message!(quoted(&new.target), " ", verb);
+    let change = FootprintChange::new(&RANGE_CHANGED, &new.location, message, remark, difference);
     let loops = changed_dimensions.iter().filter_map(|&dimension| new.loops[dimension].as_ref());
     Some(change.with_citations(loops, "the range comes from this loop"))
 }
@@ -440,13 +426,8 @@ pub(super) fn compare_calls(old: &Footprint, new: &Footprint, bounds: &[String])
     {
         let ElementRead { name, indices, .. } = new_argument;
         if let Some(old_argument) = old.reads.keys().find(|old| old.name == *name && old.indices != *indices) {
-            clauses.push(message!(
-                quoted(&name),
-                " was ",
-                quoted(&old_argument.indices.first()?),
-                ", now ",
-                quoted(&indices.first()?)
-            ));
+            let [old_value, value] = [old_argument.indices.first()?, indices.first()?].map(quoted);
+            clauses.push(message!(quoted(name), " was ", old_value, ", now ", value));
             provenances.push(provenance);
         }
     }
@@ -468,13 +449,8 @@ pub(super) fn check_temporary(array: &Atom, footprints: &[Footprint]) -> Option<
             let is_exceeded = |&dimension: &usize| exceeds_all(&read_range[dimension], dimension, &writers);
             let Some(dimension) = (0..read_range.len()).find(is_exceeded) else { continue };
 
-            let message = message!(
-                "The new array ",
-                quoted(&array),
-                " is written for a smaller range than ",
-                quoted(&reader.target),
-                " reads"
-            );
+            let [name, target] = [array, &reader.target].map(quoted);
+            let message = message!("The new array ", name, " is written for a smaller range than ", target, " reads");
             let written_range = subscripts_text(&displayed_indices(first, array, &first.range));
             let read = subscripts_text(&displayed_indices(reader, array, &read_range));
             let remark = message!("written for ", fortran(&written_range), ", read for ", fortran(&read));

@@ -168,14 +168,10 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             return None;
         }
 
-        let reason = message!(
-            quoted(&subscripted(declaration.array.name(), &declaration.bounds)),
-            " in this interface body does not match the ",
-            if is_stale { "new layout of " } else { "declaration of " },
-            quoted(name),
-            " in ",
-            quoted(body.path.name())
-        );
+        let subject = quoted(&subscripted(declaration.array.name(), &declaration.bounds));
+        let aspect = if is_stale { "new layout of " } else { "declaration of " };
+        let original = message!(aspect, quoted(name), " in ", quoted(body.path.name()));
+        let reason = message!(subject, " in this interface body does not match the ", original);
         Some(ComparedUse::new(UseClass::Stale, &declaration.provenance, &body.path, reason))
     }
 

@@ -201,14 +201,9 @@ pub(crate) fn report_indirect_allocations(
     for allocation @ IndirectAllocation { array, unit, call, .. } in new {
         let Some(old_calls) = old_calls.get(&(array.clone(), unit)) else { continue };
         if old_calls.iter().all(|old| allocation.may_move_indices(old)) {
-            let name = array.name();
-            let procedure = &call.procedure;
-            let message = message!(
-                quoted(&procedure),
-                " may now allocate ",
-                quoted(&name),
-                " with another layout; its uses are not compared"
-            );
+            let (name, procedure) = (quoted(array.name()), quoted(&call.procedure));
+            let message =
+                message!(procedure, " may now allocate ", name, " with another layout; its uses are not compared");
             let report = ComparedUse::not_compared(Doubt::Layout, &call.location, unit, message);
             arrays.add(array, report);
         }

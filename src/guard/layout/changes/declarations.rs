@@ -140,14 +140,8 @@ impl<'s> DeclarationPair<'s> {
         let (stale, location, elsewhere) =
             self.unfollowed_allocation(array).or_else(|| self.unfollowed_constant(array))?;
         let [here, elsewhere] = [stale, elsewhere].map(|bounds| quoted(&subscripts_text(bounds)));
-        let message = message!(
-            quoted(array.array.name()),
-            " still has the bounds ",
-            here,
-            " here, and ",
-            elsewhere,
-            " elsewhere"
-        );
+        let name = quoted(array.array.name());
+        let message = message!(name, " still has the bounds ", here, " here, and ", elsewhere, " elsewhere");
         Some(ComparedUse::not_compared(Doubt::Layout, location, None, message))
     }
 
@@ -332,18 +326,11 @@ impl<'s> DeclarationPair<'s> {
         }
         let Some(changed) = self.changed_declaration() else { return Vec::new() };
 
-        let name = array.array.name();
+        let name = quoted(array.array.name());
         let class = if array.layout.moves_indices() { UseClass::Stale } else { UseClass::NotCompared };
         let report = |declaration: &ArrayDeclaration| {
-            let [here, elsewhere] = [declaration, changed].map(|declaration| subscripts_text(&declaration.bounds));
-            let message = message!(
-                quoted(&name),
-                " is declared as ",
-                quoted(&here),
-                " here, and as ",
-                quoted(&elsewhere),
-                " elsewhere"
-            );
+            let [here, elsewhere] = [declaration, changed].map(|array| quoted(&subscripts_text(&array.bounds)));
+            let message = message!(name, " is declared as ", here, " here, and as ", elsewhere, " elsewhere");
             // Another preprocessor branch may be meant to keep the old layout, but another unit's COMMON is not.
             let must_follow = declaration.written_bounds.branch == changed.written_bounds.branch;
             let lists = [&*declaration.bounds, &changed.bounds];

@@ -38,15 +38,9 @@ pub(crate) fn blame_headers(loops: &UnitLoops<'_, '_>, arrays: &mut ArrayReports
         else {
             continue;
         };
-        let message = message!(
-            "The new layout requires ",
-            quoted(&variable),
-            " to run from ",
-            quoted(&written(&first)),
-            " to ",
-            quoted(&written(&last)),
-            ", unless all its subscripts change"
-        );
+        let range =
+            message!(quoted(variable), " to run from ", quoted(&written(&first)), " to ", quoted(&written(&last)));
+        let message = message!("The new layout requires ", range, ", unless all its subscripts change");
         let cause = Cause::Header { location: unit.statements[header].provenance.location(), message };
         causes.extend(errors.iter().map(|(array_use, _)| (array_use.provenance.location(), cause.clone())));
     }

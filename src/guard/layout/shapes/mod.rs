@@ -257,12 +257,8 @@ impl ShapeChange {
         let old_position = *old_dimension as usize - 1;
         let text = new.text();
         let expected = self.old_positions().position(|position| position == Some(old_position));
-        let stale = |fate: String| {
-            UseVerdict::new(
-                UseClass::Stale,
-                message!("This refers to dimension ", dimension, " of ", quoted(&text), ", which ", fate),
-            )
-        };
+        let subject = message!("This refers to dimension ", dimension, " of ", quoted(&text));
+        let stale = |fate: String| UseVerdict::new(UseClass::Stale, message!(subject, ", which ", fate));
         let axis = match expected {
             Some(position) if position + 1 == dimension as usize => &self.axes[position],
             Some(position) if dimension == *old_dimension => {
@@ -278,15 +274,7 @@ impl ShapeChange {
             // The number was beyond the old rank already, so it does not identify a dimension.
             None if dimension == *old_dimension => return intrinsic_verdict(!self.is_changed(), new, name),
             _ => {
-                let message = message!(
-                    "This refers to dimension ",
-                    dimension,
-                    " of ",
-                    quoted(&text),
-                    ", but referred to dimension ",
-                    old_dimension,
-                    " before"
-                );
+                let message = message!(subject, ", but referred to dimension ", old_dimension, " before");
                 return UseVerdict::new(UseClass::UnexplainedChange, message);
             }
         };
@@ -308,8 +296,6 @@ fn intrinsic_verdict(is_accepted: bool, array_use: &ArrayUse, name: &str) -> Use
     }
     let text = array_use.text();
     let name = name.to_uppercase();
-    UseVerdict::not_compared(
-        Doubt::Intrinsic,
-        message!(quoted(&text), " is passed to ", name, ", which may depend on the old layout"),
-    )
+    let message = message!(quoted(&text), " is passed to ", name, ", which may depend on the old layout");
+    UseVerdict::not_compared(Doubt::Intrinsic, message)
 }

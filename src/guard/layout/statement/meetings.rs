@@ -112,26 +112,20 @@ impl<'s> ComparedStatement<'_, 's> {
             Agreement::Unknown if takes_shape && self.has_caught_up(meeting) => return None,
             Agreement::Unknown => UseVerdict::not_compared(Doubt::Shapes, message("were not resized in the same way")),
             Agreement::Kept if (takes_section || takes_expression) && first.shape.has_other_start() => {
-                UseVerdict::not_compared(
-                    Doubt::SharedBounds,
-                    message!("This may give ", quoted(&uses[0].text()), " its old lower bounds"),
-                )
+                let message = message!("This may give ", quoted(&uses[0].text()), " its old lower bounds");
+                UseVerdict::not_compared(Doubt::SharedBounds, message)
             }
             Agreement::Kept if may_reallocate && is_converted && !self.starts_at_one(arrays[1]) => {
-                UseVerdict::not_compared(
-                    Doubt::SharedBounds,
-                    message!("This may give ", quoted(&uses[0].text()), " other lower bounds"),
-                )
+                let message = message!("This may give ", quoted(&uses[0].text()), " other lower bounds");
+                UseVerdict::not_compared(Doubt::SharedBounds, message)
             }
             // The extents used to differ, so the old assignment may have reallocated the array.
             Agreement::Kept if may_reallocate && loses_bounds && !got_same_bounds && self.has_caught_up(meeting) => {
                 UseVerdict::not_compared(Doubt::SharedBounds, message("may have had other extents"))
             }
             Agreement::Kept if shares_bounds && !have_same_shifts(&first.shape, &second.shape) => {
-                UseVerdict::not_compared(
-                    Doubt::SharedBounds,
-                    message!(pair, " may share their bounds, but only one of them is shifted"),
-                )
+                let message = message!(pair, " may share their bounds, but only one of them is shifted");
+                UseVerdict::not_compared(Doubt::SharedBounds, message)
             }
 
             Agreement::Kept => return None,
@@ -445,12 +439,8 @@ impl<'s> ArgumentFault<'s> {
         // `call f(a(1), n)` passes the elements from there on. `a(points)` may suit `x(nx,ny)`, and any rank `x(*)`.
         let starts_sequence = (rank == 0 || is_unmatched) && declaration.kind == DeclarationKind::ExplicitShape;
         if starts_sequence || declaration.kind == DeclarationKind::AssumedSize {
-            let message = message!(
-                *actual,
-                " is now passed to ",
-                *procedure,
-                " as a flat list of elements (sequence association)"
-            );
+            let manner = " as a flat list of elements (sequence association)";
+            let message = message!(*actual, " is now passed to ", *procedure, manner);
             return UseVerdict::not_compared(Doubt::Callee, message);
         }
         self.error(message!(*actual, " has rank ", rank, ", but ", *dummy, " has rank ", declaration.bounds.len()))

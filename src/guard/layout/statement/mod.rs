@@ -384,34 +384,27 @@ impl<'s> ComparedStatement<'_, 's> {
                 && !self.changes.is_changed(&new.array)
                 && (self.is_edited(context) || self.may_replace_sibling(pair.new, context))
         };
-        let text = pair.new.text();
+        let text = quoted(&pair.new.text());
         if let Some(value) = self.doubtful_value(pair, &by_value, context) {
-            UseVerdict::not_compared(
-                Doubt::Subscripts,
-                message!(quoted(&text), " depends on ", value, ", which may have changed with the layout"),
-            )
+            let message = message!(text, " depends on ", value, ", which may have changed with the layout");
+            UseVerdict::not_compared(Doubt::Subscripts, message)
         } else if by_value.class == UseClass::Stale && self.may_need_no_shift(pair, &by_value, context) {
-            let message =
-                message!("The indices of ", quoted(&text), " shift by a variable, which may require other subscripts");
+            let message = message!("The indices of ", text, " shift by a variable, which may require other subscripts");
             UseVerdict {
                 wrong_subscripts: by_text.wrong_subscripts,
                 ..UseVerdict::not_compared(Doubt::Subscripts, message)
             }
         } else if may_be_mismatched() {
-            UseVerdict::not_compared(
-                Doubt::Subscripts,
-                message!(quoted(&text), " may replace ", quoted(&pair.old.text()), " in a rewritten statement"),
-            )
+            let message = message!(text, " may replace ", quoted(&pair.old.text()), " in a rewritten statement");
+            UseVerdict::not_compared(Doubt::Subscripts, message)
         } else if by_value.class == by_text.class {
             by_text
         } else if by_value.class == UseClass::UpToDate || has_same_names() {
             // Only the values show whether `a(im1)` is right, and the text of the use is not the place to repair it.
             UseVerdict { repair: None, ..by_value }
         } else if self.changes.is_changed(&new.array) {
-            UseVerdict::not_compared(
-                Doubt::Subscripts,
-                message!("The subscripts of ", quoted(&text), " are now computed in another way"),
-            )
+            let message = message!("The subscripts of ", text, " are now computed in another way");
+            UseVerdict::not_compared(Doubt::Subscripts, message)
         } else {
             by_text
         }
@@ -477,8 +470,6 @@ fn resized_loop_verdict(UsePair { new, layout, loop_change, .. }: UsePair<'_>) -
         return None;
     }
     let variable = loop_change.resized_loops.iter().find(|variable| new.is_indexed_by(variable))?;
-    Some(UseVerdict::not_compared(
-        Doubt::Subscripts,
-        message!(quoted(&new.text()), " is written for another range of ", quoted(&variable), " now"),
-    ))
+    let message = message!(quoted(&new.text()), " is written for another range of ", quoted(&variable), " now");
+    Some(UseVerdict::not_compared(Doubt::Subscripts, message))
 }

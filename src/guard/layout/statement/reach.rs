@@ -49,14 +49,8 @@ impl ComparedStatement<'_, '_> {
             });
         }
         let verb = if overrun == Overrun::Constant { " reaches" } else { " may reach" };
-        let message = message!(
-            text,
-            verb,
-            " beyond the new bounds (",
-            fortran(&bounds[dimension]),
-            ") of dimension ",
-            dimension + 1
-        );
+        let new_bounds = fortran(&bounds[dimension]);
+        let message = message!(text, verb, " beyond the new bounds (", new_bounds, ") of dimension ", dimension + 1);
         let verdict = UseVerdict {
             wrong_subscripts: vec![(dimension, Message::default())],
             ..UseVerdict::not_compared(Doubt::Reach, message)
@@ -136,13 +130,8 @@ impl ComparedStatement<'_, '_> {
     fn header_of(&self, subscript: &SymbolicSubscript) -> Option<Cause> {
         let mut loops = self.loops.with_headers(self.index);
         let (header, around) = loops.find(|(_, around)| subscript.has_name(&around.variable))?;
-        Some(Cause::Header {
-            location: self.unit.statements[header].provenance.location(),
-            message: message!(
-                "The loop over ",
-                quoted(&around.variable),
-                " still runs to the old bounds of its arrays"
-            ),
-        })
+        let message =
+            message!("The loop over ", quoted(&around.variable), " still runs to the old bounds of its arrays");
+        Some(Cause::Header { location: self.unit.statements[header].provenance.location(), message })
     }
 }

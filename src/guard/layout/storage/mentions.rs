@@ -50,35 +50,33 @@ pub(crate) fn report_mentions(
     for (unit, pairs) in program.units.iter().zip(&versions.statements) {
         for mention in &unit.mentions {
             for changed_array in by_name.get(&mention.name.borrowed()).into_iter().flatten() {
-                if let Some(message) = changed_array.doubt(mention, unit, changes, indirect_calls) {
-                    let ChangedArray { array, layout, .. } = *changed_array;
-                    if namesakes.declaring(array).hides(array, &unit.file) {
-                        continue;
-                    }
-                    let compared = pairs
-                        .as_ref()
-                        .and_then(|(old, _)| compare_directive([old, unit], mention, array, layout, changes));
-                    let report = compared.unwrap_or_else(|| {
-                        ComparedUse::not_compared(Doubt::Mention, &mention.provenance, &unit.path, message)
-                    });
-                    let array = arrays.entry(array);
-                    // Shifted subscripts would be wrong whenever the array gets its bounds here, so no use is repaired.
-                    if changed_array.may_lose_shift(mention, changes) {
-                        let repairs = array.uses.iter_mut().filter_map(|array_use| array_use.repair.as_mut());
-                        repairs.for_each(|repair| *repair = Err("the array may also be allocated with the old bounds"));
-                    }
-                    // A structure, a namelist or a COMMON block has all elements, so unrelated bounds are no excuse.
-                    let is_by_elements =
-                        matches!(mention.kind, MentionKind::Directive(..) | MentionKind::FunctionResult(_));
-                    let is_rewritten = matches!(mention.kind, MentionKind::UnknownArgument(..))
-                        && pairs.as_ref().is_none_or(|(old, _)| !old.mentions.contains(mention));
-                    if is_rewritten && trusts_calls {
-                        array.uses.push(report.assuming(Assumption::AdaptedArgument));
-                    } else if is_by_elements || mention.kind.is_indirect_call() {
-                        array.add_mention(report);
-                    } else {
-                        array.uses.push(report);
-                    }
+                let Some(message) = changed_array.doubt(mention, unit, changes, indirect_calls) else { continue };
+                let ChangedArray { array, layout, .. } = *changed_array;
+                if namesakes.declaring(array).hides(array, &unit.file) {
+                    continue;
+                }
+                let compared =
+                    pairs.as_ref().and_then(|(old, _)| compare_directive([old, unit], mention, array, layout, changes));
+                let report = compared.unwrap_or_else(|| {
+                    ComparedUse::not_compared(Doubt::Mention, &mention.provenance, &unit.path, message)
+                });
+                let array = arrays.entry(array);
+                // Shifted subscripts would be wrong whenever the array gets its bounds here, so no use is repaired.
+                if changed_array.may_lose_shift(mention, changes) {
+                    let repairs = array.uses.iter_mut().filter_map(|array_use| array_use.repair.as_mut());
+                    repairs.for_each(|repair| *repair = Err("the array may also be allocated with the old bounds"));
+                }
+                // A structure, a namelist or a COMMON block has all elements, so unrelated bounds are no excuse.
+                let is_by_elements =
+                    matches!(mention.kind, MentionKind::Directive(..) | MentionKind::FunctionResult(_));
+                let is_rewritten = matches!(mention.kind, MentionKind::UnknownArgument(..))
+                    && pairs.as_ref().is_none_or(|(old, _)| !old.mentions.contains(mention));
+                if is_rewritten && trusts_calls {
+                    array.uses.push(report.assuming(Assumption::AdaptedArgument));
+                } else if is_by_elements || mention.kind.is_indirect_call() {
+                    array.add_mention(report);
+                } else {
+                    array.uses.push(report);
                 }
             }
         }
@@ -135,12 +133,12 @@ impl ChangedArray<'_> {
         changes: &ChangedArrays<'_>,
         indirect_calls: &IndirectCalls<'s>,
     ) -> Option<Message> {
-        let name = self.array.name();
+        let name = quoted(self.array.name());
         if !self.may_be_meant(&mention.kind) {
             return None;
         }
         if self.may_lose_shift(mention, changes) {
-            return Some(message!("This may allocate ", quoted(&name), " with bounds that are not shifted"));
+            return Some(message!("This may allocate ", name, " with bounds that are not shifted"));
         }
 
         let owner = self.array.owner_name();
@@ -159,28 +157,24 @@ impl ChangedArray<'_> {
             MentionKind::CommonBlock
                 if is_owner && has_other_elements && self.array.is_in_common() && !has_changed_member() =>
             {
-                message!("This COMMON block holds the storage of ", quoted(&name), " under another name or shape")
+                message!("This COMMON block holds the storage of ", name, " under another name or shape")
             }
             MentionKind::Namelist(_) if self.layout.shifts_indices() => {
-                message!("The subscripts of ", quoted(&name), " in namelist input now select other elements")
+                message!("The subscripts of ", name, " in namelist input now select other elements")
             }
             // A new dimension of one element does not change a structure's storage, only subscripts and ranks.
             MentionKind::Structure(_) | MentionKind::Namelist(_) | MentionKind::Constructor(..)
                 if has_other_elements || is_reshaped && !matches!(mention.kind, MentionKind::Structure(_)) =>
             {
-                message!(
-                    "This structure includes ",
-                    quoted(&name),
-                    ", which now has a different number or order of elements"
-                )
+                message!("This structure includes ", name, ", which now has a different number or order of elements")
             }
             MentionKind::FinalizedAsScalar
                 if has_same_name && self.layout.old_rank == 0 && unit.declares(self.array) =>
             {
-                message!(quoted(&name), " is now an array, so the final procedure for scalars no longer gets it")
+                message!(name, " is now an array, so the final procedure for scalars no longer gets it")
             }
             MentionKind::Finalized if has_same_name && is_reshaped && unit.declares(self.array) => {
-                message!(quoted(&name), " may be passed to a final procedure, which may depend on the old layout")
+                message!(name, " may be passed to a final procedure, which may depend on the old layout")
             }
             // The other mentions name the procedure of the array. Its callers notice a shift only in a deferred shape.
             _ if !is_owner || !is_reshaped && !changes.has_deferred_shape(self.array) => return None,
@@ -188,11 +182,8 @@ impl ChangedArray<'_> {
                 if self.is_compared_at(mention, unit, changes) {
                     return None;
                 }
-                message!(
-                    "The result of ",
-                    quoted(owner),
-                    if is_reshaped { " has a new shape" } else { " has new bounds" }
-                )
+                let aspect = if is_reshaped { " has a new shape" } else { " has new bounds" };
+                message!("The result of ", quoted(owner), aspect)
             }
             kind if kind.is_indirect_call() && indirect_calls.exposes(mention, self.unit?, self.array, self.layout) => {
                 self.doubt_about_call()?
@@ -215,10 +206,10 @@ impl ChangedArray<'_> {
 
     /// Returns the message for a call that is not compared, if the array is a dummy argument or the result.
     fn doubt_about_call(&self) -> Option<Message> {
-        let name = self.array.name();
+        let name = quoted(self.array.name());
         let subject = message!("This may lead to a call of ", quoted(self.array.owner_name()));
-        if self.unit?.has_dummy(name) {
-            return Some(message!(subject, ", whose argument for ", quoted(&name), " could not be compared"));
+        if self.unit?.has_dummy(self.array.name()) {
+            return Some(message!(subject, ", whose argument for ", name, " could not be compared"));
         }
         self.is_result().then(|| message!(subject, ", whose result has a new layout"))
     }

@@ -210,13 +210,9 @@ impl<'a, 's> UnitLoops<'a, 's> {
                     && term.comparison.is_some()
                     && edits.changed_value(unit, &operands, &self.around(header), &change.shift).is_none();
 
-                let variable = first_change.shift.keys().next().map_or("", String::as_str);
-                let cause = message!(
-                    "the loop over ",
-                    quoted(&variable),
-                    " was shifted along with the indices of ",
-                    quoted(array.name())
-                );
+                let variable = quoted(first_change.shift.keys().next().map_or("", String::as_str));
+                let name = quoted(array.name());
+                let cause = message!("the loop over ", variable, " was shifted along with the indices of ", name);
                 let report = if is_stale {
                     let message = message!("This comparison was not updated, although ", cause);
                     ComparedUse::new(UseClass::Stale, &term.location, &unit.path, message)

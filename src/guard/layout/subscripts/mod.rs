@@ -39,9 +39,9 @@ pub(crate) enum UseMessage {
     Text(Message),
     /// The use `old` has become `new` in place of `expected`. A later step may quote another form of the old use.
     Unexplained {
-        new: Code,
+        new: Message,
         old: Code,
-        expected: Code,
+        expected: Message,
     },
 }
 
@@ -50,7 +50,7 @@ impl UseMessage {
         match self {
             UseMessage::Text(text) => text,
             UseMessage::Unexplained { new, old, expected } => {
-                message!(quoted(&new), " was ", quoted(&old), ", so the new layout requires ", quoted(&expected))
+                message!(new, " was ", quoted(&old), ", so the new layout requires ", expected)
             }
         }
     }
@@ -238,16 +238,12 @@ impl<'s> UsePair<'s> {
             return UseVerdict::new(if is_old { UseClass::Stale } else { UseClass::UnexplainedChange }, message);
         }
         if !layout.is_known {
-            return UseVerdict::not_compared(
-                Doubt::Layout,
-                message!("The old dimensions of ", quoted(&new.name), " cannot be matched to the new ones"),
-            );
+            let message = message!("The old dimensions of ", quoted(&new.name), " cannot be matched to the new ones");
+            return UseVerdict::not_compared(Doubt::Layout, message);
         }
         if old_subscripts.len() != layout.old_rank {
-            return UseVerdict::not_compared(
-                Doubt::Subscripts,
-                message!(quoted(&new.name), " had ", counted(old_subscripts.len(), "subscript"), " before"),
-            );
+            let message = message!(quoted(&new.name), " had ", counted(old_subscripts.len(), "subscript"), " before");
+            return UseVerdict::not_compared(Doubt::Subscripts, message);
         }
 
         // The ALLOCATE statement that defines the new layout cannot disagree with it.
@@ -256,10 +252,8 @@ impl<'s> UsePair<'s> {
         }
         let verdict = self.compare(&old_subscripts, &new_subscripts);
         if verdict.class != UseClass::UpToDate && new.subscripts.is_none() {
-            return UseVerdict::not_compared(
-                Doubt::Subscripts,
-                message!(quoted(&new.name), " is now used as a whole array, but had subscripts before"),
-            );
+            let message = message!(quoted(&new.name), " is now used as a whole array, but had subscripts before");
+            return UseVerdict::not_compared(Doubt::Subscripts, message);
         }
         verdict
     }
@@ -406,7 +400,7 @@ impl<'s> UsePair<'s> {
         };
         let is_stale = is_unmoved || differing_dimensions.iter().all(is_unshifted);
 
-        let text = self.new.text();
+        let (present, required) = (quoted(&self.new.text()), quoted(&expected_text));
         // The variable in a shift may have another name or value here, so an edited subscript may be right.
         let has_unknown_shift = |&dimension: &usize| self.layout.bounds[dimension].shift.as_constant().is_none();
         let may_be_equal = |&dimension: &usize| match (&expected[dimension], &new_subscripts[dimension]) {
@@ -424,22 +418,16 @@ impl<'s> UsePair<'s> {
             _ => false,
         };
         let (class, message) = if differing_dimensions.iter().all(may_be_equal) {
-            let message =
-                message!(quoted(&text), " may differ from ", quoted(&expected_text), ", which the new layout requires");
+            let message = message!(present, " may differ from ", required, ", which the new layout requires");
             (UseClass::NotCompared, UseMessage::Text(message))
         } else if !is_stale && differing_dimensions.iter().any(has_unknown_shift) {
-            let message = message!(
-                "The indices of ",
-                quoted(&text),
-                " shift by a variable, which may require ",
-                quoted(&expected_text)
-            );
+            let message = message!("The indices of ", present, " shift by a variable, which may require ", required);
             (UseClass::NotCompared, UseMessage::Text(message))
         } else if is_stale {
-            let message = message!(quoted(&text), " was not updated: the new layout requires ", quoted(&expected_text));
+            let message = message!(present, " was not updated: the new layout requires ", required);
             (UseClass::Stale, UseMessage::Text(message))
         } else {
-            let message = UseMessage::Unexplained { new: text, old: self.old.text(), expected: expected_text };
+            let message = UseMessage::Unexplained { new: present, old: self.old.text(), expected: required };
             (UseClass::UnexplainedChange, message)
         };
 

@@ -70,25 +70,19 @@ impl<'s> NewDimensions<'s> {
         for (array_use, verdict) in uses.iter().zip(verdicts).filter(|(_, verdict)| !verdict.class.is_fault()) {
             let added_dimensions = changes.layout(&array_use.array, 0).added_dimensions();
             for &dimension in &added_dimensions {
-                let text = array_use.text();
+                let text = quoted(&array_use.text());
                 let number = dimension + 1;
                 let message = if offsets.is_neighbour(array_use, dimension) {
-                    message!(quoted(&text), " differs from the rest of the statement in the new dimension ", number)
+                    message!(text, " differs from the rest of the statement in the new dimension ", number)
                 } else if self.forwards.contains(&(&array_use.array, dimension))
                     && offsets.is_reversed(uses, array_use, dimension)
                 {
-                    message!(quoted(&text), " runs backwards in the new dimension ", number, ", unlike other uses")
+                    message!(text, " runs backwards in the new dimension ", number, ", unlike other uses")
                 } else if let Some(LoopBounds { variable, .. }) =
                     self.ignored_loop(array_use, dimension, &added_dimensions, loops)
                 {
-                    message!(
-                        quoted(&text),
-                        " is not indexed by ",
-                        quoted(&variable),
-                        " in the new dimension ",
-                        number,
-                        ", as other uses do"
-                    )
+                    let place = message!(" in the new dimension ", number);
+                    message!(text, " is not indexed by ", quoted(variable), place, ", as other uses do")
                 } else {
                     continue;
                 };

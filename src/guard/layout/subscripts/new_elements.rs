@@ -100,24 +100,13 @@ impl<'c, 's> ResizedArray<'c, 's> {
         let text = || quoted(&ranged.array_use.text());
         (0..self.bounds[New].len()).find_map(|dimension| {
             if let Some(width) = self.ignored_width(ranged, dimension, uses) {
-                return Some(message!(
-                    text(),
-                    " does not depend on ",
-                    quoted(&width),
-                    ", but the halo has another width now"
-                ));
+                let width = quoted(&width);
+                return Some(message!(text(), " does not depend on ", width, ", but the halo has another width now"));
             }
             if let Some(number) = self.old_number(ranged, dimension, uses) {
                 let bound = quoted(&written(self.bounds[New][dimension].upper()?));
-                return Some(message!(
-                    text(),
-                    " still goes by the number ",
-                    number,
-                    ", but dimension ",
-                    dimension + 1,
-                    " now ends at ",
-                    bound
-                ));
+                let new_end = message!("dimension ", dimension + 1, " now ends at ", bound);
+                return Some(message!(text(), " still goes by the number ", number, ", but ", new_end));
             }
             let end = ["lower", "upper"][(0..2).find(|&end| self.is_alone_at_end(ranged, dimension, end, uses))?];
             let [verb, lack] =

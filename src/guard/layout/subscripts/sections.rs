@@ -35,15 +35,13 @@ impl ConvertedUse {
         match verdict.class {
             UseClass::Assumed | UseClass::UpToDate => self.range_verdict.unwrap_or(verdict),
             UseClass::NotCompared => verdict,
-            _ if self.is_uncertain => UseVerdict::not_compared(
-                Doubt::Subscripts,
-                message!(
-                    quoted(&original.new.text()),
-                    " may select other elements than ",
-                    quoted(&original.old.text()),
-                    " did"
-                ),
-            ),
+            _ if self.is_uncertain => {
+                let [old, new] = [original.old, original.new].map(|array_use| quoted(&array_use.text()));
+                UseVerdict::not_compared(
+                    Doubt::Subscripts,
+                    message!(new, " may select other elements than ", old, " did"),
+                )
+            }
             _ => {
                 // The message quotes the old use as it was written, and not in its converted form.
                 let mut message = verdict.message;
@@ -216,13 +214,8 @@ fn range_verdict(
     if has_same_length || *range == section || !pair.layout.moves_indices() || covers_section(pair, axis, range) {
         return None;
     }
-    let message = message!(
-        "The loop around ",
-        quoted(&pair.new.text()),
-        " may cover other elements than ",
-        quoted(&pair.old.text()),
-        " did"
-    );
+    let [old, new] = [pair.old, pair.new].map(|array_use| quoted(&array_use.text()));
+    let message = message!("The loop around ", new, " may cover other elements than ", old, " did");
     Some(UseVerdict {
         wrong_subscripts: vec![(axis.new_dimension, Message::default())],
         ..UseVerdict::not_compared(Doubt::Subscripts, message)

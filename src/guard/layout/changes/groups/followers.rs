@@ -121,13 +121,10 @@ impl Follower<'_> {
             Some(old) => bounds_text([&place.bounds[*old], new]),
             None => Code::new(new),
         }));
-        let message = message!(
-            quoted(&subscripted(name, place.bounds)),
-            " was not updated: it must match ",
-            quoted(self.lead.leader.name()),
-            if class == UseClass::NotCompared { ", which may now require " } else { ", which now requires " },
-            quoted(&subscripted(name, &texts))
-        );
+        let [present, needed] = [subscripted(name, place.bounds), subscripted(name, &texts)].map(|text| quoted(&text));
+        let verb = if class == UseClass::NotCompared { ", which may now require " } else { ", which now requires " };
+        let leader = quoted(self.lead.leader.name());
+        let message = message!(present, " was not updated: it must match ", leader, verb, needed);
 
         let repair = if !self.is_certain {
             Err("the bounds alone do not determine the new layout")
