@@ -16,7 +16,42 @@ use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArgumentPosition, ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, subscripted};
 
 /// The procedures of one version that have dummy arguments, by their plain names.
-pub(super) type Procedures<'s> = FxHashMap<&'s str, Vec<&'s UnitSnapshot>>;
+#[derive(Default)]
+pub(super) struct Procedures<'s>(FxHashMap<&'s str, Vec<&'s UnitSnapshot>>);
+
+impl<'s> Procedures<'s> {
+    pub(super) fn new(snapshot: &'s Snapshot) -> Self {
+        let mut procedures = Procedures::default();
+        for unit in snapshot.units.iter().filter(|unit| !unit.dummies.is_empty()) {
+            procedures.0.entry(unit.path.name()).or_default().push(unit);
+        }
+        procedures
+    }
+
+    /// Returns the procedure that a use is passed to, with the declaration of its dummy array.
+    pub(super) fn dummy(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> Option<Dummy<'s>> {
+        let UseKind::Argument(_, Some(position)) = &argument.role else { return None };
+        dummy_at(self.callee_of(caller, argument)?, position)
+    }
+
+    /// Returns the procedure that a use is passed to, or else an interface body for it.
+    pub(super) fn callee_of(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> Option<&'s UnitSnapshot> {
+        let UseKind::Argument(name, _) = &argument.role else { return None };
+        self.find(caller, name.borrowed(), argument.callee.as_ref().map(|callee| &callee.path))
+    }
+
+    /// Looks up a procedure by its public path, or else by its name alone. The target of a binding is then unknown.
+    pub(super) fn find(
+        &self,
+        caller: &UnitSnapshot,
+        name: PartName<&str>,
+        path: Option<&UnitPath>,
+    ) -> Option<&'s UnitSnapshot> {
+        let Some(path) = path else { return nearest_unit(self.0.get(name.plain()?)?, caller) };
+        let namesakes = self.0.get(path.name())?.iter().copied();
+        nearest_unit(&Vec::from_iter(namesakes.filter(|unit| unit.public_path == *path || unit.path == *path)), caller)
+    }
+}
 
 /// A procedure with the declaration of one of its dummy arrays.
 pub(crate) type Dummy<'s> = (&'s UnitSnapshot, &'s ArrayDeclaration);
@@ -45,7 +80,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             definitions: definitions_by_path(versions.new),
             contained_units,
             program: versions.new,
-            by_name: [versions.old, versions.new].map(procedures_by_name),
+            by_name: [versions.old, versions.new].map(Procedures::new),
         }
     }
 
@@ -56,12 +91,12 @@ impl<'a, 's> ProceduresByName<'a, 's> {
 
     /// Returns the procedure that a unit of one version calls.
     pub(crate) fn callee(&self, side: Side, caller: &UnitSnapshot, name: PartName<&str>) -> Option<&'s UnitSnapshot> {
-        find_callee(&self.by_name[side], caller, name)
+        self.by_name[side].find(caller, name, None)
     }
 
     /// Returns the procedure that a current use is passed to, or else an interface body for it.
     pub(super) fn callee_of(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> Option<&'s UnitSnapshot> {
-        callee_of(&self.by_name[New], caller, argument)
+        self.by_name[New].callee_of(caller, argument)
     }
 
     /// Returns the cause that all reviews of the arguments of one procedure share, if its source is missing.
@@ -97,14 +132,14 @@ impl<'a, 's> ProceduresByName<'a, 's> {
 
     /// Returns the dummy array that a current use is passed to.
     pub(crate) fn dummy(&self, caller: &UnitSnapshot, argument: &ArrayUse) -> Option<Dummy<'s>> {
-        dummy_declaration(&self.by_name[New], caller, argument)
+        self.by_name[New].dummy(caller, argument)
     }
 
     /// Returns the old version of a dummy array that an old use could reach. Several files may define the procedure.
     pub(super) fn old_dummy(&self, argument: &ArrayUse, new_dummy: &ArrayDeclaration) -> Option<Dummy<'s>> {
         let UseKind::Argument(procedure, Some(position)) = &argument.role else { return None };
         let name = argument.callee.as_ref().map(|callee| callee.path.name()).or(procedure.borrowed().plain())?;
-        let mut dummies = self.by_name[Old].get(name)?.iter().filter_map(|callee| dummy_at(callee, position));
+        let mut dummies = self.by_name[Old].0.get(name)?.iter().filter_map(|callee| dummy_at(callee, position));
         dummies.find(|&(_, dummy)| self.changes.is_same_array([dummy, new_dummy]))
     }
 
@@ -203,24 +238,6 @@ pub(super) fn definitions_by_path(program: &Snapshot) -> FxHashMap<&UnitPath, Ve
     definitions
 }
 
-pub(super) fn procedures_by_name(snapshot: &Snapshot) -> Procedures<'_> {
-    let mut by_name: Procedures<'_> = FxHashMap::default();
-    for unit in snapshot.units.iter().filter(|unit| !unit.dummies.is_empty()) {
-        by_name.entry(unit.path.name()).or_default().push(unit);
-    }
-    by_name
-}
-
-/// Returns the procedure that a use is passed to, with the declaration of its dummy array.
-pub(super) fn dummy_declaration<'s>(
-    procedures: &Procedures<'s>,
-    caller: &UnitSnapshot,
-    array_use: &ArrayUse,
-) -> Option<Dummy<'s>> {
-    let UseKind::Argument(_, Some(position)) = &array_use.role else { return None };
-    dummy_at(callee_of(procedures, caller, array_use)?, position)
-}
-
 /// Returns the dummy arrays that a use is passed to if the program is built with a namesake of its callee.
 pub(super) fn namesake_dummies<'s>(
     namesakes: &mut NamesakeIndex<'s>,
@@ -233,39 +250,8 @@ pub(super) fn namesake_dummies<'s>(
     alternatives.into_iter().filter_map(|namesake| dummy_at(namesake, position)).collect()
 }
 
-/// Returns the procedure that a use is passed to, or else an interface body for it.
-pub(super) fn callee_of<'s>(
-    procedures: &Procedures<'s>,
-    caller: &UnitSnapshot,
-    argument: &ArrayUse,
-) -> Option<&'s UnitSnapshot> {
-    let UseKind::Argument(name, _) = &argument.role else { return None };
-    find_designated(procedures, caller, name, argument.callee.as_ref().map(|callee| &callee.path))
-}
-
-/// Looks up a procedure by its public path, or by its name if the declarations do not determine that path.
-pub(super) fn find_designated<'s, 'n>(
-    procedures: &Procedures<'s>,
-    caller: &UnitSnapshot,
-    name: impl Into<PartName<&'n str>>,
-    path: Option<&UnitPath>,
-) -> Option<&'s UnitSnapshot> {
-    let Some(path) = path else { return find_callee(procedures, caller, name) };
-    let namesakes = procedures.get(path.name())?.iter().copied();
-    nearest_unit(&Vec::from_iter(namesakes.filter(|unit| unit.public_path == *path || unit.path == *path)), caller)
-}
-
 fn dummy_at<'s>(unit: &'s UnitSnapshot, position: &ArgumentPosition) -> Option<Dummy<'s>> {
     Some((unit, unit.declaration(&unit.path.entity(unit.dummy_at(position)?))?))
-}
-
-/// Looks up a procedure by its name alone. The target of a binding is unknown.
-pub(super) fn find_callee<'s, 'n>(
-    procedures: &Procedures<'s>,
-    caller: &UnitSnapshot,
-    procedure: impl Into<PartName<&'n str>>,
-) -> Option<&'s UnitSnapshot> {
-    nearest_unit(procedures.get(procedure.into().plain()?)?, caller)
 }
 
 /// Chooses the procedure in the innermost host scope, or else in the file whose path is closest.

@@ -14,10 +14,11 @@ use crate::align::Renamings;
 use crate::align::dimensions::deduce_layout;
 use crate::layout::allocations;
 use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
-use crate::layout::calls::{Procedures, callee_of, find_designated, procedures_by_name};
+use crate::layout::calls::Procedures;
 use crate::message::{message, quoted};
 use crate::snapshot::affine::SymbolicSum;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, designators_in_list};
+use crate::snapshot::designators::PartName;
 use crate::snapshot::footprints::{ResolvedCall, substituted_subscript};
 use crate::snapshot::{ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind};
 
@@ -94,12 +95,12 @@ fn is_argument_at(array_use: &ArrayUse, location: &Provenance) -> bool {
 
 /// Returns the edits for the arguments that a callee allocates, and the other calls that may allocate an array.
 fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAllocation>) {
-    let procedures = procedures_by_name(program);
+    let procedures = Procedures::new(program);
     let mut edits = Vec::new();
     let mut indirect_allocations = Vec::new();
     for (unit_index, unit) in program.units.iter().enumerate() {
         for call in unit.footprints.iter().flat_map(|footprints| &footprints.calls) {
-            let Some(callee) = find_designated(&procedures, unit, &*call.procedure, call.path.as_ref()) else {
+            let Some(callee) = procedures.find(unit, PartName::Plain(&call.procedure), call.path.as_ref()) else {
                 continue;
             };
             let mut allocated_arrays = allocated_arrays(callee, call);
@@ -151,7 +152,7 @@ fn may_allocate(procedures: &Procedures<'_>, unit: &UnitSnapshot, array: &Entity
         match &array_use.role {
             UseKind::Allocate => return true,
             UseKind::Argument(_, Some(position)) if depth > 0 && array_use.subscripts.is_none() => {
-                if let Some(callee) = callee_of(procedures, unit, array_use)
+                if let Some(callee) = procedures.callee_of(unit, array_use)
                     && let Some(dummy) = callee.dummy_at(position)
                 {
                     dummies.insert(callee.path.entity(dummy), callee);

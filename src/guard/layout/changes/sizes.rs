@@ -10,7 +10,7 @@ use camfort_semantics::identity::EntityId;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::layout::calls::{find_callee, procedures_by_name};
+use crate::layout::calls::Procedures;
 use crate::snapshot::affine::{
     Atom, SymbolicSubscript, SymbolicSum, designators_in_sum, is_never_negative, is_zero, minus,
 };
@@ -148,13 +148,13 @@ pub(crate) struct Sizes<'s> {
 impl<'s> Sizes<'s> {
     pub(crate) fn new(program: &'s Snapshot) -> Self {
         let mut sizes = Sizes::default();
-        let procedures = procedures_by_name(program);
+        let procedures = Procedures::new(program);
         for unit in &program.units {
             sizes.dummies.extend(unit.dummies.iter().map(|name| unit.path.entity(name)));
             for definition in &unit.definitions {
                 let mut variable = definition.variable().map(|variable| unit.qualified(variable));
                 if let Target::Argument(procedure, position, actual) = &definition.target {
-                    let callee = find_callee(&procedures, unit, procedure);
+                    let callee = procedures.find(unit, procedure.borrowed(), None);
                     let dummy = callee.and_then(|callee| Some((callee, callee.dummy_at(position)?)));
                     let actual = actual.as_ref().map(|actual| unit.qualified(actual));
                     if dummy.is_none_or(|(callee, dummy)| callee.defines(dummy)) {

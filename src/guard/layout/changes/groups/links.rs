@@ -10,9 +10,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::namesakes::NamesakeIndex;
-use crate::layout::calls::{
-    Dummy, definitions_by_path, dummy_declaration, interface_arrays, namesake_dummies, procedures_by_name,
-};
+use crate::layout::calls::{Dummy, Procedures, definitions_by_path, interface_arrays, namesake_dummies};
 use crate::layout::shapes::callers::IndirectCalls;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Site, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
 
@@ -100,7 +98,7 @@ pub(crate) struct Links<'s> {
 
 impl<'s> Links<'s> {
     pub(crate) fn new(versions: &AlignedVersions<'s>) -> Self {
-        let procedures = [versions.old, versions.new].map(procedures_by_name);
+        let procedures = [versions.old, versions.new].map(Procedures::new);
         let mut links = Links { indirect_calls: IndirectCalls::new(versions.new), ..Links::default() };
         let mut namesakes = NamesakeIndex::new(versions.new);
         links.add_procedures(versions.new, &mut namesakes);
@@ -123,11 +121,10 @@ impl<'s> Links<'s> {
                 links.add_operands(unit, statement, &values);
 
                 for new in &statement.uses {
-                    let Some(dummy) = dummy_declaration(&procedures[New], unit, new) else { continue };
+                    let Some(dummy) = procedures[New].dummy(unit, new) else { continue };
                     // A call is a link, also to namesakes, only if it passed this array to the same dummy before.
                     let actual = old.zip(values.iter().find(|uses| std::ptr::eq(uses[New], new)));
-                    let old_dummy = actual
-                        .and_then(|((old_unit, _), uses)| dummy_declaration(&procedures[Old], old_unit, uses[Old]));
+                    let old_dummy = actual.and_then(|((old_unit, _), uses)| procedures[Old].dummy(old_unit, uses[Old]));
                     let old_dummy =
                         old_dummy.filter(|(_, old)| versions.renamings.current_name(&old.array) == dummy.1.array);
                     for dummy in [dummy].into_iter().chain(namesake_dummies(&mut namesakes, unit, new, dummy.0)) {

@@ -11,7 +11,7 @@ use crate::align::AlignedVersions;
 use crate::influence::Influence;
 use crate::layout::allocations;
 use crate::layout::array_report::ArrayReport;
-use crate::layout::calls::{dummy_declaration, procedures_by_name};
+use crate::layout::calls::Procedures;
 use crate::layout::changes::ChangedArrays;
 use crate::layout::shapes::callers::IndirectCalls;
 use crate::snapshot::affine::{designators_in_list, designators_in_sum};
@@ -76,14 +76,14 @@ impl ChangedArrays<'_> {
             return names;
         }
 
-        let procedures = procedures_by_name(versions.new);
+        let procedures = Procedures::new(versions.new);
         let lacks_bounds = |array: &EntityId| self.declaration(array).is_none() || self.has_unknown_bounds(array);
         for site @ Site { unit, array_use: partner, .. } in versions.new.units.iter().flat_map(UnitSnapshot::sites) {
             if partner.spanned_dimensions == 0 || !lacks_bounds(&partner.array) {
                 continue;
             }
             let operands = site.statement().operands_with(partner).map(|other| &other.array);
-            let dummy = dummy_declaration(&procedures, unit, partner).map(|(_, dummy)| &dummy.array);
+            let dummy = procedures.dummy(unit, partner).map(|(_, dummy)| &dummy.array);
             if operands.chain(dummy).any(|array| self.is_changed(array)) && !unit.declares(&partner.array) {
                 names.insert(partner.public_name().to_owned());
             }

@@ -5,7 +5,7 @@ use camfort_semantics::identity::EntityId;
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
-use crate::layout::calls::{Procedures, dummy_declaration, procedures_by_name};
+use crate::layout::calls::Procedures;
 use crate::snapshot::affine::{
     Atom, SymbolicSubscript, SymbolicSum, last_index, minus, replace_references, shifted, written,
 };
@@ -152,7 +152,7 @@ pub(super) struct Shapes<'s> {
 
 impl<'s> Shapes<'s> {
     pub(super) fn new(program: &'s Snapshot) -> Self {
-        let mut shapes = Shapes { procedures: procedures_by_name(program), ..Shapes::default() };
+        let mut shapes = Shapes { procedures: Procedures::new(program), ..Shapes::default() };
         for unit in &program.units {
             for declaration in &unit.arrays {
                 shapes.declarations.entry(&declaration.array).or_default().push((unit, declaration));
@@ -246,8 +246,7 @@ impl<'s> Shapes<'s> {
         uses.iter().filter(|whole| whole.array == site.array_use.array && whole.subscripts.is_none()).any(|whole| {
             whole.may_take_shape() && whole.operands.has_unknown_extents()
                 || whole.operands.shares_bounds && !is_assignment
-                || dummy_declaration(&self.procedures, site.unit, whole)
-                    .is_some_and(|(_, dummy)| dummy.has_deferred_shape())
+                || self.procedures.dummy(site.unit, whole).is_some_and(|(_, dummy)| dummy.has_deferred_shape())
         })
     }
 
