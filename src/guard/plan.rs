@@ -193,11 +193,8 @@ impl Planner<'_> {
         // An argument that gets its new subscripts, but does not fit its dummy array then, is left too.
         let mut places_left = &faults - &repaired;
         let edits = repairs.iter().flat_map(ComparedUse::edits);
-        places_left.extend(
-            edits
-                .filter(|edit| matches!(edit.purpose, Purpose::MismatchedArgument))
-                .map(|edit| edit.location.location()),
-        );
+        let mismatches = edits.filter(|edit| matches!(edit.purpose, Purpose::MismatchedArgument));
+        places_left.extend(mismatches.map(|edit| edit.location.location()));
         let unfinished_arrays = comparison.arrays.iter().filter_map(|array| {
             let places = array.uses.iter().map(|report| report.location.location());
             Some((array.array.clone(), places.filter(|place| places_left.contains(place)).min()?))

@@ -114,12 +114,8 @@ impl OccurrenceFinder<'_, '_> {
                 let name = PartName::new(recorder.text(part.name.name), position > 0);
                 if self.names.contains(name.text()) && !part.lists.is_empty() {
                     self.explained.insert(part.name.span.start);
-                    self.add(
-                        name,
-                        part.name.span,
-                        recorder.part_referent(id, reference, position),
-                        TextKind::Directive,
-                    );
+                    let referent = recorder.part_referent(id, reference, position);
+                    self.add(name, part.name.span, referent, TextKind::Directive);
                 }
             }
         });

@@ -10,10 +10,8 @@ pub(crate) mod matching;
 pub(crate) mod namesakes;
 pub(crate) mod types;
 
-use std::collections::hash_map::DefaultHasher;
-use std::hash::{Hash, Hasher};
-
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::digest;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -243,13 +241,6 @@ fn shared_statement_hashes(unit: &UnitSnapshot, other_unit: &UnitSnapshot) -> Ve
 
 /// Hashes a statement with its loop bounds, and with the array and subscripts that `use_key` returns for each use.
 fn statement_token(statement: &StatementSnapshot, use_key: &dyn Fn(&ArrayUse) -> (EntityId, Option<String>)) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    (statement.hash, &statement.head).hash(&mut hasher);
-    for enclosing_loop in &statement.loops {
-        (&enclosing_loop.variable, enclosing_loop.bounds.to_string()).hash(&mut hasher);
-    }
-    for array_use in &statement.uses {
-        use_key(array_use).hash(&mut hasher);
-    }
-    hasher.finish()
+    let loops = Vec::from_iter(statement.loops.iter().map(|around| (&around.variable, around.bounds.to_string())));
+    digest(&(statement.hash, &statement.head, loops, Vec::from_iter(statement.uses.iter().map(use_key)))) as u64
 }

@@ -140,19 +140,15 @@ impl CommentChecker<'_> {
                 files.iter().flat_map(|file| &file.comments).flat_map(|comment| &comment.mentioned_variables);
             let region_variables =
                 files.iter().flat_map(|file| &file.regions).flat_map(|region| &region.mentioned_variables);
-            let names: FxHashSet<&str> = comment_variables
-                .chain(region_variables)
-                .filter(|id| id.file.is_none())
-                .map(|id| id.name.as_str())
-                .collect();
-            let (sharing_files, remaining_files): (Vec<_>, Vec<_>) =
-                left.into_iter().partition(|(_, words)| names.iter().any(|name| words.contains(name)));
-            if sharing_files.is_empty() {
+            let exported = comment_variables.chain(region_variables).filter(|id| id.file.is_none());
+            let names = FxHashSet::from_iter(exported.map(|id| id.name.as_str()));
+            let sharing_files = left.extract_if(.., |(_, words)| names.iter().any(|name| words.contains(name)));
+            let sharing_paths = Vec::from_iter(sharing_files.map(|(path, _)| path));
+            if sharing_paths.is_empty() {
                 return;
             }
-            let sharing_paths: Vec<PathBuf> = sharing_files.into_iter().map(|(path, _)| path).collect();
+
             files.extend(self.collect_comments(&session, &sharing_paths, Some(outcomes)));
-            left = remaining_files;
         }
     }
 

@@ -64,11 +64,8 @@ pub(super) fn integer_definitions(
         StatementKind::Use { items, .. } => {
             for (local, remote) in items.iter().filter_map(UseItem::renaming) {
                 let original = recorder.entity(IntegerOwner::Unknown, remote.name);
-                recorder.add(
-                    recorder.variable(local.name).map(Target::Variable),
-                    file.text(remote.name),
-                    vec![original],
-                );
+                let target = recorder.variable(local.name).map(Target::Variable);
+                recorder.add(target, file.text(remote.name), vec![original]);
             }
         }
         StatementKind::Common(groups) => groups.iter().for_each(|group| recorder.share_storage(group)),

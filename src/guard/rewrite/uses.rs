@@ -122,11 +122,8 @@ impl<'w> FileWriter<'w> {
                 change.replacements.extend(subscripts.into_iter().chain([self.reordered_value(edited, order, text)?]));
             }
             Some(Conversion::Reorder(order)) => {
-                change.replacements.push(self.reordered(
-                    edited,
-                    order,
-                    &with_replacement(text, reference.span(), subscripts)?,
-                )?);
+                let value = with_replacement(text, reference.span(), subscripts)?;
+                change.replacements.push(self.reordered(edited, order, &value)?);
             }
             Some(Conversion::Loops(loops)) => return self.implied_loops(edited, loops, list),
         }
@@ -294,10 +291,8 @@ impl<'w> FileWriter<'w> {
         let extents = extents.collect::<Result<Vec<_>, _>>()?.join(",");
         let mut positions = vec![String::new(); order.len()];
         order.iter().zip(1..).for_each(|(&dimension, position)| positions[dimension] = format!("{position}"));
-        Ok((
-            span,
-            self.call_text(edited, "reshape", &format!("{value}, [{extents}], order=[{}]", positions.join(",")))?,
-        ))
+        let arguments = format!("{value}, [{extents}], order=[{}]", positions.join(","));
+        Ok((span, self.call_text(edited, "reshape", &arguments)?))
     }
 
     /// Returns whether it matters that the expression in a span is not a variable: a procedure or an associate name

@@ -124,19 +124,14 @@ impl Correspondence {
         // A local variable has no value on entry, so it cannot stand for a shared one in a run.
         let is_equivalent = is_local(&places[Old]) == is_local(&places[New]);
         let other_paths = places.each_ref().map(|place| {
-            blocks
-                .other_names(&place.steps[0].id)
-                .map(|root| EntityPath { root: root.clone(), ..place.path() })
-                .collect()
+            let roots = blocks.other_names(&place.steps[0].id);
+            roots.map(|root| EntityPath { root: root.clone(), ..place.path() }).collect()
         });
 
         let irregular = [Old, New].into_iter().find(|&side| !blocks.is_regular(side, &places[side].steps[0].id));
-        let doubt = irregular.map(|side| {
-            format!(
-                "the procedures do not agree on the members of the COMMON block {}",
-                places[side].steps[0].id.owner()
-            )
-        });
+        let block = irregular.map(|side| places[side].steps[0].id.owner());
+        let doubt =
+            block.map(|block| format!("the procedures do not agree on the members of the COMMON block {block}"));
         self.add(VariablePair { places, identity, scope, is_equivalent }, other_paths);
         if let Some(doubt) = doubt {
             self.withdraw(self.variables.len() - 1, &doubt);

@@ -291,15 +291,10 @@ impl<'s> Sizes<'s> {
     /// Returns whether a size may change after an allocation: by `n = n + 1`, or as a local with several values.
     pub(crate) fn is_reassigned(&self, size: &Atom, units: &[&'s UnitSnapshot]) -> bool {
         let Some(variable) = self.find(last_part(size), units) else { return false };
-        let values = Vec::from_iter(
-            self.assignments(&variable)
-                .filter(|assignment| !assignment.is_opaque)
-                .map(|assignment| assignment.value.as_deref()),
-        );
-        let is_counter = values
-            .iter()
-            .flatten()
-            .any(|value| value.atoms().any(|atom| atom.as_variable().is_some() && last_part(atom) == last_part(size)));
+        let assignments = self.assignments(&variable).filter(|assignment| !assignment.is_opaque);
+        let values = Vec::from_iter(assignments.map(|assignment| assignment.value.as_deref()));
+        let mut operands = values.iter().flatten().flat_map(|value| value.atoms());
+        let is_counter = operands.any(|atom| atom.as_variable().is_some() && last_part(atom) == last_part(size));
         // Several numbers are usually the choices of a set-up, such as the width of the halo for each scheme.
         let is_computed = values.iter().any(|value| value.and_then(SymbolicSum::as_constant).is_none());
         let count = values.len() + usize::from(self.dummies.contains(&variable));

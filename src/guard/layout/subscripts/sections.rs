@@ -137,9 +137,8 @@ fn keeps_order_of_transfer(pair: UsePair<'_>, axes: &[SectionAxis], loops: &[Loo
             }
         }
         // A dimension that is still a section varies fastest, so it counts as the innermost loop.
-        depths.push(
-            indexing.and_then(|(_, indexing)| loops.iter().position(|around| around == indexing)).unwrap_or(usize::MAX),
-        );
+        let depth = indexing.and_then(|(_, indexing)| loops.iter().position(|around| around == indexing));
+        depths.push(depth.unwrap_or(usize::MAX));
     }
     let is_used = |around: &ImpliedLoop| depths.iter().any(|&depth| loops.get(depth) == Some(&around.control));
     let mut inner_loops =

@@ -1,5 +1,7 @@
 //! Records the arguments from which a callee may compute the bounds of an array, and recognises the status of a call.
 
+use std::collections::BTreeMap;
+
 use camfort_project::program::calls::call_site;
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::SymbolKind;
@@ -18,7 +20,7 @@ pub(super) fn resolved_call(values: &UnitValues<'_>, position: FlowPosition, cal
     let site = call_site(file.context(values.flow.statements[position]), call)?;
     let specific = *site.specifics().first()?;
 
-    let mut integers = Vec::new();
+    let mut integers = BTreeMap::new();
     let mut arrays = Vec::new();
     for (argument, dummy) in site.associations(specific.interface?)? {
         let value = argument.expression()?;
@@ -27,18 +29,12 @@ pub(super) fn resolved_call(values: &UnitValues<'_>, position: FlowPosition, cal
         if (dummy.attributes.allocatable || dummy.attributes.pointer) && dummy.shape.is_some() && is_whole {
             arrays.push((dummy.name.clone(), file.provenance(value.span)));
         } else if dummy.type_.is_some_and(|type_| type_.is_integer()) {
-            integers.push((dummy.name.clone(), values.evaluate_in_names(position, value).plain));
+            integers.insert(dummy.name.clone(), values.evaluate_in_names(position, value).plain);
         }
     }
     let location = file.provenance(call.span());
     let procedure = specific.name.text(file.tree, file.resolved).to_owned();
-    Some(ResolvedCall {
-        procedure,
-        path: file.callee_path(specific),
-        integers: integers.into_iter().collect(),
-        arrays,
-        location,
-    })
+    Some(ResolvedCall { procedure, path: file.callee_path(specific), integers, arrays, location })
 }
 
 /// Returns whether a root (an assignment or the operands of a statement) only handles the status of a library, as

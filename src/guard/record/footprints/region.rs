@@ -44,10 +44,8 @@ impl GuardedRegion {
                 if let StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) = &statement.kind {
                     add_conjuncts(&mut conjuncts, header_position, condition, is_taken);
                 } else if is_taken && matches!(statement.kind, StatementKind::Case { .. }) {
-                    region.add_condition(
-                        seed(&values.scalars.expression_context(header_position).text(statement.span)),
-                        false,
-                    );
+                    let case = values.scalars.expression_context(header_position).text(statement.span);
+                    region.add_condition(seed(&case), false);
                 }
             }
         }

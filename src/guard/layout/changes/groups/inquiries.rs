@@ -95,10 +95,8 @@ impl<'s> ChangedArrays<'s> {
                     && pairs.old_index(index).is_some_and(|old| old_unit.statements[old].uses == statement.uses)
                 {
                     inquiries.uses.push(inquiry);
-                    inquiries.stored.insert(
-                        name,
-                        SymbolicSum::atom(inquiry_atom(function.text(), &inquiry.name, *number as usize - 1)),
-                    );
+                    let value = inquiry_atom(function.text(), &inquiry.name, *number as usize - 1);
+                    inquiries.stored.insert(name, SymbolicSum::atom(value));
                 }
             }
         }

@@ -50,10 +50,8 @@ impl<'s> ScalarStatements<'s> {
             let [old_shapes, new_shapes] =
                 [&old, &new].map(|list| FxHashSet::from_iter(list.iter().map(|&(shape, _)| shape)));
             let has_lost_statement = !old_shapes.is_subset(&new_shapes);
-            by_variable.insert(
-                variable.clone(),
-                StatementEdits { old_shapes, has_lost_statement, keeps_structure: old == new },
-            );
+            let edits = StatementEdits { old_shapes, has_lost_statement, keeps_structure: old == new };
+            by_variable.insert(variable.clone(), edits);
         }
         ScalarStatements { by_location, by_variable }
     }
