@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Levels, Registry, Rule, Suppressions};
 use camfort_project::analysis::{Analysis, Context};
+use camfort_project::program::calls::FileCalls;
 use camfort_project::program::{Collector, FailureOptions, FileModel, ProgramModel};
 use camfort_project::workspace::{FileView, ResultCache, SummaryLookup};
 use camfort_semantics::procedures::dummy_symbols;
@@ -15,8 +16,9 @@ use camfort_syntax::{Intent, UnitId};
 use super::actionable::GlobalInputs;
 use super::data_type::SchemaType;
 use super::entry::{ArgumentRecord, ProcedureRequirements};
-use super::{findings, rules};
-use crate::backward::{CalleeDummy, FileConditions, Options, PreconditionSummary, UnitRequirements};
+use super::findings::unit_findings;
+use super::rules;
+use crate::backward::{CalleeDummy, Options, PreconditionSummary, UnitRequirements};
 
 /// The options of `requires`.
 #[derive(Clone, Debug)]
@@ -65,12 +67,8 @@ impl Requires {
     /// Returns the findings of the R rules in one configuration of a file, before levels and `allow` comments apply.
     pub fn findings(&self, view: &FileView<'_>, context: &Context<'_, PreconditionSummary>) -> Vec<Finding> {
         let summary = context.summaries.view_summary(view);
-        let conditions = FileConditions::new(view, &self.program, &context.summaries, &self.conditions, Some(&summary));
-        let unit_findings = |unit| {
-            let outcome = conditions.unit_requirements(unit)?;
-            Some(findings::unit_findings(view.tree(), unit, &outcome, &self.options.failures))
-        };
-        conditions.units().into_iter().filter_map(unit_findings).flatten().collect()
+        let units = summary.unit_requirements.iter();
+        units.flat_map(|(&unit, outcome)| unit_findings(view.tree(), unit, outcome, &self.options.failures)).collect()
     }
 }
 
@@ -109,33 +107,30 @@ impl Analysis for Requires {
         view: &FileView<'_>,
         summaries: &SummaryLookup<'_, PreconditionSummary>,
     ) -> PreconditionSummary {
-        let summarise = || FileConditions::new(view, &self.program, summaries, &self.conditions, None).summary();
+        let summarise = || PreconditionSummary::new(view, &self.program, summaries, &self.conditions);
         summaries.load_or_summarise(self.cache.as_ref(), view, &summarise)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, PreconditionSummary>) -> RequiresOutcome {
         let summary = context.summaries.view_summary(view);
-        let conditions = FileConditions::new(view, &self.program, &context.summaries, &self.conditions, Some(&summary));
-        let units = conditions.units();
-        let callees = |&unit: &UnitId| conditions.calls.callees(unit).into_iter().filter(move |&callee| callee != unit);
-        let called_units: BTreeSet<UnitId> = units.iter().flat_map(callees).collect();
+        let calls = FileCalls::new(view, &self.program.calls);
+        let callees = |&unit: &UnitId| calls.callees(unit).into_iter().filter(move |&callee| callee != unit);
+        let called_units: BTreeSet<UnitId> = summary.unit_requirements.keys().flat_map(callees).collect();
         let mut findings = view.front_end_findings();
         let mut procedures = Vec::new();
-        for unit in units {
-            let Some(outcome) = conditions.unit_requirements(unit) else { continue };
-            findings.extend(findings::unit_findings(view.tree(), unit, &outcome, &self.options.failures));
-            let path = view.tree().unit_path(unit);
+        for (&unit, outcome) in &summary.unit_requirements {
+            findings.extend(unit_findings(view.tree(), unit, outcome, &self.options.failures));
             let program_unit = &view.tree().units[unit];
             let name = view.tree().unit_label(unit).to_owned();
             let needs_types = self.options.schema_entry.as_ref() == Some(&name);
             procedures.push(ProcedureRequirements {
                 name,
-                qualified_name: path,
+                qualified_name: view.tree().unit_path(unit),
                 span: view.tree().statements[program_unit.opening.unwrap_or(program_unit.first)].span,
                 is_outermost: !called_units.contains(&unit),
                 requirements: outcome.contract.requirements.clone(),
                 undecided: outcome.contract.undecided.clone(),
-                arguments: if needs_types { input_arguments(&conditions, unit, &outcome) } else { Vec::new() },
+                arguments: if needs_types { input_arguments(view, unit, outcome) } else { Vec::new() },
             });
         }
         let RequireOptions { rules, levels, .. } = &self.options;
@@ -146,8 +141,8 @@ impl Analysis for Requires {
 }
 
 /// Returns the input arguments of a procedure: all arguments except the output-only ones.
-fn input_arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequirements) -> Vec<ArgumentRecord> {
-    let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
+fn input_arguments(view: &FileView<'_>, unit: UnitId, outcome: &UnitRequirements) -> Vec<ArgumentRecord> {
+    let (tree, resolved) = (view.tree(), view.names());
     let dummies = outcome.contract.dummies.iter().zip(dummy_symbols(tree, resolved, unit));
     let argument = |(dummy, symbol): (&CalleeDummy, Option<_>)| {
         let type_ = SchemaType::for_variable(resolved, symbol?);

@@ -1,6 +1,5 @@
 //! Analyses the procedures of a file, callees first.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -31,7 +30,7 @@ pub struct PreconditionSummary {
     /// The contracts of the procedures that other files can call.
     pub procedures: PublicProcedures<Arc<ProcedureContract>>,
     /// The results for the units of the file.
-    unit_requirements: BTreeMap<UnitId, Arc<UnitRequirements>>,
+    pub unit_requirements: BTreeMap<UnitId, Arc<UnitRequirements>>,
 }
 
 impl StoredSummary for PreconditionSummary {
@@ -52,77 +51,64 @@ pub struct Options {
     pub answers: Arc<SharedAnswers>,
 }
 
+impl PreconditionSummary {
+    /// Analyses the procedures of a file.
+    pub fn new(
+        view: &FileView<'_>,
+        program: &ProgramModel,
+        summaries: &SummaryLookup<'_, PreconditionSummary>,
+        options: &Options,
+    ) -> Self {
+        let FileConditions { calls, unit_requirements, .. } = FileConditions::new(view, program, summaries, options);
+        let contract_of = |unit| unit_requirements.get(&unit).map(|outcome| outcome.contract.clone());
+        PreconditionSummary { procedures: PublicProcedures::new(&calls.procedures, contract_of), unit_requirements }
+    }
+}
+
 /// A file under analysis.
-pub struct FileConditions<'v> {
+pub(super) struct FileConditions<'v> {
     /// The procedures of the file and their calls.
-    pub calls: FileCalls<'v>,
+    calls: FileCalls<'v>,
     effects: &'v ProgramEffects,
     variables: FileVariables<'v>,
     other_summaries: &'v SummaryLookup<'v, PreconditionSummary>,
     options: &'v Options,
-    unit_requirements: RefCell<BTreeMap<UnitId, Arc<UnitRequirements>>>,
+    pub unit_requirements: BTreeMap<UnitId, Arc<UnitRequirements>>,
 }
 
 impl<'v> FileConditions<'v> {
-    /// Analyses the procedures of a file. The results in `earlier_summary` are reused, if there is one.
-    pub fn new(
+    /// Analyses all units, callees before their callers.
+    pub(super) fn new(
         view: &'v FileView<'_>,
         program: &'v ProgramModel,
         summaries: &'v SummaryLookup<'v, PreconditionSummary>,
         options: &'v Options,
-        earlier_summary: Option<&PreconditionSummary>,
     ) -> Self {
         let calls = FileCalls::new(view, &program.calls);
-        let conditions = FileConditions {
+        let mut file = FileConditions {
             variables: FileVariables::new(&calls.procedures),
             calls,
             effects: &program.effects,
             other_summaries: summaries,
             options,
-            unit_requirements: RefCell::default(),
+            unit_requirements: BTreeMap::new(),
         };
-        match earlier_summary {
-            Some(summary) => conditions.unit_requirements.borrow_mut().clone_from(&summary.unit_requirements),
-            None => conditions.analyse_all(),
+        for CallComponent { units, is_recursive } in file.calls.components() {
+            // No unit of a cycle may see the contract of another.
+            let cycle = if is_recursive { units.as_slice() } else { &[] };
+            let analyse = |&unit: &UnitId| Some((unit, Arc::new(file.analyse(unit, cycle)?)));
+            let outcomes = Vec::from_iter(units.iter().filter_map(analyse));
+            file.unit_requirements.extend(outcomes);
         }
-        conditions
-    }
-
-    /// Analyses all units, callees before their callers.
-    fn analyse_all(&self) {
-        for CallComponent { units, is_recursive } in self.calls.components() {
-            let outcomes: Vec<(UnitId, Option<UnitRequirements>)> =
-                units.iter().map(|&unit| (unit, self.analyse(unit, if is_recursive { &units } else { &[] }))).collect();
-            let entries = outcomes.into_iter().filter_map(|(unit, outcome)| Some((unit, Arc::new(outcome?))));
-            self.unit_requirements.borrow_mut().extend(entries);
-        }
+        file
     }
 
     fn procedure_contract(&self, location: ProcedureLocation<'_>) -> Option<Arc<ProcedureContract>> {
         match location {
-            ProcedureLocation::ThisFile(unit) => self.unit_requirements(unit).map(|outcome| outcome.contract.clone()),
+            ProcedureLocation::ThisFile(unit) => Some(self.unit_requirements.get(&unit)?.contract.clone()),
             ProcedureLocation::OtherFile { file, module, name } => {
                 self.other_summaries.procedure_summary(file, module, name, self.calls.procedures.tree)
             }
-        }
-    }
-
-    pub fn unit_requirements(&self, unit: UnitId) -> Option<Arc<UnitRequirements>> {
-        self.unit_requirements.borrow().get(&unit).cloned()
-    }
-
-    /// Returns the units that were analysed.
-    pub fn units(&self) -> Vec<UnitId> {
-        self.unit_requirements.borrow().keys().copied().collect()
-    }
-
-    /// Returns the summary of this file, which the analysis of other files uses.
-    pub fn summary(&self) -> PreconditionSummary {
-        let outcomes = self.unit_requirements.borrow();
-        let contract_of = |unit| outcomes.get(&unit).map(|outcome| outcome.contract.clone());
-        PreconditionSummary {
-            procedures: PublicProcedures::new(&self.calls.procedures, contract_of),
-            unit_requirements: outcomes.clone(),
         }
     }
 

@@ -6,7 +6,7 @@
 //! adds an implication, a loop adds a quantifier, and a call substitutes the callee's known results. Anything that is
 //! not modelled becomes an unknown value, tagged with its source location.
 //!
-//! [`FileConditions`] is the entry point. `unit` transforms a condition over one statement, `propagate` over the
+//! [`PreconditionSummary`] is the entry point. `unit` transforms a condition over one statement, `propagate` over the
 //! control flow of a unit, and `summary` turns the results into the [`ProcedureContract`] that callers use.
 
 pub mod build;
@@ -43,7 +43,7 @@ mod unit;
 
 pub use connect::{all, any, equivalent, for_all, implies, not};
 pub use designator::root_variable;
-pub use file::{FileConditions, Options, PreconditionSummary};
+pub use file::{Options, PreconditionSummary};
 pub use procedure::{CalleeDummy, NormalStop, ProcedureContract, Requirement, Undecided, UndecidedReason};
 pub use relation::{RelationalOperator, SignedRelation};
 pub use sections::as_section;

@@ -10,10 +10,10 @@ use camfort_semantics::names::GlobalName;
 use camfort_solve::DecisionProcedure;
 use camfort_syntax::{StatementKind, UnitId};
 
+use super::file::{FileConditions, Options, PreconditionSummary};
 use super::procedure::{NormalStop, ProcedureContract, UndecidedReason};
 use super::term::{StateTerm, VariableRoot};
 use super::text::text;
-use super::{FileConditions, Options, PreconditionSummary};
 
 /// Analyses a source file, and passes the result and the id of procedure `p` to `inspect`.
 fn analyse<R>(source: &str, inspect: impl FnOnce(&FileConditions<'_>, UnitId) -> R) -> R {
@@ -26,7 +26,7 @@ fn analyse<R>(source: &str, inspect: impl FnOnce(&FileConditions<'_>, UnitId) ->
     let summaries = SummaryLookup::new(&project, &cache, &summarise, None);
     let options =
         Options { failures: FailureOptions::default(), solver: DecisionProcedure::default(), answers: Arc::default() };
-    let file = FileConditions::new(&view, &program, &summaries, &options, None);
+    let file = FileConditions::new(&view, &program, &summaries, &options);
     let tree = view.tree();
     let is_p = |&unit: &UnitId| tree.unit_name(unit).is_some_and(|name| tree.names.text(name) == "p");
     inspect(&file, tree.units.indices().find(is_p).expect("the source has a procedure p"))
@@ -60,7 +60,7 @@ fn precondition(statement: &str, postcondition: &str) -> String {
 }
 
 fn contract(source: &str) -> Arc<ProcedureContract> {
-    analyse(source, |file, unit| Arc::clone(&file.unit_requirements(unit).expect("p is analysed").contract))
+    analyse(source, |file, unit| Arc::clone(&file.unit_requirements[&unit].contract))
 }
 
 fn requirements_in(source: &str) -> Vec<String> {
