@@ -14,10 +14,10 @@ use camfort_solve::DecisionProcedure;
 use camfort_syntax::{Intent, UnitId};
 
 use super::actionable::GlobalInputs;
-use super::data_type::SchemaType;
 use super::entry::{ArgumentRecord, ProcedureRequirements};
 use super::findings::unit_findings;
 use super::rules;
+use super::schema::type_schema;
 use crate::backward::{CalleeDummy, Options, PreconditionSummary, UnitRequirements};
 
 /// The options of `requires`.
@@ -145,8 +145,10 @@ fn input_arguments(view: &FileView<'_>, unit: UnitId, outcome: &UnitRequirements
     let (tree, resolved) = (view.tree(), view.names());
     let dummies = outcome.contract.dummies.iter().zip(dummy_symbols(tree, resolved, unit));
     let argument = |(dummy, symbol): (&CalleeDummy, Option<_>)| {
-        let type_ = SchemaType::for_variable(resolved, symbol?);
-        Some(ArgumentRecord { name: dummy.name.clone(), type_, is_optional: dummy.is_optional })
+        let variable = resolved.symbol(symbol?);
+        let schema = type_schema(resolved, variable.type_, variable.shape.as_ref(), 0);
+        let lower_bounds = variable.shape.iter().flat_map(|shape| &shape.bounds).map(|bounds| bounds.lower).collect();
+        Some(ArgumentRecord { name: dummy.name.clone(), schema, lower_bounds, is_optional: dummy.is_optional })
     };
     dummies.filter(|(dummy, _)| dummy.intent != Some(Intent::Out)).filter_map(argument).collect()
 }

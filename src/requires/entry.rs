@@ -8,7 +8,6 @@ use serde::Serialize;
 
 use super::actionable::GlobalInputs;
 use super::condition::ConditionRecord;
-use super::data_type::SchemaType;
 use super::requirement_line::{RequirementLine, undecided_origin_text};
 use crate::backward::text::text;
 use crate::backward::{Requirement, SourceLocation, Undecided};
@@ -37,7 +36,10 @@ pub struct ProcedureRequirements {
 pub struct ArgumentRecord {
     /// The argument's name, in lower case.
     pub name: String,
-    pub type_: SchemaType,
+    /// The JSON Schema of the argument's type and shape.
+    pub schema: serde_json::Value,
+    /// The lower bound of each dimension, or `None` for a bound that is not constant.
+    pub lower_bounds: Vec<Option<i64>>,
     pub is_optional: bool,
 }
 

@@ -20,7 +20,6 @@ mod analysis;
 pub mod backward;
 mod condition;
 mod counts;
-mod data_type;
 #[cfg(feature = "schema")]
 mod document_schema;
 mod entry;

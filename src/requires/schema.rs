@@ -6,15 +6,18 @@
 //! down to the comparisons, so valid input is never rejected.
 
 use camfort_diagnostics::input_schema::{fits_single_precision, prefix_items, string_schema};
+use camfort_semantics::names::{Resolved, Shape, SymbolType};
 use serde_json::{Map, Value, json};
 
-use super::data_type::{ElementType, SchemaType};
 use super::entry::ProcedureRequirements;
 use crate::backward::text::text;
 use crate::backward::{
     Kind, Real, RelationalOperator, Requirement, SignedRelation, StateTerm, TermSubscript, Type, VariableRoot, all,
-    any, as_section, build, not,
+    any, as_section, build, not, term_type,
 };
+
+/// The maximum nesting depth of components. A type may be recursive.
+const MAX_DEPTH: u8 = 6;
 
 /// Builds the schema of a procedure's input. Only exact requirements are included.
 ///
@@ -25,7 +28,7 @@ pub fn schema(procedure: &ProcedureRequirements, groups: Map<String, Value>, gro
     let mut properties = Map::new();
     let mut required_names: Vec<Value> = Vec::new();
     for argument in &procedure.arguments {
-        properties.insert(argument.name.clone(), type_schema(&argument.type_));
+        properties.insert(argument.name.clone(), argument.schema.clone());
         // The document for `call read_settings(unit)` is the namelist file, which does not hold the arguments.
         if !argument.is_optional && groups.is_empty() {
             required_names.push(argument.name.clone().into());
@@ -50,23 +53,31 @@ pub fn schema(procedure: &ProcedureRequirements, groups: Map<String, Value>, gro
     document
 }
 
-fn type_schema(schema_type: &SchemaType) -> Value {
-    let mut schema = match &schema_type.base {
-        ElementType::Intrinsic(Type::Integer(_)) => json!({ "type": "integer" }),
-        ElementType::Intrinsic(Type::Real(_)) => json!({ "type": "number" }),
-        ElementType::Intrinsic(Type::Logical) => json!({ "type": "boolean" }),
-        ElementType::Intrinsic(Type::Character(_)) => json!({ "type": "string" }),
-        ElementType::Intrinsic(Type::Other) => json!({}),
-        ElementType::Object(components) => {
-            let properties: Map<String, Value> =
-                components.iter().map(|(name, type_)| (name.clone(), type_schema(type_))).collect();
-            json!({ "type": "object", "properties": properties })
-        }
+/// Returns the schema of a variable, or of a component that is nested `depth` levels deep.
+pub(super) fn type_schema(resolved: &Resolved, type_: Option<SymbolType>, shape: Option<&Shape>, depth: u8) -> Value {
+    let mut schema = match type_.map_or(Type::Other, term_type) {
+        Type::Integer(_) => json!({ "type": "integer" }),
+        Type::Real(_) => json!({ "type": "number" }),
+        Type::Logical => json!({ "type": "boolean" }),
+        Type::Character(_) => json!({ "type": "string" }),
+        Type::Other => json!({}),
     };
+    if depth < MAX_DEPTH
+        && let Some(table) = type_.and_then(|type_| resolved.derived_type(type_.derived()?))
+    {
+        let mut properties = Map::new();
+        for component in table.components.iter().filter(|member| !member.is_procedure) {
+            let component_schema = type_schema(resolved, component.type_, component.shape.as_ref(), depth + 1);
+            properties.insert(component.name.clone(), component_schema);
+        }
+        schema = json!({ "type": "object", "properties": properties });
+    }
+
+    let Some(shape) = shape else { return schema };
     // The first dimension is the outermost array.
-    for extent in schema_type.extents.iter().rev() {
+    for dimension in (0..usize::from(shape.rank)).rev() {
         schema = json!({ "type": "array", "items": schema });
-        if let Some(extent) = *extent {
+        if let Some(extent) = shape.bounds.get(dimension).and_then(|bounds| bounds.extent()) {
             schema["maxItems"] = extent.into();
         }
     }
@@ -276,7 +287,7 @@ impl PropertyNames<'_> {
         let argument = self.procedure.arguments.iter().find(|argument| argument.name == *name)?;
         for (dimension, subscript) in subscripts.iter().enumerate().rev() {
             let TermSubscript::Index(index) = subscript else { return None };
-            let position = index.as_integer()?.checked_sub((*argument.type_.lower_bounds.get(dimension)?)?)?;
+            let position = index.as_integer()?.checked_sub((*argument.lower_bounds.get(dimension)?)?)?;
             let items = prefix_items(usize::try_from(position).ok()?, schema)?;
             schema = json!({ "prefixItems": items });
         }
