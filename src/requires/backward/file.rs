@@ -137,18 +137,7 @@ impl<'v> FileConditions<'v> {
         let changes = &UnitChanges::new(variables, self, &self.variables.changed_by_internal);
         let lowering = &ExpressionLowering::new(variables, unknowns, changes, &self.variables.initial_values);
         let statements = &StatementTransformer::new(lowering);
-        let callees = self;
-        Some(action(&BackwardUnit {
-            tree,
-            resolved,
-            flow,
-            callees,
-            variables,
-            unknowns,
-            changes,
-            lowering,
-            statements,
-        }))
+        Some(action(&BackwardUnit { tree, resolved, flow, variables, unknowns, changes, lowering, statements }))
     }
 
     fn callee_with_contract<'c>(&'c self, site: &'c CallSite<'c>) -> Callee<'c> {

@@ -177,7 +177,7 @@ impl FailingStatement<'_> {
             Some(Termination::Abort) => failures.add(self.failure(build::logical(false), location, None)),
             Some(Termination::Exit) => self.add_ending(location, failures, &mut Vec::new()),
             Some(Termination::LibraryAbort | Termination::ReplaceableHandler) => {
-                let has_ambiguous_callee = unit.callees.has_namesakes(name);
+                let has_ambiguous_callee = unit.changes.callees.has_namesakes(name);
                 let failure = self.failure(build::logical(false), location, message());
                 failures.add(Failure { has_ambiguous_callee, ..failure });
             }
@@ -255,7 +255,7 @@ impl FailingStatement<'_> {
         let unit = self.unit;
         let kind = &unit.tree.statements[self.id].kind;
         let in_condition = if let StatementKind::If { condition, .. } = kind { Some(condition.span) } else { None };
-        let operations = unit.callees.defined_operations(self.id);
+        let operations = unit.changes.callees.defined_operations(self.id);
         for callee in unit.changes.function_references(self.id).chain(&operations) {
             let span = callee.site.span;
             let location = unit.unknowns.location_of(self.id);

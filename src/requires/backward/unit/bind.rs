@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use camfort_syntax::{ExpressionKind, StatementId};
+use camfort_syntax::ExpressionKind;
 use rustc_hash::FxHashMap;
 
 use super::callee::Callee;
@@ -19,8 +19,8 @@ use crate::backward::term::{Kind, StateTerm, TermOperator, TermSubscript, Type, 
 
 /// The actual arguments of one call.
 pub(crate) struct ArgumentAssociation<'c> {
-    lowering: &'c ExpressionLowering<'c>,
-    statement: StatementId,
+    pub(super) lowering: &'c ExpressionLowering<'c>,
+    pub(super) callee: &'c Callee<'c>,
     pub(super) contract: &'c ProcedureContract,
     /// The actual argument of each dummy argument, `None` if it is absent.
     actual_arguments: Vec<Option<StateTerm>>,
@@ -30,30 +30,27 @@ pub(crate) struct ArgumentAssociation<'c> {
 }
 
 impl<'c> ArgumentAssociation<'c> {
-    /// Associates the arguments of a call with the dummy arguments of its procedure.
-    pub(super) fn new(
-        lowering: &'c ExpressionLowering<'c>,
-        callee: &Callee<'_>,
-        procedure: &'c ProcedureContract,
-    ) -> Self {
-        let statement = callee.site.statement;
-        let mut actual: Vec<Option<StateTerm>> = vec![None; procedure.dummies.len()];
+    /// Associates the arguments of a call with the dummy arguments of its procedure, if that has a contract.
+    pub(crate) fn new(lowering: &'c ExpressionLowering<'c>, callee: &'c Callee<'c>) -> Option<Self> {
+        let contract = callee.contract.as_deref()?;
+        let mut actual_arguments = vec![None; contract.dummies.len()];
         for (argument, position) in callee.site.arguments.iter().zip(callee.dummy_positions()) {
-            if let Some(slot) = position.and_then(|position| actual.get_mut(position))
+            if let Some(slot) = position.and_then(|position| actual_arguments.get_mut(position))
                 && let Some(expression) = argument.expression()
                 && !matches!(expression.kind, ExpressionKind::Nil)
             {
-                *slot = Some(lowering.expression(statement, expression));
+                *slot = Some(lowering.expression(callee.site.statement, expression));
             }
         }
-        ArgumentAssociation {
+        let (renamed_unknowns, absent_placeholders) = Default::default();
+        Some(ArgumentAssociation {
             lowering,
-            statement,
-            contract: procedure,
-            actual_arguments: actual,
-            renamed_unknowns: RefCell::default(),
-            absent_placeholders: RefCell::default(),
-        }
+            callee,
+            contract,
+            actual_arguments,
+            renamed_unknowns,
+            absent_placeholders,
+        })
     }
 
     /// Returns the actual argument that is associated with a dummy argument.
@@ -175,8 +172,10 @@ impl<'c> ArgumentAssociation<'c> {
 
     /// Returns the number of leading dimensions in which a dummy argument has the extent of its actual argument.
     fn equal_extent_count(&self, dummy: &CalleeDummy, actual: &StateTerm) -> usize {
-        let pairs =
-            dummy.extents.iter().zip(current_extents(self.lowering, self.statement, actual).unwrap_or_default());
+        let pairs = dummy
+            .extents
+            .iter()
+            .zip(current_extents(self.lowering, self.callee.site.statement, actual).unwrap_or_default());
         pairs
             .take_while(|pair| matches!(pair, (Some(declared), Some(passed)) if self.translate(declared) == *passed))
             .count()
@@ -226,7 +225,7 @@ impl<'c> ArgumentAssociation<'c> {
     }
 
     fn unknown_for(&self, node: &StateTerm) -> StateTerm {
-        self.lowering.unknowns.replacement_for(node, self.statement)
+        self.lowering.unknowns.replacement_for(node, self.callee.site.statement)
     }
 
     /// Translates a variable of the callee's host into the caller's terms.
@@ -235,7 +234,7 @@ impl<'c> ArgumentAssociation<'c> {
         if tree.unit_path(flow.unit) != unit {
             return None;
         }
-        Some(self.lowering.variables.value(resolved.symbol_at(self.statement, tree.names.get(name)?)?))
+        Some(self.lowering.variables.value(resolved.symbol_at(self.callee.site.statement, tree.names.get(name)?)?))
     }
 }
 

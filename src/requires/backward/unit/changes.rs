@@ -20,7 +20,7 @@ use crate::backward::term::VariableRoot;
 pub(crate) struct UnitChanges<'u> {
     variables: &'u UnitVariables<'u>,
     flow: &'u UnitFlow,
-    callees: &'u dyn CalleeLookup,
+    pub callees: &'u dyn CalleeLookup,
     /// The variables and arrays that each statement may change.
     by_position: FxHashMap<FlowPosition, Vec<SymbolId>>,
     /// The variables and arrays that any statement may change.

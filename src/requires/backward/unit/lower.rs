@@ -15,7 +15,6 @@ use camfort_syntax::{
 use rustc_hash::FxHashMap;
 
 use super::bind::ArgumentAssociation;
-use super::call::CallTransformer;
 use super::callee::Callee;
 use super::changes::UnitChanges;
 use super::conversion::converted;
@@ -94,12 +93,7 @@ impl<'u> ExpressionLowering<'u> {
 
     /// Lowers the arguments of a call, if its procedure has a contract.
     pub(crate) fn arguments_of<'c>(&'c self, callee: &'c Callee<'c>) -> Option<ArgumentAssociation<'c>> {
-        Some(ArgumentAssociation::new(self, callee, callee.contract.as_deref()?))
-    }
-
-    pub(super) fn call_transformer<'c>(&'c self, callee: &'c Callee<'c>) -> CallTransformer<'c> {
-        let ExpressionLowering { variables, unknowns, changes, .. } = *self;
-        CallTransformer { variables, unknowns, changes, callee, association: self.arguments_of(callee) }
+        ArgumentAssociation::new(self, callee)
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression has an unknown value")]
@@ -443,11 +437,10 @@ impl<'u> ExpressionLowering<'u> {
     fn function_result(&self, statement: StatementId, reference: &Reference) -> Option<StateTerm> {
         let callee = self.changes.function_references(statement).find(|callee| callee.site.is_made_by(reference))?;
         let result = callee.contract.as_ref()?.result.as_ref()?;
-        let call = self.call_transformer(callee);
-        let binding = call.association.as_ref()?;
+        let binding = self.arguments_of(callee)?;
         let value = binding.translate(result);
         // The result refers to the values before the call, but it becomes part of a term over the values after it.
-        let is_stable = self.changes.changes_nothing(callee) || call.precondition(&value) == value;
+        let is_stable = self.changes.changes_nothing(callee) || binding.precondition(&value) == value;
         let has_correct_rank = value.rank() > 0 || !binding.is_elemental();
         (is_stable && has_correct_rank && !matches!(value.kind(), Kind::Unknown(_))).then_some(value)
     }

@@ -45,7 +45,6 @@ pub(super) struct BackwardUnit<'u> {
     pub tree: &'u Tree,
     pub resolved: &'u Resolved,
     pub flow: &'u UnitFlow,
-    pub callees: &'u dyn CalleeLookup,
     pub variables: &'u UnitVariables<'u>,
     pub unknowns: &'u UnknownValues<'u>,
     pub changes: &'u UnitChanges<'u>,

@@ -121,7 +121,7 @@ impl<'u> StatementTransformer<'u> {
         let id = self.variables.flow.statements[position];
         let precondition = match self.transformation(id) {
             Transformation::Assignment(target, value) => self.before_assignment(postcondition, id, target, value),
-            Transformation::Call(callee) => self.lowering.call_transformer(callee).precondition(postcondition),
+            Transformation::Call(callee) => self.lowering.before_call(callee, postcondition),
             Transformation::NamelistRead(group) => self.before_namelist_read(postcondition, position, group),
             Transformation::Allocation(objects, is_allocated) => {
                 let objects = objects.iter().filter_map(|object| self.lowering.reference(id, object));
@@ -162,8 +162,7 @@ impl<'u> StatementTransformer<'u> {
         {
             return postcondition.clone();
         }
-        changing_functions
-            .fold(postcondition.clone(), |term, callee| self.lowering.call_transformer(callee).precondition(&term))
+        changing_functions.fold(postcondition.clone(), |term, callee| self.lowering.before_call(callee, &term))
     }
 
     fn before_assignment(
