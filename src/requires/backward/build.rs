@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use camfort_syntax::intrinsics::{ArithmeticOperation, compare_strings};
 
-use super::connect::{all, any, implies, not};
+use super::connect::{all, any, build_junction, implies, not};
 use super::linear::Linear;
 use super::relation::{RelationalOperator, SignedRelation};
 use super::term::{ComponentReference, Kind, Real, StateTerm, TermOperator, TermSubscript, TermVariable, Type};
@@ -204,23 +204,17 @@ pub fn logical_choice(condition: &StateTerm, when_true: &StateTerm, when_false: 
     if condition.is_logical(false) {
         return when_false.clone();
     }
-    let is_common = |conjunct: &&StateTerm| when_false.conjuncts().contains(conjunct);
-    let common_conjuncts: Vec<StateTerm> = when_true.conjuncts().iter().filter(is_common).cloned().collect();
-    if !common_conjuncts.is_empty() && !when_true.is_logical(true) {
-        let rest = |conjuncts: &[StateTerm]| {
-            all(conjuncts.iter().filter(|conjunct| !common_conjuncts.contains(conjunct)).cloned())
-        };
-        let (true_rest, false_rest) = (rest(when_true.conjuncts()), rest(when_false.conjuncts()));
-        return all(common_conjuncts.iter().cloned().chain([logical_choice(condition, &true_rest, &false_rest)]));
-    }
-    let is_shared = |disjunct: &&StateTerm| when_false.disjuncts().contains(disjunct);
-    let shared_disjuncts: Vec<StateTerm> = when_true.disjuncts().iter().filter(is_shared).cloned().collect();
-    if !shared_disjuncts.is_empty() && !when_true.is_logical(false) {
-        let rest = |disjuncts: &[StateTerm]| {
-            any(disjuncts.iter().filter(|disjunct| !shared_disjuncts.contains(disjunct)).cloned())
-        };
-        let (true_rest, false_rest) = (rest(when_true.disjuncts()), rest(when_false.disjuncts()));
-        return any(shared_disjuncts.iter().cloned().chain([logical_choice(condition, &true_rest, &false_rest)]));
+    // The conjuncts that both values share, or else the disjuncts, do not depend on the condition.
+    for is_conjunction in [true, false] {
+        let [true_parts, false_parts] = [when_true, when_false].map(|value| value.junction_operands(is_conjunction));
+        let shared = Vec::from_iter(true_parts.iter().filter(|part| false_parts.contains(part)).cloned());
+        if !shared.is_empty() && !when_true.is_logical(is_conjunction) {
+            let rest = |parts: &[StateTerm]| {
+                build_junction(is_conjunction, parts.iter().filter(|part| !shared.contains(part)).cloned())
+            };
+            let choice = logical_choice(condition, &rest(true_parts), &rest(false_parts));
+            return build_junction(is_conjunction, shared.into_iter().chain([choice]));
+        }
     }
     let negation = not(condition);
     // Each value is true only on its own side of the condition.

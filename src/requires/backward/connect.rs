@@ -211,15 +211,13 @@ pub fn any(disjuncts: impl IntoIterator<Item = StateTerm>) -> StateTerm {
     build_junction(false, disjuncts)
 }
 
-fn build_junction(is_conjunction: bool, terms: impl IntoIterator<Item = StateTerm>) -> StateTerm {
+pub(super) fn build_junction(is_conjunction: bool, terms: impl IntoIterator<Item = StateTerm>) -> StateTerm {
     let mut operands: Vec<StateTerm> = Vec::new();
     for operand in terms {
         match operand.kind() {
             Kind::Logical(value) if *value == is_conjunction => {}
             Kind::Logical(_) => return logical(!is_conjunction),
-            Kind::All(conjuncts) if is_conjunction => operands.extend(conjuncts.iter().cloned()),
-            Kind::Any(disjuncts) if !is_conjunction => operands.extend(disjuncts.iter().cloned()),
-            _ => operands.push(operand),
+            _ => operands.extend_from_slice(operand.junction_operands(is_conjunction)),
         }
     }
     if operands.len() > 1 && !limits::exceeds!(operands.len(), MAX_COMPARED) {
@@ -268,13 +266,7 @@ fn without_redundant_operands(is_conjunction: bool, operands: Vec<StateTerm>) ->
     }
     if let Some(shortened_operands) = shortened_operands {
         let junction = build_junction(is_conjunction, shortened_operands);
-        return match junction.kind() {
-            Kind::Logical(value) if *value != is_conjunction => None,
-            Kind::Logical(_) => Some(Vec::new()),
-            Kind::All(conjuncts) if is_conjunction => Some(conjuncts.clone()),
-            Kind::Any(disjuncts) if !is_conjunction => Some(disjuncts.clone()),
-            _ => Some(vec![junction]),
-        };
+        return (!junction.is_logical(!is_conjunction)).then(|| junction.junction_operands(is_conjunction).to_vec());
     }
     for (position, operand) in operands.iter().enumerate() {
         for earlier_position in 0..position {
@@ -324,12 +316,8 @@ pub fn for_all(variable: &StateTerm, name: &str, range: [StateTerm; 3], body: &S
         Kind::Any(disjuncts) if disjuncts.iter().any(|disjunct| !uses_counter(disjunct)) => {
             let (varying_disjuncts, invariants): (Vec<_>, Vec<_>) =
                 disjuncts.iter().cloned().partition(|disjunct| uses_counter(disjunct));
-            return any(invariants.into_iter().chain([for_all(
-                variable,
-                name,
-                range.clone(),
-                &any(varying_disjuncts),
-            )]));
+            let quantified = for_all(variable, name, range.clone(), &any(varying_disjuncts));
+            return any(invariants.into_iter().chain([quantified]));
         }
         Kind::Compare(relation, left, right) => {
             if let Some(worst_value) = worst_case_counter(variable, relation.without_nan(), left, right, &range) {

@@ -4,7 +4,7 @@ use camfort_source::limits;
 use camfort_syntax::intrinsics;
 
 use super::build::{arithmetic, compare, integer, logical, merge, numeric_value, real, text};
-use super::connect::{all, any};
+use super::connect::build_junction;
 use super::relation::RelationalOperator;
 use super::substitute::substitute;
 use super::term::{Kind, StateTerm, TermOperator, TermSubscript, Type};
@@ -75,7 +75,7 @@ fn fold_all_any(is_conjunction: bool, mask: &StateTerm) -> Option<StateTerm> {
     }
     let count = element_count(mask)?;
     let elements = (0..count).map(|index| element_at(mask, index)).collect::<Option<Vec<_>>>()?;
-    Some(if is_conjunction { all(elements) } else { any(elements) })
+    Some(build_junction(is_conjunction, elements))
 }
 
 /// Returns the number of elements of an array expression in which every array is an array constructor.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::build::{arithmetic, call, component, element, merge, negative, signed_comparison, substring};
-use super::connect::{all, any, equivalent, for_all, not};
+use super::connect::{build_junction, equivalent, for_all, not};
 use super::term::{Kind, NamelistInput, StateTerm, TermSubscript};
 
 /// Replaces the nodes for which `change` returns a value, without descending into the replacements. The other nodes are
@@ -68,11 +68,8 @@ pub fn substitute(term: &StateTerm, change: &mut dyn FnMut(&StateTerm) -> Option
         Kind::Not(operand) => rebuild_if_changed(term, operand, recurse(operand), |operand| not(&operand)),
         Kind::All(operands) | Kind::Any(operands) => {
             let new_parts: Vec<StateTerm> = operands.iter().map(recurse).collect();
-            match term.kind() {
-                _ if are_same_nodes(&new_parts, operands) => term.clone(),
-                Kind::All(_) => all(new_parts),
-                _ => any(new_parts),
-            }
+            let is_conjunction = matches!(term.kind(), Kind::All(_));
+            if are_same_nodes(&new_parts, operands) { term.clone() } else { build_junction(is_conjunction, new_parts) }
         }
         Kind::ForAll(counter, body) => {
             let counter_value = || StateTerm::new(Kind::BoundVariable(counter.id));

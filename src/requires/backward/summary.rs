@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use super::build;
 use super::characters::rewrite_character_codes;
-use super::connect::{all, any, not};
+use super::connect::{all, any, build_junction, not};
 use super::context::without_implied_unknowns;
 use super::decide::Decider;
 use super::declared::declared_contract;
@@ -177,16 +177,13 @@ fn displayed_condition(condition: &StateTerm) -> Option<StateTerm> {
     if !condition.has_unknown() {
         return Some(condition.clone());
     }
-    let displayed_operands =
-        |operands: &[StateTerm]| operands.iter().filter_map(displayed_condition).collect::<Vec<_>>();
-    let connect_if_any = |operands: Vec<StateTerm>, connect: fn(Vec<StateTerm>) -> StateTerm| {
-        (!operands.is_empty()).then(|| connect(operands))
-    };
     match condition.kind() {
         Kind::Unknown(unknown) if unknown.display_name.is_empty() => None,
         Kind::Not(operand) => displayed_condition(operand).map(|operand| not(&operand)),
-        Kind::All(conjuncts) => connect_if_any(displayed_operands(conjuncts), all),
-        Kind::Any(disjuncts) => connect_if_any(displayed_operands(disjuncts), any),
+        Kind::All(operands) | Kind::Any(operands) => {
+            let parts = Vec::from_iter(operands.iter().filter_map(displayed_condition));
+            (!parts.is_empty()).then(|| build_junction(matches!(condition.kind(), Kind::All(_)), parts))
+        }
         _ => Some(condition.clone()),
     }
 }

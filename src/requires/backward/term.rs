@@ -470,12 +470,15 @@ impl StateTerm {
 
     /// Returns the parts of a conjunction, or else the term itself.
     pub fn conjuncts(&self) -> &[StateTerm] {
-        if let Kind::All(conjuncts) = self.kind() { conjuncts } else { std::slice::from_ref(self) }
+        self.junction_operands(true)
     }
 
-    /// Returns the parts of a disjunction, or else the term itself.
-    pub fn disjuncts(&self) -> &[StateTerm] {
-        if let Kind::Any(disjuncts) = self.kind() { disjuncts } else { std::slice::from_ref(self) }
+    /// Returns the parts of a conjunction, or of a disjunction if `is_conjunction` is false, or else the term itself.
+    pub fn junction_operands(&self, is_conjunction: bool) -> &[StateTerm] {
+        match (self.kind(), is_conjunction) {
+            (Kind::All(operands), true) | (Kind::Any(operands), false) => operands,
+            _ => std::slice::from_ref(self),
+        }
     }
 }
 
