@@ -409,11 +409,7 @@ impl<'p> Checker<'p, '_> {
         let result = self.evaluator(false).evaluate(value);
         let Some(variable) = base_variable(target) else { return };
         let declaration = &self.plan.variables[variable.index()];
-        let indices = match target {
-            DataExpression::Variable(_) if declaration.bounds.is_empty() => Some(vec![0]),
-            _ => self.evaluator(false).element_indices(target),
-        };
-        let indices = match indices {
+        let indices = match self.evaluator(false).element_indices(target) {
             Some(indices) if !declaration.is_opaque => indices,
             _ => return self.store.forget(variable),
         };

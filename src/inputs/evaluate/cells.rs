@@ -30,18 +30,11 @@ pub(crate) struct Cell {
     pub violated_condition: bool,
 }
 
-/// The stored values of one scalar or array variable.
-#[derive(Clone, Debug)]
-enum Storage {
-    Scalar(Cell),
-    /// The elements in array element order, up to the last element that was defined.
-    Array(Vec<Cell>),
-}
-
 /// The state of all variables.
 #[derive(Clone, Debug)]
 pub(crate) struct Store {
-    storage: Vec<Storage>,
+    /// The elements of each variable in array element order, up to the last element that was defined. A scalar has one.
+    cells: Vec<Vec<Cell>>,
     /// The lower and upper bounds of each variable's dimensions.
     bounds: Vec<Vec<[Option<i64>; 2]>>,
 }
@@ -49,13 +42,8 @@ pub(crate) struct Store {
 impl Store {
     /// Creates a store in which all values are unknown.
     pub(crate) fn new(variables: &[DataVariable]) -> Self {
-        let storage = |variable: &DataVariable| {
-            if variable.bounds.is_empty() { Storage::Scalar(Cell::default()) } else { Storage::Array(Vec::new()) }
-        };
-        Store {
-            storage: variables.iter().map(storage).collect(),
-            bounds: variables.iter().map(|variable| variable.bounds.clone()).collect(),
-        }
+        let bounds = variables.iter().map(|variable| variable.bounds.clone()).collect();
+        Store { cells: vec![Vec::new(); variables.len()], bounds }
     }
 
     pub(crate) fn bounds(&self, variable: DataVariableId) -> &[[Option<i64>; 2]] {
@@ -74,35 +62,24 @@ impl Store {
 
     /// Returns the scalar or array element of `variable` that holds the value read at `origin`.
     pub(crate) fn find_by_origin(&mut self, variable: DataVariableId, origin: ReadOrigin) -> Option<&mut Cell> {
-        let cells = match self.storage.get_mut(variable.index())? {
-            Storage::Scalar(cell) => std::slice::from_mut(cell),
-            Storage::Array(cells) => cells.as_mut_slice(),
-        };
-        cells.iter_mut().find(|cell| cell.origin == Some(origin))
+        self.cells.get_mut(variable.index())?.iter_mut().find(|cell| cell.origin == Some(origin))
     }
 
     /// Returns an element by its index in array element order, or `None` if it was never defined.
     pub(crate) fn element(&self, variable: DataVariableId, number: usize) -> Option<&Cell> {
-        match self.storage.get(variable.index())? {
-            Storage::Array(cells) => cells.get(number),
-            Storage::Scalar(cell) => (number == 0).then_some(cell),
-        }
+        self.cells.get(variable.index())?.get(number)
     }
 
     /// Returns a scalar or element for modification, or `None` if its index exceeds `MAX_ELEMENTS`.
     pub(crate) fn cell_mut(&mut self, variable: DataVariableId, number: usize) -> Option<&mut Cell> {
-        match self.storage.get_mut(variable.index())? {
-            Storage::Scalar(cell) => Some(cell),
-            Storage::Array(cells) => {
-                if limits::reached!(MAX_ELEMENTS, number >= MAX_ELEMENTS) {
-                    return None;
-                }
-                if number >= cells.len() {
-                    cells.resize_with(number + 1, Cell::default);
-                }
-                cells.get_mut(number)
-            }
+        let cells = self.cells.get_mut(variable.index())?;
+        if limits::reached!(MAX_ELEMENTS, number >= MAX_ELEMENTS) {
+            return None;
         }
+        if number >= cells.len() {
+            cells.resize_with(number + 1, Cell::default);
+        }
+        cells.get_mut(number)
     }
 
     /// Sets a scalar or an element. If the element's index is unknown, the whole variable becomes unknown.
@@ -114,10 +91,8 @@ impl Store {
     }
 
     pub(crate) fn forget(&mut self, variable: DataVariableId) {
-        match self.storage.get_mut(variable.index()) {
-            Some(Storage::Scalar(cell)) => *cell = Cell::default(),
-            Some(Storage::Array(cells)) => cells.clear(),
-            None => {}
+        if let Some(cells) = self.cells.get_mut(variable.index()) {
+            cells.clear();
         }
     }
 }

@@ -91,10 +91,6 @@ impl DataEvaluator<'_> {
         if let Value::Integer(value) = self.evaluate_scalar(expression)? { Some(value) } else { None }
     }
 
-    fn variable(&self, variable: DataVariableId) -> Option<&DataVariable> {
-        self.variables.get(variable.index())
-    }
-
     /// Returns the value of an array element, given its index in array element order.
     fn element_value(&self, variable: DataVariableId, number: usize) -> Option<Value> {
         let cell = self.store.element(variable, number)?;
@@ -151,7 +147,7 @@ impl DataEvaluator<'_> {
         match expression {
             DataExpression::Constant(value) => Data::Scalar(Some(value.clone())),
             DataExpression::Variable(variable)
-                if self.variable(*variable).is_some_and(|declaration| declaration.bounds.is_empty()) =>
+                if self.variables.get(variable.index()).is_some_and(|declaration| declaration.bounds.is_empty()) =>
             {
                 let bound = self.counter_value(*variable).map(|value| Value::Integer(value.into()));
                 Data::Scalar(bound.or_else(|| self.element_value(*variable, 0)))
@@ -273,11 +269,9 @@ impl DataEvaluator<'_> {
             DataExpression::Variable(variable)
             | DataExpression::Element(variable, _)
             | DataExpression::Section(variable, _) => {
-                let indices = match self.variable(*variable) {
-                    _ if self.counter_value(*variable).is_some() => Vec::new(),
-                    Some(declaration) if declaration.bounds.is_empty() => vec![0],
-                    _ => self.element_indices(expression).unwrap_or_default(),
-                };
+                let is_counter = self.counter_value(*variable).is_some();
+                let indices =
+                    if is_counter { Vec::new() } else { self.element_indices(expression).unwrap_or_default() };
                 indices.iter().filter_map(|&number| self.store.element(*variable, number)?.origin).max()
             }
             _ => None,
