@@ -399,10 +399,9 @@ impl<'p> Checker<'p, '_> {
     }
 
     pub(super) fn forget_items(&mut self, read: &'p ReadStep) {
-        read.items.iter().for_each(|item| item.for_each_defined_variable(&mut |variable| self.store.forget(variable)));
-        if let PlannedForm::Namelist(_, variables) = &read.form {
-            variables.iter().for_each(|member| self.store.forget(member.variable));
-        }
+        let variables = all_items(&read.items).into_iter().filter_map(PlanItem::defined_variable);
+        let members = read.form.members().iter().map(|member| member.variable);
+        variables.chain(members).for_each(|variable| self.store.forget(variable));
     }
 
     fn assign(&mut self, target: &DataExpression, value: &DataExpression) {

@@ -33,9 +33,7 @@ impl<'p> Checker<'p, '_> {
     /// Returns the text of the value that was read at `origin` into a variable of the violated condition. Marks that
     /// value as invalid.
     fn blame_value(&mut self, condition: &DataExpression, origin: ReadOrigin) -> String {
-        let mut variables = Vec::new();
-        condition.for_each_variable(&mut |variable| variables.push(variable));
-        for variable in variables {
+        for variable in condition.variables() {
             if let Some(cell) = self.store.find_by_origin(variable, origin) {
                 cell.violated_condition = true;
                 return cell.value.as_ref().map_or(String::new(), ToString::to_string);

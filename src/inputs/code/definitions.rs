@@ -2,6 +2,7 @@
 
 use super::graph::{NodeKind, ReadForm, ReadStatement};
 use crate::expression::{DataVariableId, base_variable};
+use crate::plan::{PlanItem, all_items};
 
 /// Returns the variables that a READ may define.
 pub(crate) fn defined_variables(read: &ReadStatement) -> Vec<DataVariableId> {
@@ -9,7 +10,7 @@ pub(crate) fn defined_variables(read: &ReadStatement) -> Vec<DataVariableId> {
     if let ReadForm::Namelist(_, variables) = &read.form {
         definitions.extend(variables.iter().map(|member| member.variable));
     }
-    read.items.iter().for_each(|item| item.for_each_defined_variable(&mut |variable| definitions.push(variable)));
+    definitions.extend(all_items(&read.items).into_iter().filter_map(PlanItem::defined_variable));
     definitions
 }
 

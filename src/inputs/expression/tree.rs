@@ -372,12 +372,16 @@ impl DataExpression {
         }
     }
 
-    /// Calls `visit` with every variable that occurs in the expression, in order.
-    pub fn for_each_variable(&self, visit: &mut dyn FnMut(DataVariableId)) {
-        if let Some(variable) = self.root_variable() {
-            visit(variable);
-        }
-        self.for_each_operand(&mut |operand| operand.for_each_variable(visit));
+    /// Returns the variable of each reference in the expression, in order.
+    pub fn variables(&self) -> Vec<DataVariableId> {
+        let mut variables = Vec::new();
+        self.add_variables(&mut variables);
+        variables
+    }
+
+    fn add_variables(&self, variables: &mut Vec<DataVariableId>) {
+        variables.extend(self.root_variable());
+        self.for_each_operand(&mut |operand| operand.add_variables(variables));
     }
 
     /// Returns whether the expression or any subexpression satisfies `predicate`.

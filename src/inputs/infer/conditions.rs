@@ -191,7 +191,8 @@ impl<'p> ProgramFlow<'p> {
         }
         for requirements in by_read.values_mut() {
             // The simplest conditions come first, because a value that violates one becomes unknown for the others.
-            requirements.sort_by_key(|requirement| (variable_count(&requirement.condition), requirement.failure.at));
+            requirements
+                .sort_by_cached_key(|need| (FxHashSet::from_iter(need.condition.variables()).len(), need.failure.at));
         }
         by_read
     }
@@ -431,14 +432,6 @@ fn always_holds(condition: &DataExpression) -> bool {
     DataEvaluator { variables: &[], store: &Store::new(&[]), uses_violating_values: true, counter: None }
         .evaluate_condition(&condition.with_unknown_variables(&|_| true))
         == Some(true)
-}
-
-fn variable_count(condition: &DataExpression) -> usize {
-    let mut variables = FxHashSet::default();
-    condition.for_each_variable(&mut |variable| {
-        variables.insert(variable);
-    });
-    variables.len()
 }
 
 /// Builds `guard .or. condition`, distributing the guard over the conjuncts of the condition.

@@ -49,9 +49,9 @@ impl FileNames {
             let Some(file) = open.file.as_ref().filter(|file| !file.has_unknown()) else { continue };
             let index = names.expressions.iter().position(|name| name == file).unwrap_or_else(|| {
                 names.expressions.push(file.clone());
-                file.for_each_variable(&mut |variable| {
-                    names.by_variable.entry(variable).or_default().push(names.expressions.len() - 1)
-                });
+                for variable in file.variables() {
+                    names.by_variable.entry(variable).or_default().push(names.expressions.len() - 1);
+                }
                 names.expressions.len() - 1
             });
             names.by_node.insert(node, index);

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::connections::{ConnectionSource, Connections, FileNames, IoUnit};
 use crate::code::{
@@ -70,7 +70,7 @@ impl ConstantState {
     /// value can be recognised.
     fn assign_unknown(&mut self, node: CodeNodeId, variable: DataVariableId, flow: &ConstantFlow<'_>) {
         self.forget(variable, flow.names);
-        if !flow.affects_unit[variable.index()] || !flow.tracks(variable) {
+        if !flow.unit_variables.contains(&variable) || !flow.tracks(variable) {
             return;
         }
         // An earlier execution of the node assigned a different value.
@@ -96,15 +96,15 @@ fn common_entries<V: Clone + PartialEq>(
 struct ConstantFlow<'p> {
     program: &'p InlinedProgram,
     names: &'p FileNames,
-    /// For each variable, whether its value is tracked.
-    is_tracked: Vec<bool>,
-    /// For each variable, whether a unit number depends on it.
-    affects_unit: Vec<bool>,
+    /// The variables whose values are tracked.
+    tracked_variables: FxHashSet<DataVariableId>,
+    /// The variables on which a unit number depends.
+    unit_variables: FxHashSet<DataVariableId>,
 }
 
 impl ConstantFlow<'_> {
     fn tracks(&self, variable: DataVariableId) -> bool {
-        self.is_tracked[variable.index()] && !self.program.variables[variable.index()].is_opaque
+        self.tracked_variables.contains(&variable) && !self.program.variables[variable.index()].is_opaque
     }
 
     /// Returns the known values and unit connections after a node.
@@ -189,8 +189,8 @@ pub(super) fn constant_states(program_flow: &ProgramFlow<'_>, names: &FileNames)
     let flow = ConstantFlow {
         program,
         names,
-        is_tracked: tracked_variables(program_flow, true),
-        affects_unit: tracked_variables(program_flow, false),
+        tracked_variables: tracked_variables(program_flow, true),
+        unit_variables: tracked_variables(program_flow, false),
     };
     let mut entry_states: Vec<Option<ConstantState>> = vec![None; program.nodes.len()];
     let mut exit_states = entry_states.clone();
@@ -225,50 +225,44 @@ pub(super) fn constant_states(program_flow: &ProgramFlow<'_>, names: &FileNames)
 
 /// Returns the variables on which unit numbers depend. With `with_values`, also includes the variables in file names,
 /// in formats and in the bounds of loops that contain READs.
-fn tracked_variables(flow: &ProgramFlow<'_>, with_values: bool) -> Vec<bool> {
+fn tracked_variables(flow: &ProgramFlow<'_>, with_values: bool) -> FxHashSet<DataVariableId> {
     let program = flow.program;
-    let mut is_relevant = vec![false; program.variables.len()];
-    let mark = |expression: &DataExpression, is_relevant: &mut Vec<bool>| {
-        expression.for_each_variable(&mut |variable| is_relevant[variable.index()] = true);
-    };
+    let mut relevant = FxHashSet::default();
     for &node in &flow.order {
         match &program.nodes[node].kind {
             NodeKind::Read(read) => {
-                read.unit.iter().for_each(|unit| mark(unit, &mut is_relevant));
+                relevant.extend(read.unit.iter().flat_map(DataExpression::variables));
                 if with_values && let ReadForm::VariableFormat(format) = &read.form {
-                    mark(format, &mut is_relevant);
+                    relevant.extend(format.variables());
                 }
             }
-            NodeKind::Position(unit, ..) => mark(unit, &mut is_relevant),
+            NodeKind::Position(unit, ..) => relevant.extend(unit.variables()),
             NodeKind::Do(do_loop) if with_values && flow.loop_has_reads(node) => {
-                [&do_loop.lower, &do_loop.upper].into_iter().for_each(|bound| mark(bound, &mut is_relevant))
+                relevant.extend([&do_loop.lower, &do_loop.upper].into_iter().flat_map(DataExpression::variables))
             }
             NodeKind::Open(open) => {
-                if let Some(unit) = &open.unit {
-                    mark(unit, &mut is_relevant);
-                }
+                relevant.extend(open.unit.iter().flat_map(DataExpression::variables).chain(open.new_unit));
                 if with_values && let Some(file) = &open.file {
-                    mark(file, &mut is_relevant);
+                    relevant.extend(file.variables());
                 }
-                open.new_unit.iter().for_each(|unit| is_relevant[unit.index()] = true);
             }
             _ => {}
         }
     }
     for _ in 0..8 {
-        let old_marks = is_relevant.clone();
+        let old_count = relevant.len();
         for node in &program.nodes {
             if let NodeKind::Assign(DataExpression::Variable(target), value, _) = &node.kind
-                && is_relevant[target.index()]
+                && relevant.contains(target)
             {
-                mark(value, &mut is_relevant);
+                relevant.extend(value.variables());
             }
         }
-        if old_marks == is_relevant {
+        if relevant.len() == old_count {
             break;
         }
     }
-    is_relevant
+    relevant
 }
 
 /// Evaluates an expression with the known values. Only the expression's own variables are copied into the evaluator,
@@ -278,8 +272,7 @@ pub(super) fn evaluate_with(
     expression: &DataExpression,
     known_values: &ConstantValues,
 ) -> Option<Value> {
-    let mut used_variables = Vec::new();
-    expression.for_each_variable(&mut |variable| used_variables.push(variable));
+    let used_variables = expression.variables();
     let number = |variable| {
         DataVariableId(used_variables.iter().position(|candidate| *candidate == variable).unwrap_or_default() as u32)
     };
@@ -304,9 +297,7 @@ pub(super) fn constant_value(
     if let DataExpression::Constant(value) = expression {
         return Some(value.clone());
     }
-    let mut is_known = true;
-    expression.for_each_variable(&mut |variable| is_known &= known_values.contains_key(&variable));
-    if !is_known || expression.has_unknown() {
+    if expression.mentions(&|variable| !known_values.contains_key(&variable)) || expression.has_unknown() {
         return None;
     }
     evaluate_with(program, expression, known_values)

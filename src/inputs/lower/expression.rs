@@ -235,10 +235,7 @@ impl<'t> ExpressionLowerer<'t> {
 
     /// Returns the initial value of a variable, if its declaration specifies one.
     pub(super) fn initial_value(&mut self, symbol: SymbolId) -> Option<DataExpression> {
-        let value = self.lower_declared_value(symbol)?;
-        let mut is_constant = !value.has_unknown();
-        value.for_each_variable(&mut |_| is_constant = false);
-        is_constant.then_some(value)
+        self.lower_declared_value(symbol).filter(|value| !value.has_unknown() && value.variables().is_empty())
     }
 
     /// Returns the variables that have been created so far for a symbol and its components.

@@ -12,7 +12,7 @@ use super::unit::UnitLowerer;
 use crate::code::{CallKind, CodeNodeId, NodeKind, OpenStatement, Positioning, ReadForm, ReadStatement, UNKNOWN_GROUP};
 use crate::evaluate::{END_OF_FILE, READ_ERROR};
 use crate::expression::{DataExpression, DataType, Value};
-use crate::plan::PlanItem;
+use crate::plan::{PlanItem, all_items};
 
 /// The input form for a READ whose format is not a constant.
 const UNKNOWN_FORMAT: ReadForm = ReadForm::Unmodelled("a format");
@@ -137,7 +137,7 @@ impl<'t> UnitLowerer<'t> {
         let (mut items, mut unknown_symbols) = (Vec::new(), Vec::new());
         for item in &transfer.items {
             let lowered_items = self.input_items(id, item);
-            if lowered_items.iter().any(PlanItem::has_unknown) {
+            if all_items(&lowered_items).iter().any(|item| matches!(item, PlanItem::Unknown(_))) {
                 self.add_symbols(id, item, &mut unknown_symbols);
             }
             items.extend(lowered_items);

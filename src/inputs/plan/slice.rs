@@ -2,7 +2,7 @@
 
 use rustc_hash::FxHashSet;
 
-use super::steps::{Branch, PlanItem, PlannedForm, ReadStep, Repeat, Step};
+use super::steps::{Branch, PlanItem, ReadStep, Repeat, Step, all_items};
 use crate::expression::{DataExpression, DataVariableId, base_variable};
 
 /// The variables whose values affect how the program reads its input.
@@ -14,12 +14,6 @@ pub(crate) fn slice(steps: &mut Vec<Step>) {
     retain_relevant(steps, &mut RelevantVariables::default());
     remove_repeated_forgets(steps, &mut RelevantVariables::default());
     prune(steps);
-}
-
-fn mark_expression(expression: &DataExpression, live: &mut RelevantVariables) {
-    expression.for_each_variable(&mut |variable| {
-        live.insert(variable);
-    });
 }
 
 /// Adds to `live` the variables that the steps use to compute the variables already in `live`. Returns whether any
@@ -42,44 +36,36 @@ fn mark_step(step: &Step, has_parts: bool, live: &mut RelevantVariables) -> bool
     match step {
         Step::Read(read) => mark_read(read, live),
         Step::Set(target, value) if base_variable(target).is_some_and(|variable| live.contains(&variable)) => {
-            mark_expression(target, live);
-            mark_expression(value, live);
+            live.extend([target, value].into_iter().flat_map(DataExpression::variables));
         }
         Step::Allocate(variable, bounds) if live.contains(variable) => {
-            bounds.iter().flatten().for_each(|bound| mark_expression(bound, live))
+            live.extend(bounds.iter().flatten().flat_map(DataExpression::variables))
         }
-        Step::Either(branches) if has_parts => branches.iter().for_each(|branch| mark_expression(&branch.when, live)),
+        Step::Either(branches) if has_parts => live.extend(branches.iter().flat_map(|branch| branch.when.variables())),
         Step::Set(..) | Step::Allocate(..) | Step::Either(_) => return false,
         Step::Forget(variables) => return variables.iter().any(|variable| live.contains(variable)),
         Step::Repeat(repeat) => {
-            if let Some(count) = &repeat.count {
-                mark_expression(&count.lower, live);
-                mark_expression(&count.upper, live);
-            }
+            let bounds = repeat.count.iter().flat_map(|count| [&count.lower, &count.upper]);
+            live.extend(bounds.flat_map(DataExpression::variables));
         }
-        Step::Exit(condition, _) | Step::Cycle(condition, _) => mark_expression(condition, live),
+        Step::Exit(condition, _) | Step::Cycle(condition, _) => live.extend(condition.variables()),
         Step::Block(_) | Step::Rewind(_) | Step::Back(_) | Step::Move(_) | Step::Reopen(_) | Step::Lost(_) => {}
     }
     true
 }
 
 fn mark_read(read: &ReadStep, live: &mut RelevantVariables) {
-    read.needs.iter().for_each(|requirement| mark_expression(&requirement.condition, live));
-    read.items.iter().for_each(|item| mark_item(item, live));
-    if let PlannedForm::Namelist(_, variables) = &read.form {
-        live.extend(variables.iter().map(|member| member.variable));
-    }
-}
-
-fn mark_item(item: &PlanItem, live: &mut RelevantVariables) {
-    match item {
-        PlanItem::Value(reference, _) => mark_expression(reference, live),
-        PlanItem::Loop(_, lower, upper, step, items) => {
-            [lower, upper, step].into_iter().for_each(|expression| mark_expression(expression, live));
-            items.iter().for_each(|item| mark_item(item, live));
+    live.extend(read.needs.iter().flat_map(|requirement| requirement.condition.variables()));
+    for item in all_items(&read.items) {
+        match item {
+            PlanItem::Value(reference, _) => live.extend(reference.variables()),
+            PlanItem::Loop(_, lower, upper, step, _) => {
+                live.extend([lower, upper, step].into_iter().flat_map(DataExpression::variables))
+            }
+            PlanItem::Unknown(_) => {}
         }
-        PlanItem::Unknown(_) => {}
     }
+    live.extend(read.form.members().iter().map(|member| member.variable));
 }
 
 /// Removes each plan step that defines no variable needed by a later step. The steps are visited in reverse order.

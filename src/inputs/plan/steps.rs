@@ -304,6 +304,13 @@ pub enum PlannedForm {
     Other(String),
 }
 
+impl PlannedForm {
+    /// Returns the variables of a namelist group. Any other form has none.
+    pub(crate) fn members(&self) -> &[PlanGroupVariable] {
+        if let PlannedForm::Namelist(_, members) = self { members } else { &[] }
+    }
+}
+
 /// A variable of a namelist group.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -331,26 +338,26 @@ pub enum PlanItem {
 }
 
 impl PlanItem {
-    /// Returns whether the item consumes an unknown amount of data.
-    pub(crate) fn has_unknown(&self) -> bool {
+    /// Returns the variable that the item may define. For an implied DO, this is its loop variable.
+    pub(crate) fn defined_variable(&self) -> Option<DataVariableId> {
         match self {
-            PlanItem::Value(..) => false,
-            PlanItem::Loop(.., items) => items.iter().any(PlanItem::has_unknown),
-            PlanItem::Unknown(_) => true,
+            PlanItem::Value(reference, _) => base_variable(reference),
+            PlanItem::Loop(variable, ..) => Some(*variable),
+            PlanItem::Unknown(_) => None,
         }
     }
+}
 
-    /// Calls `visit` with each variable that the item may define, including the variables of implied DO loops.
-    pub(crate) fn for_each_defined_variable(&self, visit: &mut dyn FnMut(DataVariableId)) {
-        match self {
-            PlanItem::Value(reference, _) => base_variable(reference).into_iter().for_each(visit),
-            PlanItem::Loop(variable, .., items) => {
-                visit(*variable);
-                items.iter().for_each(|item| item.for_each_defined_variable(visit));
-            }
-            PlanItem::Unknown(_) => {}
+/// Returns the items of an input list, each followed by the items that are nested in it at any depth.
+pub(crate) fn all_items(items: &[PlanItem]) -> Vec<&PlanItem> {
+    let mut all = Vec::new();
+    for item in items {
+        all.push(item);
+        if let PlanItem::Loop(.., nested_items) = item {
+            all.extend(all_items(nested_items));
         }
     }
+    all
 }
 
 /// A condition that must hold after a READ.

@@ -6,7 +6,7 @@ use camfort_diagnostics::counts::abridged_list;
 use rustc_hash::FxHashSet;
 
 use super::steps::*;
-use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, base_variable, expression_text};
+use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, expression_text};
 
 /// Formats a reading plan as text, with one section for each input file.
 pub fn plan_text(plan: &Plan) -> String {
@@ -56,20 +56,11 @@ const MAX_PRINTED_EXITS: usize = 2;
 fn variables_read_from(plan: &Plan, file: usize) -> FxHashSet<DataVariableId> {
     let mut read_variables = FxHashSet::default();
     for read in all_reads(&plan.steps).filter(|read| read.file == file) {
-        read.items.iter().for_each(|item| add_item(item, &mut read_variables));
-        if let PlannedForm::Namelist(_, variables) = &read.form {
-            read_variables.extend(variables.iter().map(|member| member.variable));
-        }
+        let values = all_items(&read.items).into_iter().filter(|item| matches!(item, PlanItem::Value(..)));
+        read_variables.extend(values.filter_map(PlanItem::defined_variable));
+        read_variables.extend(read.form.members().iter().map(|member| member.variable));
     }
     read_variables
-}
-
-fn add_item(item: &PlanItem, read_variables: &mut FxHashSet<DataVariableId>) {
-    match item {
-        PlanItem::Value(reference, _) => read_variables.extend(base_variable(reference)),
-        PlanItem::Loop(.., items) => items.iter().for_each(|item| add_item(item, read_variables)),
-        PlanItem::Unknown(_) => {}
-    }
 }
 
 /// Formats a source location as `file:line`.
@@ -328,13 +319,11 @@ impl PlanWriter<'_> {
         self.write_line(&header);
         self.depth += 1;
         read.items.iter().for_each(|item| self.write_item(item));
-        if let PlannedForm::Namelist(_, variables) = &read.form {
-            for member in variables {
-                let variable = &self.plan.variables[member.variable.index()];
-                let shape = shape_text(&variable.bounds);
-                let type_ = variable.data_type.map_or("?".to_owned(), |data_type| data_type.to_string());
-                self.write_line(&format!("{:<24} {type_}", format!("{}{shape}", member.name)));
-            }
+        for member in read.form.members() {
+            let variable = &self.plan.variables[member.variable.index()];
+            let shape = shape_text(&variable.bounds);
+            let type_ = variable.data_type.map_or("?".to_owned(), |data_type| data_type.to_string());
+            self.write_line(&format!("{:<24} {type_}", format!("{}{shape}", member.name)));
         }
         for requirement in &read.needs {
             let (condition, failure) =
@@ -364,11 +353,7 @@ impl PlanWriter<'_> {
                     self.write_line(&format!("{designator:<24} {data_type}  ({control})"));
                 }
                 // The parentheses show which index varies fastest.
-                _ => {
-                    let mut types = Vec::new();
-                    add_types(items, &mut types);
-                    self.write_line(&format!("{:<24} {}", self.implied_do_text(item), types.join(", ")));
-                }
+                _ => self.write_line(&format!("{:<24} {}", self.implied_do_text(item), types_text(items))),
             },
             PlanItem::Unknown(text) => self.write_line(&format!("{text:<24} ?")),
         }
@@ -407,16 +392,19 @@ impl PlanWriter<'_> {
     }
 }
 
-/// Adds the type of each input item to `types`, unless it equals the previous type.
-fn add_types(items: &[PlanItem], types: &mut Vec<String>) {
-    for item in items {
+/// Lists the type of each input item, unless it equals the previous type.
+fn types_text(items: &[PlanItem]) -> String {
+    let mut types = Vec::new();
+    for item in all_items(items) {
         match item {
-            PlanItem::Value(_, data_type) if types.last() == Some(&data_type.to_string()) => {}
-            PlanItem::Value(_, data_type) => types.push(data_type.to_string()),
-            PlanItem::Loop(.., items) => add_types(items, types),
+            PlanItem::Value(_, data_type) if types.last() != Some(&data_type.to_string()) => {
+                types.push(data_type.to_string())
+            }
+            PlanItem::Value(..) | PlanItem::Loop(..) => {}
             PlanItem::Unknown(_) => types.push("?".to_owned()),
         }
     }
+    types.join(", ")
 }
 
 /// Returns whether a plan step may leave an enclosing loop or block, or start the next iteration of an enclosing loop.
