@@ -48,6 +48,25 @@ impl ConstantState {
         Some(IoUnit::Number(number))
     }
 
+    /// Returns the unit that the OPEN statement at `node` connects, if it is known.
+    pub(super) fn opened_unit(
+        &self,
+        program: &InlinedProgram,
+        node: CodeNodeId,
+        open: &OpenStatement,
+    ) -> Option<IoUnit> {
+        match open.new_unit {
+            Some(variable) => Some(IoUnit::Symbolic(node, variable)),
+            None => self.unit(program, Some(open.unit.as_ref()?)),
+        }
+    }
+
+    /// Returns the value of a string, if it is a constant.
+    pub(super) fn text(&self, program: &InlinedProgram, string: Option<&DataExpression>) -> Option<String> {
+        let Value::Character(text) = constant_value(program, string?, &self.values)? else { return None };
+        Some(String::from_utf8_lossy(&text).into_owned())
+    }
+
     fn merge(&self, other: &ConstantState) -> ConstantState {
         ConstantState {
             values: common_entries(&self.values, &other.values),
@@ -156,35 +175,21 @@ impl ConstantFlow<'_> {
     }
 
     fn open(&self, node: CodeNodeId, open: &OpenStatement, state: &mut ConstantState) {
-        let unit = match open.new_unit {
-            Some(variable) => {
-                state.assign_unknown(node, variable, self);
-                Some(IoUnit::Symbolic(node, variable))
-            }
-            None => open.unit.as_ref().and_then(|unit| state.unit(self.program, Some(unit))),
-        };
-        let Some(unit) = unit else { return };
+        if let Some(variable) = open.new_unit {
+            state.assign_unknown(node, variable, self);
+        }
+        let Some(unit) = state.opened_unit(self.program, node, open) else { return };
         let is_connected =
             state.connections.sources(unit).iter().all(|source| matches!(source, ConnectionSource::Open(_)));
         if open.file.is_some() || !is_connected {
-            let is_constant = constant_file_name(self.program, open, state).is_some();
+            let is_constant = state.text(self.program, open.file.as_ref()).is_some();
             state.connections.open(unit, node, is_constant, self.names);
         }
     }
 }
 
-/// Returns the value of FILE=, if it is a constant.
-pub(super) fn constant_file_name(
-    program: &InlinedProgram,
-    open: &OpenStatement,
-    state: &ConstantState,
-) -> Option<String> {
-    let Value::Character(text) = constant_value(program, open.file.as_ref()?, &state.values)? else { return None };
-    Some(String::from_utf8_lossy(&text).into_owned())
-}
-
-/// Computes the known values and unit connections before each node.
-pub(super) fn constant_states(program_flow: &ProgramFlow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
+/// Computes the known values and unit connections before each node. Nothing is known at an unreachable node.
+pub(super) fn constant_states(program_flow: &ProgramFlow<'_>, names: &FileNames) -> Vec<ConstantState> {
     let ProgramFlow { program, order, position: positions, .. } = program_flow;
     let flow = ConstantFlow {
         program,
@@ -220,7 +225,8 @@ pub(super) fn constant_states(program_flow: &ProgramFlow<'_>, names: &FileNames)
         }
         pending = next_pass;
     }
-    entry_states
+    let nothing_known = ConstantState::default();
+    entry_states.into_iter().map(|state| state.unwrap_or_else(|| nothing_known.clone())).collect()
 }
 
 /// Returns the variables on which unit numbers depend. With `with_values`, also includes the variables in file names,

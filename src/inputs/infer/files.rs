@@ -10,7 +10,7 @@ use rustc_hash::FxHashMap;
 
 use super::conditions::ProgramFlow;
 use super::connections::{ConnectionSource, FileNames, IoUnit};
-use super::constants::{self, ConstantState};
+use super::constants::ConstantState;
 use crate::code::{CodeNodeId, NodeKind, OpenStatement, Positioning};
 use crate::plan::{PlanFile, Step};
 
@@ -25,7 +25,7 @@ pub(super) struct DataFiles {
 }
 
 impl DataFiles {
-    pub(super) fn new(flow: &ProgramFlow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
+    pub(super) fn new(flow: &ProgramFlow<'_>, states: &[ConstantState], names: &FileNames) -> Self {
         let (connections, same_name, reads) = Default::default();
         let same_file = UnionFind::new(0);
         let mut search = FileSearch { flow, states, names, connections, same_file, same_name, reads };
@@ -60,7 +60,7 @@ enum Connection {
 /// The state of the search for the input files of a program.
 struct FileSearch<'s, 'p> {
     flow: &'s ProgramFlow<'p>,
-    states: &'s [Option<ConstantState>],
+    states: &'s [ConstantState],
     names: &'s FileNames,
     connections: Vec<Connection>,
     /// The groups of connections that refer to the same file.
@@ -71,7 +71,7 @@ struct FileSearch<'s, 'p> {
     reads: Vec<(CodeNodeId, usize)>,
 }
 
-impl FileSearch<'_, '_> {
+impl<'p> FileSearch<'_, 'p> {
     fn find(&self, connection: Connection) -> Option<usize> {
         self.connections.iter().position(|candidate| *candidate == connection)
     }
@@ -85,10 +85,7 @@ impl FileSearch<'_, '_> {
     }
 
     fn unit_of_open(&self, node: CodeNodeId, open: &OpenStatement) -> Option<IoUnit> {
-        match open.new_unit {
-            Some(variable) => Some(IoUnit::Symbolic(node, variable)),
-            None => self.states[node].as_ref()?.unit(self.flow.program, Some(open.unit.as_ref()?)),
-        }
+        self.states[node].opened_unit(self.flow.program, node, open)
     }
 
     /// Records that all OPENs which may have connected the unit of one READ refer to the same file.
@@ -96,7 +93,7 @@ impl FileSearch<'_, '_> {
         let program = self.flow.program;
         for &node in &self.flow.order {
             let NodeKind::Read(read) = &program.nodes[node].kind else { continue };
-            let Some(state) = &self.states[node] else { continue };
+            let state = &self.states[node];
             let Some(unit) = state.unit(program, read.unit.as_ref()) else { continue };
             let sources = state.connections.sources(unit);
             let open_nodes = sources.iter().filter_map(|source| {
@@ -125,7 +122,7 @@ impl FileSearch<'_, '_> {
         }
     }
 
-    fn opens(&self) -> Vec<(CodeNodeId, &OpenStatement)> {
+    fn opens(&self) -> Vec<(CodeNodeId, &'p OpenStatement)> {
         let as_open = |&node: &CodeNodeId| match &self.flow.program.nodes[node].kind {
             NodeKind::Open(open) => Some((node, open.as_ref())),
             _ => None,
@@ -137,16 +134,15 @@ impl FileSearch<'_, '_> {
     fn join_by_name(&mut self) {
         let mut first_connections: BTreeMap<(Option<i128>, Option<String>), usize> = BTreeMap::new();
         let program = self.flow.program;
-        for &node in &self.flow.order {
-            let NodeKind::Open(open) = &program.nodes[node].kind else { continue };
-            let Some(state) = &self.states[node] else { continue };
+        for (node, open) in self.opens() {
+            let state = &self.states[node];
             let unit = match self.unit_of_open(node, open) {
                 Some(IoUnit::Number(number)) => Some(number),
                 Some(IoUnit::Symbolic(..)) => None,
                 None => continue,
             };
             let index = self.index(Connection::Open(node));
-            let name = constants::constant_file_name(program, open, state);
+            let name = state.text(program, open.file.as_ref());
             if open.file.is_none() && unit.is_none() {
                 continue;
             }
@@ -196,9 +192,7 @@ impl FileSearch<'_, '_> {
                 plan_file.unit = unit.to_string();
             }
             names[file].insert(self.same_name[index]);
-            let name = self.states[node]
-                .as_ref()
-                .and_then(|state| constants::constant_file_name(self.flow.program, open, state));
+            let name = self.states[node].text(self.flow.program, open.file.as_ref());
             (plan_file.name, plan_file.expression) = match (names[file].len(), name) {
                 (1, Some(name)) => (Some(name), None),
                 (1, None) => (None, open.file_text.clone()),
@@ -229,12 +223,12 @@ impl FileSearch<'_, '_> {
         has_one_name: bool,
         opens_same_file: &dyn Fn(CodeNodeId) -> bool,
     ) -> Option<fn(usize) -> Step> {
-        let state = self.states[node].as_ref()?;
+        let state = &self.states[node];
         let unit = self.unit_of_open(node, open)?;
         let sources = state.connections.sources(unit);
-        let is_still_open = |source: &ConnectionSource| matches!(source, ConnectionSource::Open(open_node) if opens_same_file(*open_node));
-        let is_constant =
-            open.file.is_none() || constants::constant_file_name(self.flow.program, open, state).is_some();
+        let is_still_open =
+            |source: &ConnectionSource| matches!(*source, ConnectionSource::Open(other) if opens_same_file(other));
+        let is_constant = open.file.is_none() || state.text(self.flow.program, open.file.as_ref()).is_some();
         let is_known = is_constant || state.connections.earlier_opens(node, self.names).is_some();
         if open.file.is_none() && sources.iter().all(|source| matches!(source, ConnectionSource::Open(_))) {
             return None;
@@ -255,7 +249,7 @@ impl FileSearch<'_, '_> {
     fn add_positioning_steps(&self, files: &mut DataFiles, connected_file: &dyn Fn(Connection) -> Option<usize>) {
         for &node in &self.flow.order {
             let NodeKind::Position(unit, positioning, _) = &self.flow.program.nodes[node].kind else { continue };
-            let Some(state) = &self.states[node] else { continue };
+            let state = &self.states[node];
             let Some(unit) = state.unit(self.flow.program, Some(unit)) else {
                 if matches!(positioning, Positioning::Rewind | Positioning::Backspace) {
                     files.steps.insert(node, (0..files.files.len()).map(Step::Move).collect());

@@ -137,8 +137,7 @@ impl PlanBuilder<'_, '_> {
 
     /// Replaces an expression by its value, if the expression is constant just before `node`.
     fn with_constant_value(&self, node: CodeNodeId, expression: &DataExpression) -> DataExpression {
-        let state = self.states[node].as_ref();
-        match state.and_then(|state| constants::constant_value(self.program, expression, &state.values)) {
+        match constants::constant_value(self.program, expression, &self.states[node].values) {
             Some(value @ Value::Integer(_)) => DataExpression::Constant(value),
             _ => expression.clone(),
         }

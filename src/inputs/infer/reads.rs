@@ -1,11 +1,10 @@
 //! Builds the READ steps of a reading plan: the file, the items, the conditions that must hold afterwards, and the
 //! program's error handling.
 
-use super::constants::constant_value;
 use super::structure::PlanBuilder;
 use crate::code::{CodeNodeId, NodeKind, ReadForm, ReadStatement, defined_variables, successors};
 use crate::data::FormatSpecification;
-use crate::expression::{DataExpression, Value};
+use crate::expression::DataExpression;
 use crate::plan::*;
 
 impl PlanBuilder<'_, '_> {
@@ -119,13 +118,6 @@ impl PlanBuilder<'_, '_> {
         FailurePoint { at: self.program.nodes[start].site, message: String::new() }
     }
 
-    /// Returns the value of a string at a node, without its blanks at both ends, if it is the same on all paths.
-    fn constant_text(&self, node: CodeNodeId, string: &DataExpression) -> Option<String> {
-        let value = constant_value(self.program, string, &self.states[node].as_ref()?.values)?;
-        let Value::Character(text) = value else { return None };
-        Some(String::from_utf8_lossy(&text).trim().to_owned())
-    }
-
     fn planned_form(&self, node: CodeNodeId, read: &ReadStatement, is_text: bool) -> PlannedForm {
         let formatted = |format: Option<String>| {
             let format = format.filter(|format| FormatSpecification::parse(format).is_some());
@@ -137,7 +129,9 @@ impl PlanBuilder<'_, '_> {
             _ if !is_text => PlannedForm::Other("not read from the start of a string".to_owned()),
             ReadForm::List => PlannedForm::List,
             ReadForm::Formatted(format) => formatted(Some(format.clone())),
-            ReadForm::VariableFormat(format) => formatted(self.constant_text(node, format)),
+            ReadForm::VariableFormat(format) => {
+                formatted(self.states[node].text(self.program, Some(format)).map(|text| text.trim().to_owned()))
+            }
             ReadForm::Namelist(group, variables) => PlannedForm::Namelist(group.clone(), variables.clone()),
         }
     }

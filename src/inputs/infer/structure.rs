@@ -100,25 +100,25 @@ pub(crate) fn build_plan(name: &str, flow: &ProgramFlow<'_>) -> Plan {
 /// Sorts the input files of a reading plan by their first READ. Files without a known first READ come last.
 fn sort_by_first_read(files: Vec<PlanFile>, steps: &mut [Step]) -> Vec<PlanFile> {
     let mut order = Vec::new();
-    for_each_file(steps, &mut |file, is_read| {
-        if is_read && !order.contains(file) {
-            order.push(*file);
+    for file in all_reads(steps).map(|read| read.file).chain(0..files.len()) {
+        if !order.contains(&file) {
+            order.push(file);
         }
-    });
-    order.extend((0..files.len()).filter(|file| !order.contains(file)).collect::<Vec<_>>());
-    for_each_file(steps, &mut |file, _| *file = order.iter().position(|candidate| candidate == file).unwrap_or(*file));
+    }
+    renumber_files(steps, &order);
     order.into_iter().map(|file| files[file].clone()).collect()
 }
 
-/// Calls `visit` for each file index in the steps. The second argument is `true` if the step reads the file.
-fn for_each_file(steps: &mut [Step], visit: &mut dyn FnMut(&mut usize, bool)) {
+/// Replaces each file index in the steps by its position in `order`.
+fn renumber_files(steps: &mut [Step], order: &[usize]) {
+    let renumber = |file: &mut usize| *file = order.iter().position(|candidate| candidate == file).unwrap_or(*file);
     for step in steps {
         match step {
-            Step::Read(read) => visit(&mut read.file, true),
-            Step::Rewind(file) | Step::Back(file) | Step::Move(file) | Step::Reopen(file) => visit(file, false),
+            Step::Read(read) => renumber(&mut read.file),
+            Step::Rewind(file) | Step::Back(file) | Step::Move(file) | Step::Reopen(file) => renumber(file),
             _ => {}
         }
-        step.nested_steps_mut().into_iter().for_each(|nested_steps| for_each_file(nested_steps, visit));
+        step.nested_steps_mut().into_iter().for_each(|nested_steps| renumber_files(nested_steps, order));
     }
 }
 
@@ -182,7 +182,7 @@ pub(super) struct PlanBuilder<'s, 'p> {
     pub(super) flow: &'s ProgramFlow<'p>,
     pub(super) conditions_by_read: &'s ConditionsByRead,
     pub(super) files: &'s DataFiles,
-    pub(super) states: &'s [Option<ConstantState>],
+    pub(super) states: &'s [ConstantState],
     pub(super) is_terminal: &'s [bool],
     pub(super) postdominators: Dominators<CodeNodeId>,
     pub(super) loops: FxHashMap<CodeNodeId, Rc<FxHashSet<CodeNodeId>>>,
