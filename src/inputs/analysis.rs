@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::code::FileCode;
 use super::infer::{ProgramFlow, build_plan, thread_statuses};
-use super::inline::{Sources, inline_program};
+use super::inline::inline_program;
 use super::lower::lower_file;
 use super::namelists::Catalogue;
 use super::plan::Plan;
@@ -132,8 +132,9 @@ impl Analysis for Inputs {
     }
 }
 
-/// The code of a project, as it would be linked with the main programs of one file.
-struct ProjectCode<'c> {
+/// The code of a project, as it would be linked with the main programs of one file. Repeated requests return the same
+/// code.
+pub(crate) struct ProjectCode<'c> {
     context: &'c Context<'c, FileCode>,
     externals: &'c ExternalProcedures,
     /// The file of the main programs.
@@ -143,8 +144,8 @@ struct ProjectCode<'c> {
     by_external: RefCell<FxHashMap<String, Vec<Arc<FileCode>>>>,
 }
 
-impl Sources for ProjectCode<'_> {
-    fn code_for_path(&self, path: &str) -> Option<Arc<FileCode>> {
+impl ProjectCode<'_> {
+    pub(crate) fn code_for_path(&self, path: &str) -> Option<Arc<FileCode>> {
         if path == self.analysed_code.path {
             return Some(Arc::clone(self.analysed_code));
         }
@@ -154,7 +155,7 @@ impl Sources for ProjectCode<'_> {
 
     /// Returns the files that may define an external procedure. A program is linked with one procedure of each name, so
     /// the choice depends on the main program and not on the caller.
-    fn code_for_external(&self, name: &str) -> Vec<Arc<FileCode>> {
+    pub(crate) fn code_for_external(&self, name: &str) -> Vec<Arc<FileCode>> {
         let files = || self.externals.defining_files(name, self.tree).into_iter();
         let find = || files().filter_map(|path| self.code_for_path(&path.to_string_lossy())).collect();
         self.by_external.borrow_mut().entry(name.to_owned()).or_insert_with(find).clone()

@@ -4,4 +4,4 @@ mod not_inlined;
 mod program;
 mod targets;
 
-pub(super) use program::{InlinedProgram, Sources, inline_program};
+pub(super) use program::{InlinedProgram, inline_program};

@@ -46,8 +46,13 @@ impl Inliner<'_> {
             && self.targets(callee).is_empty()
     }
 
-    fn is_passed(&self, target: &CallTarget) -> bool {
-        self.passed_procedures.iter().any(|procedure| procedure.key() == target.key())
+    /// Records procedures that are passed as arguments or assigned to pointers.
+    fn add_passed(&mut self, targets: &[CallTarget]) {
+        for target in targets {
+            if self.passed_procedures.iter().all(|procedure| procedure.key() != target.key()) {
+                self.passed_procedures.push(target.clone());
+            }
+        }
     }
 
     /// Models a call of an unknown procedure.
@@ -70,11 +75,7 @@ impl Inliner<'_> {
         mut call: NonInlinedCall,
     ) -> NodeKind {
         if kind == CallKind::Passed {
-            for target in targets {
-                if !self.is_passed(target) {
-                    self.passed_procedures.push(target.clone());
-                }
-            }
+            self.add_passed(targets);
         }
         let mut effects = SideEffects::default();
         for target in targets {
@@ -208,11 +209,7 @@ impl Inliner<'_> {
                         CallKind::Call | CallKind::Reference | CallKind::Test => {
                             effects.has_unknown_calls |= targets.is_empty()
                         }
-                        CallKind::Passed => {
-                            let new: Vec<_> =
-                                targets.iter().filter(|callee| !self.is_passed(callee)).cloned().collect();
-                            self.passed_procedures.extend(new);
-                        }
+                        CallKind::Passed => self.add_passed(&targets),
                     }
                     callees.extend(targets);
                 }

@@ -6,14 +6,14 @@
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use std::sync::Arc;
 
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::targets::{CallTarget, SideEffects, TargetKey, converted_argument};
+use crate::analysis::ProjectCode;
 use crate::code::{
-    ActualArgument, BlockLayout, CallKind, CodeNode, CodeNodeId, CodeVariable, FileCode, Invocation, NodeKind, Owner,
+    ActualArgument, BlockLayout, CallKind, CodeNode, CodeNodeId, CodeVariable, Invocation, NodeKind, Owner,
     ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, VariablePath, defined_variables, has_same_layout, renamed,
     renamed_item, topological_order,
 };
@@ -41,16 +41,7 @@ pub(crate) struct InlinedProgram {
     pub missing_procedures: Vec<String>,
 }
 
-/// The lowered code of a project's files. Repeated requests return the same code.
-pub(crate) trait Sources {
-    /// Returns the code of a file.
-    fn code_for_path(&self, path: &str) -> Option<Arc<FileCode>>;
-
-    /// Returns the code of each file that may define the external subroutine `name`.
-    fn code_for_external(&self, name: &str) -> Vec<Arc<FileCode>>;
-}
-
-pub(crate) fn inline_program(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
+pub(crate) fn inline_program(main: &ProcedureCode, sources: &ProjectCode<'_>) -> InlinedProgram {
     let mut inliner = Inliner {
         sources,
         size_at_last_read: 0,
@@ -83,14 +74,8 @@ pub(crate) fn inline_program(main: &ProcedureCode, sources: &dyn Sources) -> Inl
     inliner.program
 }
 
-/// The binding of a dummy argument in an inlined call.
-#[derive(Clone, Debug)]
-pub(super) enum DummyBinding {
-    /// The dummy argument is an alias of a variable of the caller. Holds the prefix of that variable's key.
-    Alias(VariablePath),
-    /// The dummy argument is a separate variable, not an alias.
-    Separate,
-}
+/// The key of the caller's variable for which a dummy argument is an alias, or `None` if it is a separate variable.
+pub(super) type DummyBinding = Option<VariablePath>;
 
 /// The call at which a failure inside the callee is reported. Holds the location of the call, and the string argument
 /// that serves as the message.
@@ -143,7 +128,7 @@ pub(super) struct NonInlinedCall {
 }
 
 pub(super) struct Inliner<'f> {
-    pub(super) sources: &'f dyn Sources,
+    pub(super) sources: &'f ProjectCode<'f>,
     file_numbers: FxHashMap<String, u32>,
     /// The size of the graph, in nodes, when the last READ was inlined.
     size_at_last_read: usize,
@@ -225,8 +210,8 @@ impl Inliner<'_> {
             Owner::Module(module) => format!("{module}::"),
             Owner::Common(block) => format!("/{block}/"),
             Owner::Dummy(position) => match bindings.get(*position) {
-                Some(DummyBinding::Alias(key)) => return key.clone(),
-                Some(DummyBinding::Separate) | None => format!("{path}#{}#{position}", procedure.scope.raw()),
+                Some(Some(key)) => return key.clone(),
+                Some(None) | None => format!("{path}#{}#{position}", procedure.scope.raw()),
             },
         })
     }
@@ -527,15 +512,11 @@ impl Inliner<'_> {
         call: &Invocation,
     ) -> (Vec<DummyBinding>, Vec<(DataVariableId, DataExpression)>, Vec<(DataExpression, DataExpression)>) {
         let Activation { procedure: caller, variable_map, bindings, .. } = frame;
-        let mut callee_bindings = Vec::new();
-        for position in 0..callee.dummy_count {
-            callee_bindings.push(match call.arguments.get(position) {
-                Some(ActualArgument::Variable(owner, path)) => {
-                    DummyBinding::Alias(path.after(Self::key_prefix(caller, owner, bindings)))
-                }
-                _ => DummyBinding::Separate,
-            });
-        }
+        let alias = |position: usize| {
+            let ActualArgument::Variable(owner, path) = call.arguments.get(position)? else { return None };
+            Some(path.after(Self::key_prefix(caller, owner, bindings)))
+        };
+        let callee_bindings: Vec<DummyBinding> = (0..callee.dummy_count).map(alias).collect();
         let (mut values, mut copy_outs) = (Vec::new(), Vec::new());
         for (position, argument) in call.arguments.iter().enumerate() {
             let ActualArgument::Value(value) = argument else { continue };
