@@ -13,9 +13,7 @@ use camfort_diagnostics::{Finding, Severity};
 use camfort_project::workspace::files;
 use camfort_source::LineColumn;
 
-use super::check::{
-    DataFault, DataFaultKind, DataPath, ErrorReaction, candidate_inputs, check_data_files, data_path, findings,
-};
+use super::check::{DataFault, DataFaultKind, DataPath, candidate_inputs, check_data_files, data_path, finding};
 use super::data::DataPosition;
 use super::namelists::{Catalogue, NamelistCoverage, OutlineGroup, check_namelists, outline_groups};
 use super::plan::{Plan, PlannedForm, ReadStep, all_reads, site_text};
@@ -272,18 +270,16 @@ fn execute_plan<'p>(
         let data_paths: Vec<DataPath> =
             by_input.iter().map(|files| files.get(round).unwrap_or(&files[0]).1.clone()).collect();
         let report = check_data_files(plan, &data_paths);
-        let faults: Vec<(&DataFault, Finding)> =
-            report.faults.iter().zip(findings(plan, &data_paths, &report.faults)).collect();
         for (position, files) in by_input.iter().enumerate() {
             let Some(&(index, file)) = files.get(round) else { continue };
-            let file_faults = faults.iter().filter(|(fault, _)| fault.data_file == position);
+            let file_faults = report.faults.iter().filter(|fault| fault.data_file == position);
             let file_reads = || reads.iter().copied().filter(|read| read.file == file.file);
             let read_failure = report.unreadable.iter().find(|(path, _)| *path == file.path);
             outcomes[index].push(PlanOutcome {
                 plan,
                 group_reads: file_reads().filter(|read| group_name(read).is_some()).collect(),
                 has_other_reads: file_reads().any(|read| group_name(read).is_none()),
-                faults: file_faults.map(|(fault, finding)| (DataFault::clone(fault), finding.clone())).collect(),
+                faults: file_faults.map(|fault| (fault.clone(), finding(plan, &data_paths[position], fault))).collect(),
                 unchecked_from: report.unchecked.iter().find(|(path, _)| *path == file.path).map(|(_, line)| *line),
                 failure: read_failure.map(|(_, reason)| reason.clone()),
             });
@@ -412,7 +408,7 @@ fn adds_information(
     finding: &Finding,
 ) -> bool {
     let is_in_group = outcome.group_reads.iter().any(|read| read.at == fault.read_site);
-    let is_certain = fault.reaction == ErrorReaction::Fails && !fault.is_uncertain;
+    let is_certain = fault.handling.is_none() && !fault.is_uncertain;
     match fault.kind {
         DataFaultKind::ViolatesCondition(_) => !namelist_findings
             .iter()

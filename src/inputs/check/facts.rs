@@ -6,6 +6,7 @@ use std::sync::Arc;
 use crate::data::{DataPosition, NamelistEvent, NamelistVariable, Scanned, ValueFault, ValueFaultKind};
 use crate::expression::DataType;
 use crate::plan::{Caught, FailurePoint, PlanSite, Step};
+use crate::reasons::InputReason;
 
 /// A data file to be checked against a reading plan.
 #[derive(Clone, Debug)]
@@ -29,8 +30,8 @@ pub struct DataFault {
     pub read_site: PlanSite,
     /// The failure that the fault causes in the program, if any.
     pub failure: Option<FailurePoint>,
-    /// The program's reaction to the failed READ.
-    pub reaction: ErrorReaction,
+    /// The way in which the program handles the failed READ, unless it then certainly fails.
+    pub(crate) handling: Option<InputReason>,
     /// Whether the program may have ended before it reads the data.
     pub is_uncertain: bool,
 }
@@ -38,59 +39,30 @@ pub struct DataFault {
 impl DataFault {
     /// Creates a certain fault that causes no failure.
     pub(super) fn new(
-        read: PlanSite,
+        read_site: PlanSite,
         data_file: usize,
         position: DataPosition,
         text: String,
         kind: DataFaultKind,
     ) -> Self {
-        DataFault {
-            data_file,
-            position,
-            text,
-            kind,
-            read_site: read,
-            failure: None,
-            reaction: ErrorReaction::Fails,
-            is_uncertain: false,
-        }
+        DataFault { data_file, position, text, kind, read_site, failure: None, handling: None, is_uncertain: false }
     }
 
     /// Records that the fault makes the READ fail. `handler` is the program's reaction, such as its `ERR=` branch.
     pub(super) fn handled_by(self, handler: Option<&Caught>) -> Self {
-        let failure = match handler {
-            None => Some(FailurePoint { at: self.read_site, message: String::new() }),
-            Some(Caught::Fails(failure)) => Some(failure.clone()),
-            Some(Caught::Steps(_) | Caught::Perhaps(_)) => None,
-        };
-        DataFault { failure, reaction: ErrorReaction::new(handler), ..self }
-    }
-}
-
-/// The reaction of a program to a failed READ.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ErrorReaction {
-    /// The program fails.
-    Fails,
-    /// The program continues.
-    Continues,
-    /// The program ends without a failure.
-    Ends,
-    /// The program may fail or continue.
-    MayFail,
-}
-
-impl ErrorReaction {
-    /// Classifies a program's handler for a failed READ, such as its `ERR=` branch.
-    pub(super) fn new(handler: Option<&Caught>) -> Self {
-        match handler {
-            Some(Caught::Perhaps(_)) => ErrorReaction::MayFail,
+        let handling = match handler {
+            None => {
+                let failure = FailurePoint { at: self.read_site, message: String::new() };
+                return DataFault { failure: Some(failure), ..self };
+            }
+            Some(Caught::Fails(failure)) => return DataFault { failure: Some(failure.clone()), ..self },
+            Some(Caught::Perhaps(_)) => InputReason::HandlerMayContinue,
             Some(Caught::Steps(steps)) => match steps.last() {
-                Some(Step::Exit(condition, 0)) if condition.is_logical(true) => ErrorReaction::Ends,
-                _ => ErrorReaction::Continues,
+                Some(Step::Exit(condition, 0)) if condition.is_logical(true) => InputReason::HandlerEnds,
+                _ => InputReason::HandlerContinues,
             },
-            Some(Caught::Fails(_)) | None => ErrorReaction::Fails,
-        }
+        };
+        DataFault { handling: Some(handling), ..self }
     }
 }
 

@@ -3,23 +3,18 @@
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_source::LineColumn;
 
-use super::facts::{DataFault, DataFaultKind, DataPath, ErrorReaction};
+use super::facts::{DataFault, DataFaultKind, DataPath};
 use crate::expression::DataType;
 use crate::plan::{FailurePoint, Plan, PlanSite, site_text};
 use crate::reasons::InputReason;
 use crate::rules;
-
-/// Converts the faults in data files to findings.
-pub fn findings(plan: &Plan, data_files: &[DataPath], faults: &[DataFault]) -> Vec<Finding> {
-    faults.iter().filter_map(|fault| Some(finding(plan, data_files.get(fault.data_file)?, fault))).collect()
-}
 
 /// Returns the rule and the message for a fault. `text` is what the file contains at the fault.
 pub(crate) fn fault_message(kind: &DataFaultKind, text: &str) -> (&'static Rule, String) {
     match kind {
         DataFaultKind::InvalidValue(name, Some(data_type)) => (
             &rules::NOT_A_VALUE_OF_ITS_TYPE,
-            format!("{} is not a valid {} value for '{name}'", quoted(text), type_name(*data_type)),
+            format!("{} is not a valid {} value for '{name}'", quoted(text), data_type.name()),
         ),
         DataFaultKind::InvalidValue(_, None) => (
             &rules::NOT_A_VALUE_OF_ITS_TYPE,
@@ -62,7 +57,8 @@ pub(crate) fn fault_message(kind: &DataFaultKind, text: &str) -> (&'static Rule,
     }
 }
 
-fn finding(plan: &Plan, data_file: &DataPath, fault: &DataFault) -> Finding {
+/// Converts a fault in a data file to a finding.
+pub(crate) fn finding(plan: &Plan, data_file: &DataPath, fault: &DataFault) -> Finding {
     let text = &fault.text;
     let (rule, message) = fault_message(&fault.kind, text);
     let start = LineColumn { line: fault.position.line, column: fault.position.column };
@@ -79,14 +75,10 @@ fn finding(plan: &Plan, data_file: &DataPath, fault: &DataFault) -> Finding {
     if fault.is_uncertain {
         finding.lower_severity(InputReason::UncertainPath);
     }
-    match fault.reaction {
-        ErrorReaction::Ends => finding.lower_severity(InputReason::HandlerEnds),
-        ErrorReaction::MayFail => finding.lower_severity(InputReason::HandlerMayContinue),
-        ErrorReaction::Continues => finding.lower_severity(InputReason::HandlerContinues),
-        ErrorReaction::Fails if matches!(fault.kind, DataFaultKind::Overflows(.., false)) => {
-            finding.lower_severity(InputReason::SilentOverflow)
-        }
-        ErrorReaction::Fails => {}
+    if let Some(reason) = fault.handling {
+        finding.lower_severity(reason);
+    } else if matches!(fault.kind, DataFaultKind::Overflows(.., false)) {
+        finding.lower_severity(InputReason::SilentOverflow);
     }
     if fault.read_site.line > 0 {
         finding.add_record("read", &site_text(plan, fault.read_site));
@@ -96,16 +88,6 @@ fn finding(plan: &Plan, data_file: &DataPath, fault: &DataFault) -> Finding {
 
 pub(crate) fn quoted(text: &str) -> String {
     if text.starts_with('\'') { text.to_owned() } else { format!("'{text}'") }
-}
-
-fn type_name(data_type: DataType) -> &'static str {
-    match data_type {
-        DataType::Integer(_) => "integer",
-        DataType::Real(_) => "real",
-        DataType::Complex(_) => "complex",
-        DataType::Logical(_) => "logical",
-        DataType::Character(_) => "character",
-    }
 }
 
 fn failure_text(plan: &Plan, failure: &FailurePoint, read: PlanSite) -> String {

@@ -1,4 +1,4 @@
-//! Validates data files against a reading plan. [`check_data_files`] finds the faults, and [`findings()`] reports them.
+//! Validates data files against a reading plan. [`check_data_files`] finds the faults, and [`finding`] reports each.
 
 mod checker;
 mod conditions;
@@ -8,10 +8,8 @@ mod named;
 mod read;
 
 pub use checker::{CheckedData, check_data_files};
+pub(super) use facts::nearest_name;
 pub use facts::{DataFault, DataFaultKind, DataPath};
-pub(super) use facts::{ErrorReaction, nearest_name};
-pub use findings::findings;
-pub(super) use findings::{fault_message, quoted, stop_text};
-pub(crate) use named::candidate_inputs;
-pub(crate) use named::data_path;
+pub(super) use findings::{fault_message, finding, quoted, stop_text};
+pub(crate) use named::{candidate_inputs, data_path};
 pub use named::{named_files, split_argument};

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use super::checker::{Checker, Continuation, GROUP_BITS};
-use super::facts::{DataFault, DataFaultKind, ErrorReaction};
+use super::facts::{DataFault, DataFaultKind};
 use crate::data::{
     DataPosition, Field, FormatSpecification, FormatSteps, GroupEnd, GroupRead, IoCondition, NamelistElement,
     NamelistEvent, NamelistVariable, Scanned, ValueFault, read_group,
@@ -238,7 +238,7 @@ impl<'p> Checker<'p, '_> {
     ) -> bool {
         let (variable, number, data_type) = target;
         let name = expression_text(reference, &self.plan.variables, true);
-        let is_caught = ErrorReaction::new(read.error.as_ref()) != ErrorReaction::Fails;
+        let is_caught = read.error.as_ref().and_then(Caught::steps).is_some();
         let kind = DataFaultKind::from_value_fault(&fault, name, data_type);
         self.sequence_number += 1;
         self.add_fault(

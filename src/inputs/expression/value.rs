@@ -22,23 +22,32 @@ pub enum DataType {
 }
 
 impl DataType {
-    /// Returns whether two types are the same apart from their kinds.
-    pub fn is_same_ignoring_kind(self, other: DataType) -> bool {
-        std::mem::discriminant(&self) == std::mem::discriminant(&other)
+    /// Returns the name of the type, without its kind or length.
+    pub fn name(self) -> &'static str {
+        match self {
+            DataType::Integer(_) => "integer",
+            DataType::Real(_) => "real",
+            DataType::Complex(_) => "complex",
+            DataType::Logical(_) => "logical",
+            DataType::Character(_) => "character",
+        }
     }
 }
 
 impl fmt::Display for DataType {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (name, kind) = match *self {
-            DataType::Integer(kind) => ("integer", kind),
-            DataType::Real(kind) => ("real", kind),
-            DataType::Complex(kind) => ("complex", kind),
-            DataType::Logical(kind) => ("logical", kind),
-            DataType::Character(Some(length)) => return write!(f, "character({length})"),
-            DataType::Character(None) => return f.write_str("character(*)"),
-        };
-        if kind == 4 { f.write_str(name) } else { write!(f, "{name}({kind})") }
+        let name = self.name();
+        match *self {
+            DataType::Integer(kind) | DataType::Real(kind) | DataType::Complex(kind) | DataType::Logical(kind) => {
+                if kind == 4 {
+                    f.write_str(name)
+                } else {
+                    write!(f, "{name}({kind})")
+                }
+            }
+            DataType::Character(Some(length)) => write!(f, "{name}({length})"),
+            DataType::Character(None) => write!(f, "{name}(*)"),
+        }
     }
 }
 
