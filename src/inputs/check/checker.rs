@@ -99,14 +99,12 @@ pub(super) const MAX_FAULTS: usize = 1000;
 pub fn check_data_files(plan: &Plan, data_files: &[DataPath]) -> CheckedData {
     let mut result = CheckedData::default();
     let mut files: Vec<Option<OpenDataFile<'_>>> = plan.files.iter().map(|_| None).collect();
+    let has_backspace = all_steps(&plan.steps).any(|step| matches!(step, Step::Back(_)));
     for (index, data_file) in data_files.iter().enumerate() {
         let Some(file) = plan.files.get(data_file.file) else { continue };
-        match open_cursor(data_file) {
-            Ok(mut cursor) => {
-                if all_steps(&plan.steps).any(|step| matches!(step, Step::Back(_))) {
-                    cursor.keep_lines();
-                }
-                let open_file = OpenDataFile {
+        match open_cursor(data_file, has_backspace) {
+            Ok(cursor) => {
+                files[data_file.file] = Some(OpenDataFile {
                     data: data_file,
                     index,
                     cursor,
@@ -120,8 +118,7 @@ pub fn check_data_files(plan: &Plan, data_files: &[DataPath]) -> CheckedData {
                     is_after_record: false,
                     backspaces: (0, 0),
                     furthest_line: 0,
-                };
-                files[data_file.file] = Some(open_file);
+                });
             }
             Err(error) => result.unreadable.push((data_file.path.clone(), error.to_string())),
         }
@@ -154,15 +151,19 @@ pub fn check_data_files(plan: &Plan, data_files: &[DataPath]) -> CheckedData {
     result
 }
 
-fn open_cursor(data_file: &DataPath) -> std::io::Result<Cursor<'static>> {
-    if let Some(text) = &data_file.text {
-        return Ok(Cursor::new(std::io::Cursor::new(text.to_string())));
-    }
-    let file = File::open(&data_file.path)?;
-    if file.metadata()?.is_dir() {
-        return Err(std::io::Error::other("it is a directory"));
-    }
-    Ok(Cursor::new(file))
+fn open_cursor(data_file: &DataPath, keeps_lines: bool) -> std::io::Result<Cursor<'static>> {
+    let mut cursor = match &data_file.text {
+        Some(text) => Cursor::new(std::io::Cursor::new(text.to_string())),
+        None => {
+            let file = File::open(&data_file.path)?;
+            if file.metadata()?.is_dir() {
+                return Err(std::io::Error::other("it is a directory"));
+            }
+            Cursor::new(file)
+        }
+    };
+    cursor.keeps_lines = keeps_lines;
+    Ok(cursor)
 }
 
 pub(super) struct Checker<'p, 'd> {
@@ -274,11 +275,8 @@ impl<'p> Checker<'p, '_> {
         if !file.is_used {
             return;
         }
-        match open_cursor(file.data) {
-            Ok(mut cursor) => {
-                if file.cursor.keeps_lines() {
-                    cursor.keep_lines();
-                }
+        match open_cursor(file.data, file.cursor.keeps_lines) {
+            Ok(cursor) => {
                 file.cursor = cursor;
                 file.has_reached_end = false;
                 file.is_used = false;
@@ -462,18 +460,6 @@ fn may_leave(step: &Step, depth: usize) -> bool {
 
 /// Returns whether a plan step reads input or may jump.
 fn may_read(step: &Step) -> bool {
-    match step {
-        Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => false,
-        Step::Either(branches) => branches.iter().any(|branch| branch.of.iter().any(may_read)),
-        Step::Read(_)
-        | Step::Block(_)
-        | Step::Repeat(_)
-        | Step::Exit(..)
-        | Step::Cycle(..)
-        | Step::Rewind(_)
-        | Step::Back(_)
-        | Step::Move(_)
-        | Step::Reopen(_)
-        | Step::Lost(_) => true,
-    }
+    let mut steps = all_steps(std::slice::from_ref(step));
+    !steps.all(|step| matches!(step, Step::Set(..) | Step::Allocate(..) | Step::Forget(_) | Step::Either(_)))
 }

@@ -29,7 +29,7 @@ pub struct Cursor<'r> {
     /// The offset in the buffer of the first byte of the previous line, if known.
     previous_line_start: Option<isize>,
     /// Whether the previous line stays in the buffer, so that BACKSPACE can return to it.
-    keeps_lines: bool,
+    pub keeps_lines: bool,
     /// The I/O error that stopped the reading, if any.
     failure: Option<std::io::Error>,
 }
@@ -52,15 +52,6 @@ impl<'r> Cursor<'r> {
     /// Creates a cursor whose reader is at the start of the line with this number.
     pub fn at_line(reader: impl Read + Send + 'r, line: u32) -> Self {
         Cursor { line, ..Cursor::new(reader) }
-    }
-
-    /// Retains the previous line from now on, for [`Self::backspace`].
-    pub fn keep_lines(&mut self) {
-        self.keeps_lines = true;
-    }
-
-    pub fn keeps_lines(&self) -> bool {
-        self.keeps_lines
     }
 
     /// Moves to the start of the previous line. At the end of a file whose last line is unterminated, moves to the

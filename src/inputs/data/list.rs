@@ -92,16 +92,9 @@ impl ListReader {
         ListReader { in_namelist: true, is_first: false, ..ListReader::new(decimal_comma) }
     }
 
-    /// Resets the reader for another READ statement.
+    /// Resets the reader for another list-directed READ. Only its buffer is reused.
     pub fn restart(&mut self, decimal_comma: bool) {
-        self.decimal_comma = decimal_comma;
-        self.is_first = true;
-        self.is_complete = false;
-        self.saw_line_end = false;
-        self.saw_comma = false;
-        self.looked_ahead = false;
-        self.drop_pending_repeats();
-        self.input_to_skip = SkippedInput::Nothing;
+        *self = ListReader { token: std::mem::take(&mut self.token), ..ListReader::new(decimal_comma) };
     }
 
     /// Returns whether a slash has ended the list.
