@@ -108,9 +108,9 @@ impl DataFaultKind {
     pub(crate) fn from_value_fault(fault: &ValueFault, name: String, data_type: DataType) -> Self {
         match fault.kind {
             ValueFaultKind::Overflow => DataFaultKind::Overflows(name, Some(data_type), true),
-            ValueFaultKind::Malformed
-            | ValueFaultKind::InvalidRepeatCount
-            | ValueFaultKind::RepeatedTypeMismatch(_) => DataFaultKind::InvalidValue(name, Some(data_type)),
+            ValueFaultKind::Malformed | ValueFaultKind::InvalidRepeat => {
+                DataFaultKind::InvalidValue(name, Some(data_type))
+            }
         }
     }
 

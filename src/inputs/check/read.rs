@@ -5,8 +5,8 @@ use std::rc::Rc;
 use super::checker::{Checker, Continuation, GROUP_BITS};
 use super::facts::{DataFault, DataFaultKind};
 use crate::data::{
-    DataPosition, Field, FormatSpecification, FormatSteps, GroupEnd, GroupRead, IoCondition, NamelistElement,
-    NamelistEvent, NamelistVariable, Scanned, ValueFault, read_group,
+    DataPosition, Field, FormatSpecification, FormatSteps, GroupRead, IoCondition, NamelistElement, NamelistEvent,
+    NamelistVariable, Scanned, ValueFault, read_group,
 };
 use crate::evaluate::{Cell, ReadOrigin, trip_count};
 use crate::expression::{DataExpression, DataType, DataVariableId, Value, base_variable, expression_text};
@@ -204,7 +204,10 @@ impl<'p> Checker<'p, '_> {
                     }
                 }
                 input if count == 1 => self.store_value(read, file_index, target, input),
-                _ => self.store_value(read, file_index, target, Scanned::Value(unknown_field())),
+                _ => {
+                    let field = Field { value: None, position: DataPosition { line: 1, column: 1 }, is_lossy: false };
+                    self.store_value(read, file_index, target, Scanned::Value(field))
+                }
             }
         }
         Ok(())
@@ -213,9 +216,9 @@ impl<'p> Checker<'p, '_> {
     /// Stores an input value in the variable or array element that the READ names.
     fn store_value(&mut self, read: &ReadStep, file_index: usize, target: ReadTarget, input: Scanned) {
         let (variable, number, data_type) = target;
-        let Scanned::Value(Field { value, position, loss }) = input else { return };
+        let Scanned::Value(Field { value, position, is_lossy }) = input else { return };
         self.sequence_number += 1;
-        if loss.is_some() {
+        if is_lossy {
             let name = variable.map_or(String::new(), |variable| self.plan.variables[variable.index()].name.clone());
             let kind = DataFaultKind::Overflows(name, Some(data_type), false);
             let value_text = value.as_ref().map_or(String::new(), ToString::to_string);
@@ -266,7 +269,7 @@ impl<'p> Checker<'p, '_> {
         let decimal_comma = read.decimal_comma.unwrap_or(self.plan.files[read.file].decimal_comma);
         let mut events = Vec::new();
         let on_event = &mut |event| events.push(event);
-        let GroupRead { end, io_condition } =
+        let GroupRead { is_complete, io_condition } =
             read_group(&mut file.cursor, group, &descriptions, decimal_comma, on_event);
         let handler = if io_condition == Some(IoCondition::EndOfFile) { &read.end } else { &read.error };
         let is_caught = matches!(handler, Some(Caught::Steps(_) | Caught::Perhaps(_)));
@@ -294,11 +297,11 @@ impl<'p> Checker<'p, '_> {
             self.store_value(read, file_index, (variable, number, descriptions[index].data_type), input);
         }
         self.sequence_number = base_number + ((variables.len() as u64 + 1) << GROUP_BITS);
-        match end {
-            _ if io_condition == Some(IoCondition::EndOfFile) && is_caught => Err(ReadEnd::EndOfFile),
-            _ if io_condition == Some(IoCondition::Error) && is_caught => Err(ReadEnd::Failed),
-            GroupEnd::Complete => Ok(()),
-            GroupEnd::Missing | GroupEnd::Unclosed => Err(ReadEnd::EndOfFile),
+        match io_condition {
+            Some(IoCondition::EndOfFile) if is_caught => Err(ReadEnd::EndOfFile),
+            Some(IoCondition::Error) if is_caught => Err(ReadEnd::Failed),
+            _ if is_complete => Ok(()),
+            _ => Err(ReadEnd::EndOfFile),
         }
     }
 
@@ -321,10 +324,6 @@ enum ReadEnd {
     Failed,
     /// The amount of data that the READ consumes is unknown.
     Unknown,
-}
-
-fn unknown_field() -> Field {
-    Field { value: None, position: DataPosition { line: 1, column: 1 }, loss: None }
 }
 
 /// Replaces the characters `first` to `last` of a string with `replacement`. Returns `None` unless both the string and

@@ -6,9 +6,8 @@ use camfort_syntax::format::{DataEdit, EditDescriptor, FormatItem, FormatSpecifi
 use camfort_syntax::intrinsics::largest_integer;
 
 use super::cursor::{Cursor, DataPosition};
-use super::list::truncated_string;
 use super::number;
-use super::scanned::{Field, Loss, Scanned, ValueFault, ValueFaultKind, text_for_message};
+use super::scanned::{Field, Scanned, ValueFault, ValueFaultKind, text_for_message};
 use crate::expression::{DataType, Value, trimmed};
 
 /// A format as a flat sequence of steps, with jumps for its groups.
@@ -130,7 +129,7 @@ impl FormattedReader {
         let Some(descriptor) = descriptor else {
             // The format has no descriptor left, or the file has no record left.
             let Some(position) = self.start else { return Scanned::EndOfFile };
-            return Scanned::Value(Field { value: None, position, loss: None });
+            return Scanned::Value(Field { value: None, position, is_lossy: false });
         };
         if !self.load_record(cursor) {
             return Scanned::EndOfFile;
@@ -296,7 +295,7 @@ impl FormattedReader {
         let leading_blanks = text.iter().take_while(|&&byte| byte == b' ').count();
         let first = if leading_blanks == text.len() { 0 } else { leading_blanks };
         let position = self.position(start + first);
-        let value = |value: Option<Value>| Scanned::Value(Field { value, position, loss: None });
+        let value = |value: Option<Value>| Scanned::Value(Field { value, position, is_lossy: false });
         let invalid_value =
             |kind| Scanned::Invalid(ValueFault { position, text: text_for_message(trimmed(&text[first..])), kind });
         match (descriptor.letter, data_type) {
@@ -311,7 +310,9 @@ impl FormattedReader {
                     .map_or_else(invalid_value, |integer| value(Some(Value::Integer(integer))))
             }
             (b'f' | b'e' | b'd' | b'g', DataType::Real(kind)) => match self.scan_real(text, descriptor.digits, kind) {
-                Ok((number, loss)) => Scanned::Value(Field { value: number::real_value(number, kind), position, loss }),
+                Ok((number, is_lossy)) => {
+                    Scanned::Value(Field { value: number.map(|number| Value::Real(number, kind)), position, is_lossy })
+                }
                 Err(fault) => invalid_value(fault),
             },
             (b'l' | b'g', DataType::Logical(_)) => parse_logical(text).map_or_else(
@@ -327,10 +328,9 @@ impl FormattedReader {
     fn scan_string(&self, text: &[u8], start: usize, length: Option<u32>) -> Scanned {
         let skipped_length = length.map_or(0, |length| text.len().saturating_sub(length as usize));
         let (dropped_text, retained_text) = text.split_at(skipped_length);
-        let loss = dropped_text.iter().any(|&byte| byte != b' ').then_some(Loss::Truncated);
-        let first = text.iter().position(|&byte| byte != b' ').unwrap_or(0);
-        let value = truncated_string(retained_text, length).0;
-        Scanned::Value(Field { value, position: self.position(start + first), loss })
+        let position = self.position(start + text.iter().position(|&byte| byte != b' ').unwrap_or(0));
+        let is_lossy = !trimmed(dropped_text).is_empty();
+        Scanned::Value(Field { value: Some(Value::from_text(retained_text)), position, is_lossy })
     }
 
     fn scan_integer(&self, text: &[u8], radix: u32, kind: u8) -> NumberResult<i128> {
@@ -377,16 +377,17 @@ impl FormattedReader {
         Ok(if is_negative { -value } else { value })
     }
 
-    /// Reads a real number, allowing an implied decimal point, blanks, and an exponent without a letter.
-    fn scan_real(&self, text: &[u8], digits: u32, kind: u8) -> NumberResult<(Option<f64>, Option<Loss>)> {
+    /// Reads a real number, allowing an implied decimal point, blanks, and an exponent without a letter. Also returns
+    /// whether it has overflowed to infinity.
+    fn scan_real(&self, text: &[u8], digits: u32, kind: u8) -> NumberResult<(Option<f64>, bool)> {
         let text = &text[text.iter().take_while(|&&byte| byte == b' ').count()..];
         let (sign, rest) = match text.first() {
-            None => return Ok((Some(0.0), None)),
+            None => return Ok((Some(0.0), false)),
             Some(b'-') => ("-", &text[1..]),
             Some(b'+') => ("", &text[1..]),
             Some(_) => ("", text),
         };
-        let with_loss = |value: Option<f64>| (value, value.is_some_and(f64::is_infinite).then_some(Loss::Infinite));
+        let with_loss = |value: Option<f64>| (value, value.is_some_and(f64::is_infinite));
         // Fast path: most numbers are written as in C.
         if self.scale == 0 && is_plain_decimal(rest) {
             return number::parse_real(text, kind).map(with_loss);
@@ -394,18 +395,18 @@ impl FormattedReader {
         // A sign alone is zero, not minus zero.
         let name = trimmed(rest);
         if name.is_empty() {
-            return Ok((Some(0.0), None));
+            return Ok((Some(0.0), false));
         }
         if matches!(name[0], b'i' | b'I' | b'n' | b'N') {
             let name = name.to_ascii_lowercase();
             let is_nan =
                 name == b"nan" || name.starts_with(b"nan ") || (name.starts_with(b"nan(") && name.ends_with(b")"));
-            let infinity = Ok((Some(if sign == "-" { f64::NEG_INFINITY } else { f64::INFINITY }), None));
+            let infinity = Ok((Some(if sign == "-" { f64::NEG_INFINITY } else { f64::INFINITY }), false));
             return match name.as_slice() {
                 b"inf" | b"infinity" => infinity,
                 // The runtime is inconsistent about whether text after a blank belongs to the name.
                 _ if name.starts_with(b"inf ") || name.starts_with(b"infinity ") => infinity,
-                _ if is_nan => Ok((Some(f64::NAN), None)),
+                _ if is_nan => Ok((Some(f64::NAN), false)),
                 _ => Err(ValueFaultKind::Malformed),
             };
         }

@@ -26,9 +26,7 @@ pub struct SuppliedValue {
     pub name: String,
     /// The index of the element in array element order, from 0. It is `None` if the bounds are not constant.
     pub element_index: Option<usize>,
-    /// The first and last character that are set, from 1, if the name has a substring range.
-    pub substring: Option<(usize, usize)>,
-    /// The value, or `None` if `Value` cannot represent its Fortran kind.
+    /// The value, or `None` if it sets only a substring, or if `Value` cannot represent its Fortran kind.
     pub value: Option<Value>,
     /// The position of the value's first character.
     pub position: DataPosition,

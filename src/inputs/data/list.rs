@@ -5,8 +5,8 @@
 //! with the runtime on random records.
 
 use super::cursor::{Cursor, DataPosition};
-use super::scanned::{Field, Loss, Scanned, ValueFault, ValueFaultKind, text_for_message};
-use crate::expression::{DataType, Value};
+use super::scanned::{Field, Scanned, ValueFault, ValueFaultKind, text_for_message};
+use crate::expression::{DataType, Value, trimmed};
 
 /// The maximum number of bytes of a bad value that are read for a message.
 const MAX_INVALID_BYTES: usize = 64;
@@ -192,7 +192,7 @@ impl ListReader {
         {
             // A string that was truncated for a shorter variable is unknown for a longer one.
             let value = match &field.value {
-                Some(Value::Character(text)) if field.loss.is_none() => truncated_string(text, length).0,
+                Some(Value::Character(text)) if !field.is_lossy => truncated_string(text, length, field.position).value,
                 _ => None,
             };
             let field = Field { value, ..*field };
@@ -202,11 +202,11 @@ impl ListReader {
             return Scanned::Value(field);
         }
         if *saved_type != data_type {
-            let kind = ValueFaultKind::RepeatedTypeMismatch(*saved_type);
+            let text = text_for_message(&self.token);
             return Scanned::Invalid(ValueFault {
                 position: field.position,
-                text: text_for_message(&self.token),
-                kind,
+                text,
+                kind: ValueFaultKind::InvalidRepeat,
             });
         }
         if self.pending_repeats == 0 {
@@ -376,7 +376,7 @@ impl ListReader {
     }
 
     pub(super) fn field(&self, value: Option<Value>) -> Field {
-        Field { value, position: self.start, loss: None }
+        Field { value, position: self.start, is_lossy: false }
     }
 
     /// Consumes the next character and appends it to the text of the current value.
@@ -406,9 +406,9 @@ impl ListReader {
     }
 }
 
-/// Truncates a string to the length of its variable, and reports whether characters were lost.
-pub(super) fn truncated_string(text: &[u8], length: Option<u32>) -> (Option<Value>, Option<Loss>) {
+/// Truncates a string to the length of its variable.
+pub(super) fn truncated_string(text: &[u8], length: Option<u32>, position: DataPosition) -> Field {
     let (retained_text, dropped_text) =
         text.split_at(length.map_or(text.len(), |length| text.len().min(length as usize)));
-    (Some(Value::from_text(retained_text)), dropped_text.iter().any(|&byte| byte != b' ').then_some(Loss::Truncated))
+    Field { value: Some(Value::from_text(retained_text)), position, is_lossy: !trimmed(dropped_text).is_empty() }
 }

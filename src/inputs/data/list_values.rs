@@ -3,7 +3,7 @@
 use super::cursor::Cursor;
 use super::list::{ListReader, PartResult, ReadEnd, SkippedInput, is_separator, truncated_string};
 use super::number;
-use super::scanned::{Field, Loss, ValueFaultKind};
+use super::scanned::{Field, ValueFaultKind};
 use crate::expression::Value;
 
 /// The largest repeat count.
@@ -15,7 +15,7 @@ impl ListReader {
         let count = std::str::from_utf8(&self.token).ok().and_then(|digits| digits.parse::<u32>().ok());
         self.take_byte(cursor);
         let Some(count @ 1..=MAX_REPEATS) = count else {
-            return Err(ReadEnd::Invalid(ValueFaultKind::InvalidRepeatCount));
+            return Err(ReadEnd::Invalid(ValueFaultKind::InvalidRepeat));
         };
         self.pending_repeats = count;
         Ok(self.token.len())
@@ -86,11 +86,11 @@ impl ListReader {
         }
         let real = self.convert_real(start, kind);
         self.skip_separator(cursor);
-        let Some((value, loss)) = real else {
+        let Some((value, is_lossy)) = real else {
             self.cannot_be_name = true;
             return Err(ReadEnd::Invalid(ValueFaultKind::Malformed));
         };
-        Ok(Field { value: number::real_value(value, kind), position: self.start, loss })
+        Ok(Field { value: value.map(|value| Value::Real(value, kind)), position: self.start, is_lossy })
     }
 
     /// Reads an optional sign, followed by a number, an infinity or a NaN.
@@ -161,11 +161,12 @@ impl ListReader {
         }
     }
 
-    /// Converts the characters that were read to a real number, starting at an offset.
-    fn convert_real(&self, start: usize, kind: u8) -> Option<(Option<f64>, Option<Loss>)> {
+    /// Converts the characters that were read to a real number, starting at an offset. Also returns whether a finite
+    /// number has overflowed to infinity.
+    fn convert_real(&self, start: usize, kind: u8) -> Option<(Option<f64>, bool)> {
         let text = &self.token[start..];
         let value = number::parse_real(text, kind).ok()?;
-        Some((value, value.filter(|value| number::is_overflow(*value, text)).map(|_| Loss::Infinite)))
+        Some((value, value.is_some_and(f64::is_infinite) && text.iter().any(u8::is_ascii_digit)))
     }
 
     /// Reads a repeat count before a logical or complex value. A repeated null value such as `3*` ends the item.
@@ -175,7 +176,7 @@ impl ListReader {
                 self.read_count_digits(cursor)?;
                 if cursor.peek() != Some(b'*') {
                     let fault = match self.malformed(cursor) {
-                        Err(ReadEnd::Invalid(_)) => Err(ReadEnd::Invalid(ValueFaultKind::InvalidRepeatCount)),
+                        Err(ReadEnd::Invalid(_)) => Err(ReadEnd::Invalid(ValueFaultKind::InvalidRepeat)),
                         fault => fault,
                     };
                     // The runtime skips a line from here, whether or not the current one ends here.
@@ -200,7 +201,7 @@ impl ListReader {
             self.take_byte(cursor);
             count = 10 * count + u32::from(byte - b'0');
             if count > MAX_REPEATS {
-                return Err(ReadEnd::Invalid(ValueFaultKind::InvalidRepeatCount));
+                return Err(ReadEnd::Invalid(ValueFaultKind::InvalidRepeat));
             }
         }
         Ok(())
@@ -235,16 +236,16 @@ impl ListReader {
     pub(super) fn read_complex(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
         self.read_repeat_count(cursor)?;
         self.expect_byte(cursor, b'(')?;
-        let (real, first) = self.read_complex_part(cursor, kind)?;
+        let (real, real_overflows) = self.read_complex_part(cursor, kind)?;
         self.expect_byte(cursor, if self.decimal_comma { b';' } else { b',' })?;
-        let (imaginary, second) = self.read_complex_part(cursor, kind)?;
+        let (imaginary, imaginary_overflows) = self.read_complex_part(cursor, kind)?;
         self.expect_byte(cursor, b')')?;
         if !is_separator(cursor.peek()) {
             return self.malformed(cursor);
         }
         self.skip_separator(cursor);
         let value = real.zip(imaginary).map(|(real, imaginary)| Value::Complex(real, imaginary, kind));
-        Ok(Field { value, position: self.start, loss: first.or(second) })
+        Ok(Field { value, position: self.start, is_lossy: real_overflows || imaginary_overflows })
     }
 
     fn expect_byte(&mut self, cursor: &mut Cursor<'_>, expected: u8) -> PartResult<()> {
@@ -256,7 +257,7 @@ impl ListReader {
     }
 
     /// Reads the real or imaginary part of a complex value, with the blanks and line ends around it.
-    fn read_complex_part(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<(Option<f64>, Option<Loss>)> {
+    fn read_complex_part(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<(Option<f64>, bool)> {
         self.skip_blanks_and_lines(cursor);
         let start = self.token.len();
         self.read_real_text(cursor, start)?;
@@ -293,8 +294,7 @@ impl ListReader {
             self.take_byte(cursor);
         }
         self.skip_separator(cursor);
-        let (value, loss) = truncated_string(&self.token[start..], length);
-        Ok(Field { value, position: self.start, loss })
+        Ok(truncated_string(&self.token[start..], length, self.start))
     }
 
     /// Reads a quoted string. Characters that do not fit into the variable are dropped.
@@ -333,10 +333,8 @@ impl ListReader {
         let is_end = cursor.peek().is_none();
         self.skip_separator(cursor);
         self.saw_line_end |= is_end;
-        let (value, loss) = truncated_string(&self.token[start..], length);
-        let loss = if drops_only_blanks { loss } else { Some(Loss::Truncated) };
+        let field = truncated_string(&self.token[start..], length, self.start);
         // For an unterminated string, only the missing quote is worth reporting.
-        let loss = if is_closed { loss } else { None };
-        Ok(Field { value, position: self.start, loss })
+        Ok(Field { is_lossy: is_closed && (field.is_lossy || !drops_only_blanks), ..field })
     }
 }

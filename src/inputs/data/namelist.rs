@@ -38,17 +38,6 @@ pub enum NamelistEvent {
     Malformed(DataPosition, String),
 }
 
-/// The way in which the reading of a namelist group ended.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum GroupEnd {
-    /// The group was read to its end.
-    Complete,
-    /// The file ended before the group began.
-    Missing,
-    /// The file ended inside of the group.
-    Unclosed,
-}
-
 /// The I/O condition (error or end of file) that the runtime raises for an invalid group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum IoCondition {
@@ -60,7 +49,8 @@ pub enum IoCondition {
 /// The result of reading a namelist group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct GroupRead {
-    pub end: GroupEnd,
+    /// Whether the group was read to its end. Otherwise the file has ended before the group, or inside it.
+    pub is_complete: bool,
     /// The I/O condition (error or end of file) that the runtime raises at the first fault, if any.
     pub io_condition: Option<IoCondition>,
 }
@@ -74,22 +64,15 @@ pub fn read_group(
     on_event: &mut dyn FnMut(NamelistEvent),
 ) -> GroupRead {
     if !find_group(cursor, group) {
-        return GroupRead { end: GroupEnd::Missing, io_condition: None };
+        return GroupRead { is_complete: false, io_condition: None };
     }
-    let list_reader = ListReader::for_namelist(decimal_comma);
-    let mut reader = GroupReader {
-        cursor,
-        list: list_reader,
-        variables,
-        on_event,
-        preceding: Preceding::Nothing,
-        io_condition: None,
-    };
+    let list = ListReader::for_namelist(decimal_comma);
+    let mut reader =
+        GroupReader { cursor, list, variables, on_event, preceding: Preceding::Nothing, io_condition: None };
     let is_closed = reader.read_assignments();
     let io_condition = reader.io_condition;
     // If the file ends on the group's last line without a newline, the runtime reports end of file.
-    let is_complete = cursor.skip_line() && is_closed;
-    GroupRead { end: if is_complete { GroupEnd::Complete } else { GroupEnd::Unclosed }, io_condition }
+    GroupRead { is_complete: cursor.skip_line() && is_closed, io_condition }
 }
 
 /// Finds the start of a namelist group and moves past the group's name.

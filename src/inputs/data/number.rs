@@ -3,7 +3,6 @@
 use camfort_syntax::intrinsics::largest_integer;
 
 use super::scanned::ValueFaultKind;
-use crate::expression::Value;
 
 /// Converts digits to an integer of the given kind.
 ///
@@ -40,14 +39,4 @@ pub(super) fn parse_real(text: &[u8], kind: u8) -> Result<Option<f64>, ValueFaul
     };
     let value = value.map_err(|_| ValueFaultKind::Malformed)?;
     Ok((kind == 4 || kind == 8).then_some(value))
-}
-
-/// Returns whether a finite number in the text overflowed to infinity in the conversion.
-pub(super) fn is_overflow(value: f64, text: &[u8]) -> bool {
-    value.is_infinite() && text.iter().any(u8::is_ascii_digit)
-}
-
-/// Converts a real of the given kind to a `Value`.
-pub(super) fn real_value(value: Option<f64>, kind: u8) -> Option<Value> {
-    value.map(|value| Value::Real(value, kind))
 }

@@ -1,7 +1,7 @@
 //! The result of reading one input item from a data file.
 
 use super::cursor::DataPosition;
-use crate::expression::{DataType, Value};
+use crate::expression::Value;
 
 /// The result of reading one item from a data file.
 #[derive(Clone, PartialEq, Debug)]
@@ -21,17 +21,8 @@ pub struct Field {
     pub value: Option<Value>,
     /// The position of the value's first character, or of the first column if the field is blank.
     pub position: DataPosition,
-    /// The information that is lost when the value is stored, if any.
-    pub loss: Option<Loss>,
-}
-
-/// A loss of information when a valid value is stored.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Loss {
-    /// The text is longer than the variable.
-    Truncated,
-    /// The real number becomes infinite.
-    Infinite,
+    /// Whether the variable cannot hold the value: a string is truncated, or a real number becomes infinite.
+    pub is_lossy: bool,
 }
 
 /// An input value that the Fortran runtime rejects.
@@ -51,10 +42,8 @@ pub enum ValueFaultKind {
     Malformed,
     /// The integer is too large for its kind.
     Overflow,
-    /// A repeat count that is zero, too large, or not a number.
-    InvalidRepeatCount,
-    /// A repeated value whose type or kind differs from that of the item.
-    RepeatedTypeMismatch(DataType),
+    /// A repeat count that is zero, too large or not a number, or a repeated value for an item of another type or kind.
+    InvalidRepeat,
 }
 
 /// The maximum number of characters of a value that a message quotes.

@@ -14,7 +14,7 @@ use super::messages::FileMessages;
 use super::outline::{OutlineAssignment, OutlineGroup};
 use crate::check::DataFaultKind;
 use crate::data::{
-    Cursor, DataPosition, GroupEnd, GroupRead, NamelistEvent, NamelistVariable, Scanned, SuppliedValue, read_group,
+    Cursor, DataPosition, GroupRead, NamelistEvent, NamelistVariable, Scanned, SuppliedValue, read_group,
 };
 use crate::reasons::InputReason;
 
@@ -59,7 +59,7 @@ impl GroupMatch<'_> {
             let Some(string) = &assignment.unclosed_string else { continue };
             // The next quote may happen to close the string in a way that the runtime accepts.
             let outcome = self.scan(&copy, &variables, &mut |_| {});
-            let is_fatal = outcome.io_condition.is_some() || outcome.end != GroupEnd::Complete;
+            let is_fatal = outcome.io_condition.is_some() || !outcome.is_complete;
             interpretation.faults.push((Some(index), self.messages.unclosed_string(assignment, string, is_fatal)));
             self.blank_out(&mut copy, &assignment.range);
             closed_later = closed_later.or((!is_fatal).then_some(index));
@@ -157,16 +157,14 @@ impl GroupMatch<'_> {
             let (variable, range) = (&variables[element.variable], range_at(offset(field.position), 0));
             let index = assignment_at(range.start);
             let position = self.messages.position(range.start);
-            if field.loss.is_some() && interpretation.values.last().is_none_or(|previous| previous.position != position)
-            {
+            if field.is_lossy && interpretation.values.last().is_none_or(|previous| previous.position != position) {
                 let kind = DataFaultKind::Overflows(variable.name.to_string(), Some(variable.data_type), false);
                 interpretation.faults.push((index, self.messages.fault(self.declaration, &kind, &range, None)));
             }
             interpretation.values.push(SuppliedValue {
                 name: variable.name.to_string(),
                 element_index: element.element_index,
-                substring: element.substring,
-                value: field.value.clone(),
+                value: if element.substring.is_none() { field.value.clone() } else { None },
                 position,
                 range,
             });

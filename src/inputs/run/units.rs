@@ -11,8 +11,8 @@ use super::store::{DataFile, Lookup, Store};
 use super::transfer::{Form, Reader, Transfer, data_type, namelist_variable, unsupported};
 use crate::check::DataFaultKind;
 use crate::data::{
-    DataPosition, Field, FormatSpecification, FormatSteps, FormattedReader, GroupEnd, IoCondition, ListReader,
-    NamelistEvent, Scanned, read_group,
+    DataPosition, Field, FormatSpecification, FormatSteps, FormattedReader, IoCondition, ListReader, NamelistEvent,
+    Scanned, read_group,
 };
 use crate::evaluate::{END_OF_FILE, READ_ERROR};
 use crate::expression::Value;
@@ -461,7 +461,7 @@ impl Files for Units {
             let item = self.item(&transfer, field, members[target.variable].type_);
             values.push(GroupValue { member: target.variable, element, item });
         }
-        if outcome.end != GroupEnd::Complete {
+        if !outcome.is_complete {
             return Err(self.fail_at_end(transfer, format!("the namelist group '{group}'")));
         }
         self.finish(transfer);

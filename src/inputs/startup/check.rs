@@ -195,8 +195,7 @@ impl<'a> FileEvaluation<'a> {
         for value in values {
             let number = if variable.is_array { value.element_index? } else { 0 };
             if number < MAX_ELEMENTS {
-                let is_known = value.substring.is_none()
-                    && !self.hidden_value.is_some_and(|hidden_value| std::ptr::eq(hidden_value, value));
+                let is_known = !self.hidden_value.is_some_and(|hidden_value| std::ptr::eq(hidden_value, value));
                 elements.resize(elements.len().max(number + 1), None);
                 elements[number] = if is_known { value.value.clone() } else { None };
             }

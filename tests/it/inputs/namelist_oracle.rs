@@ -6,9 +6,7 @@
 
 use std::fmt::Write as _;
 
-use camfort_inputs::data::{
-    Cursor, GroupEnd, GroupRead, IoCondition, NamelistEvent, NamelistVariable, Scanned, read_group,
-};
+use camfort_inputs::data::{Cursor, GroupRead, IoCondition, NamelistEvent, NamelistVariable, Scanned, read_group};
 use camfort_inputs::{DataType, Value};
 use camfort_semantics::expression::NamePath;
 
@@ -338,12 +336,12 @@ fn own(number: usize, case: &Case, output: &mut String) {
             | NamelistEvent::TooManyValues(..)
             | NamelistEvent::Malformed(..) => is_bad = true,
         });
-        let GroupRead { end, io_condition: failure } = read_as;
+        let GroupRead { is_complete, io_condition: failure } = read_as;
         assert!(!is_bad || failure.is_some(), "case {number}");
-        let status = match (failure, end) {
+        let status = match (failure, is_complete) {
             (Some(IoCondition::Error), _) => 1,
-            (Some(IoCondition::EndOfFile), _) | (None, GroupEnd::Missing | GroupEnd::Unclosed) => -1,
-            (None, GroupEnd::Complete) => 0,
+            (Some(IoCondition::EndOfFile), _) | (None, false) => -1,
+            (None, true) => 0,
         };
         write!(output, "{number} {} {status}", read + 1).unwrap();
         if status == 0 {
