@@ -1,7 +1,5 @@
 //! Arithmetic on scalar and array values, with the same results as the compiled program.
 
-use std::cmp::Ordering;
-
 use camfort_syntax::intrinsics::{ArithmeticOperation, compare_strings, integer_power, integer_to_real, round_to_kind};
 use serde::{Deserialize, Serialize};
 
@@ -100,10 +98,11 @@ pub(crate) fn negate(value: &Value) -> Option<Value> {
 
 /// Applies an operator to two values. Returns `None` if the result is not known exactly.
 pub(crate) fn apply_operator(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {
-    if let (Value::Integer(left), Value::Integer(right)) = (left, right)
-        && let Some(value) = integer_operation(operator, *left, *right)
-    {
-        return value;
+    let operation = ArithmeticOperation::from_operator(operator.syntax());
+    if let (Some(operation), &Value::Integer(left), &Value::Integer(right)) = (operation, left, right) {
+        // A result outside the default integer range is unknown, because the operands' kind is unknown.
+        let value = i32::try_from(operation.apply(left.try_into().ok()?, right.try_into().ok()?)?).ok()?;
+        return Some(Value::Integer(value.into()));
     }
     // These powers are one operation, which is rounded once.
     if let (DataOperator::Power, &Value::Real(base, kind), &Value::Integer(exponent @ (-1 | 2))) =
@@ -116,8 +115,9 @@ pub(crate) fn apply_operator(operator: DataOperator, left: &Value, right: &Value
     }
     let kind = real_kind(left, right);
     let reals = as_real(left, kind).zip(as_real(right, kind));
-    if let Some(value) = reals.and_then(|(left, right)| real_operation(operator, left, right, kind)) {
-        return Some(value);
+    // Other powers of reals are not exact.
+    if let Some(operation) = operation.filter(|&operation| operation != ArithmeticOperation::Power) {
+        return reals.map(|(left, right)| Value::Real(operation.apply_to_reals(left, right, kind), kind));
     }
     let order = match (left, right) {
         (Value::Character(left), Value::Character(right)) => Some(compare_strings(left, right)),
@@ -131,41 +131,7 @@ pub(crate) fn apply_operator(operator: DataOperator, left: &Value, right: &Value
         (Value::Integer(left), Value::Integer(right)) => Some(left.cmp(right)),
         _ => reals.map(|(left, right)| left.partial_cmp(&right))?,
     };
-    let truth = match operator {
-        DataOperator::Equal => order == Some(Ordering::Equal),
-        DataOperator::NotEqual => order != Some(Ordering::Equal),
-        DataOperator::Less => order == Some(Ordering::Less),
-        DataOperator::LessEqual => matches!(order, Some(Ordering::Less | Ordering::Equal)),
-        DataOperator::Greater => order == Some(Ordering::Greater),
-        DataOperator::GreaterEqual => matches!(order, Some(Ordering::Greater | Ordering::Equal)),
-        _ => return None,
-    };
-    Some(Value::Logical(truth))
-}
-
-fn arithmetic_operation(operator: DataOperator) -> Option<ArithmeticOperation> {
-    match operator {
-        DataOperator::Add => Some(ArithmeticOperation::Add),
-        DataOperator::Subtract => Some(ArithmeticOperation::Subtract),
-        DataOperator::Multiply => Some(ArithmeticOperation::Multiply),
-        DataOperator::Divide => Some(ArithmeticOperation::Divide),
-        DataOperator::Power => Some(ArithmeticOperation::Power),
-        _ => None,
-    }
-}
-
-/// Applies an arithmetic operator to integers. The outer `None` means that the operator is not arithmetic. A result
-/// outside the default integer range is unknown, because the operands' kind is unknown.
-fn integer_operation(operator: DataOperator, left: i128, right: i128) -> Option<Option<Value>> {
-    let operation = arithmetic_operation(operator)?;
-    let value = || i32::try_from(operation.apply(left.try_into().ok()?, right.try_into().ok()?)?).ok();
-    Some(value().map(|value| Value::Integer(value.into())))
-}
-
-/// Applies an arithmetic operator to reals. Returns `None` for comparisons, and for powers, which are not exact.
-fn real_operation(operator: DataOperator, left: f64, right: f64, kind: u8) -> Option<Value> {
-    let operation = arithmetic_operation(operator).filter(|&operation| operation != ArithmeticOperation::Power)?;
-    Some(Value::Real(operation.apply_to_reals(left, right, kind), kind))
+    operator.syntax().is_relational().then(|| Value::Logical(operator.syntax().holds(order)))
 }
 
 fn complex_operation(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {

@@ -116,7 +116,7 @@ impl Printer<'_> {
         let first =
             if matches!(strength, BindingStrength::Sum | BindingStrength::Product) { strength } else { next_strength };
         let (left, right) = (self.text(left, first), self.text(right, next_strength));
-        (format!("{left}{space}{}{space}{right}", operator.text()), strength)
+        (format!("{left}{space}{}{space}{right}", operator.syntax().spellings()[0]), strength)
     }
 
     fn subscript_text(&self, subscript: &DataSubscript) -> String {

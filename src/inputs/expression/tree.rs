@@ -5,6 +5,7 @@
 //! condition is violated only if it is false for every value of its unknown parts.
 
 use camfort_semantics::sums::{Arithmetic, Operation};
+use camfort_syntax::BinaryOperator;
 use serde::{Deserialize, Serialize};
 
 use super::value::{DataType, Value};
@@ -172,21 +173,22 @@ impl DataOperator {
         })
     }
 
-    pub fn text(self) -> &'static str {
+    /// Returns the operator as the syntax tree has it.
+    pub fn syntax(self) -> BinaryOperator {
         match self {
-            DataOperator::Add => "+",
-            DataOperator::Subtract => "-",
-            DataOperator::Multiply => "*",
-            DataOperator::Divide => "/",
-            DataOperator::Power => "**",
-            DataOperator::Equal => "==",
-            DataOperator::NotEqual => "/=",
-            DataOperator::Less => "<",
-            DataOperator::LessEqual => "<=",
-            DataOperator::Greater => ">",
-            DataOperator::GreaterEqual => ">=",
-            DataOperator::Equivalent => ".eqv.",
-            DataOperator::NotEquivalent => ".neqv.",
+            DataOperator::Add => BinaryOperator::Add,
+            DataOperator::Subtract => BinaryOperator::Subtract,
+            DataOperator::Multiply => BinaryOperator::Multiply,
+            DataOperator::Divide => BinaryOperator::Divide,
+            DataOperator::Power => BinaryOperator::Power,
+            DataOperator::Equal => BinaryOperator::Equal,
+            DataOperator::NotEqual => BinaryOperator::NotEqual,
+            DataOperator::Less => BinaryOperator::Less,
+            DataOperator::LessEqual => BinaryOperator::LessEqual,
+            DataOperator::Greater => BinaryOperator::Greater,
+            DataOperator::GreaterEqual => BinaryOperator::GreaterEqual,
+            DataOperator::Equivalent => BinaryOperator::Equivalent,
+            DataOperator::NotEquivalent => BinaryOperator::NotEquivalent,
         }
     }
 }

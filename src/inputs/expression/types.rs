@@ -4,7 +4,7 @@ use std::borrow::Borrow;
 
 use camfort_syntax::intrinsics::{self, ResultType, wrap_to_kind};
 
-use super::tree::{DataExpression, DataOperator, DataVariable};
+use super::tree::{DataExpression, DataVariable};
 use super::value::{DataType, LetterCase, Value};
 
 /// Returns the type of an expression, if it is known.
@@ -24,20 +24,14 @@ pub(crate) fn type_of(expression: &DataExpression, variables: &[impl Borrow<Data
             Some(DataType::Logical(4))
         }
         DataExpression::Negate(operand) => type_of(operand, variables),
-        DataExpression::Binary(operator, left, right) => match operator {
-            DataOperator::Add
-            | DataOperator::Subtract
-            | DataOperator::Multiply
-            | DataOperator::Divide
-            | DataOperator::Power => match (type_of(left, variables)?, type_of(right, variables)?) {
-                (DataType::Integer(left), DataType::Integer(right)) => Some(DataType::Integer(left.max(right))),
-                (DataType::Real(left), DataType::Real(right)) => Some(DataType::Real(left.max(right))),
-                (real @ DataType::Real(_), DataType::Integer(_)) | (DataType::Integer(_), real @ DataType::Real(_)) => {
-                    Some(real)
-                }
-                _ => None,
-            },
-            _ => Some(DataType::Logical(4)),
+        DataExpression::Binary(operator, ..) if !operator.syntax().is_numeric() => Some(DataType::Logical(4)),
+        DataExpression::Binary(_, left, right) => match (type_of(left, variables)?, type_of(right, variables)?) {
+            (DataType::Integer(left), DataType::Integer(right)) => Some(DataType::Integer(left.max(right))),
+            (DataType::Real(left), DataType::Real(right)) => Some(DataType::Real(left.max(right))),
+            (real @ DataType::Real(_), DataType::Integer(_)) | (DataType::Integer(_), real @ DataType::Real(_)) => {
+                Some(real)
+            }
+            _ => None,
         },
         DataExpression::Array(elements) => type_of(elements.first()?, variables),
         DataExpression::Call(name, arguments) if LetterCase::from_function_name(name).is_some() => {
