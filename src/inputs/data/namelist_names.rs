@@ -155,8 +155,10 @@ pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable])
             },
             _ => {}
         }
-        expand_name(variables, &path, &ranges, &mut targets);
-        return Ok(targets);
+        let mut expansion =
+            NameExpansion { variables, path: &path, subscripts: &ranges, targets, remaining_elements: MAX_ELEMENTS };
+        expansion.add_elements(&path.first_name().into(), 0, &mut Vec::new());
+        return Ok(expansion.targets);
     }
 }
 
@@ -327,23 +329,13 @@ fn read_substring_range(cursor: &mut Cursor<'_>, variable: usize, length: u32) -
     }
 }
 
-/// Adds to `targets` the elements that a name with subscripts denotes. The elements of an array of structures are
-/// listed one after the other, each with its components in order. The first subscript varies fastest.
-fn expand_name(
-    variables: &[NamelistVariable],
-    path: &NamePath,
-    subscripts: &[Option<Vec<Triplet>>],
-    targets: &mut NameTargets,
-) {
-    let mut expansion = NameExpansion { variables, path, subscripts, targets, remaining_elements: MAX_ELEMENTS };
-    expansion.add_elements(&path.first_name().into(), 0, &mut Vec::new());
-}
-
+/// The search for the elements that a name with subscripts denotes. The elements of an array of structures are listed
+/// one after the other, each with its components in order. The first subscript varies fastest.
 struct NameExpansion<'e> {
     variables: &'e [NamelistVariable],
     path: &'e NamePath,
     subscripts: &'e [Option<Vec<Triplet>>],
-    targets: &'e mut NameTargets,
+    targets: NameTargets,
     remaining_elements: usize,
 }
 

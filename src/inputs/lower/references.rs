@@ -89,7 +89,7 @@ impl<'t> UnitLowerer<'t> {
             ProcedureLocation::ThisFile(unit) => Callee {
                 file: self.path.clone(),
                 module: None,
-                key: CalleeKey::Scope(unit_scope(self.procedures, *unit)),
+                key: CalleeKey::Scope(unit_scope(&self.calls.procedures, *unit)),
             },
             ProcedureLocation::OtherFile { file, module, name } => Callee {
                 file: file.display().to_string(),

@@ -31,16 +31,14 @@ pub(crate) fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: 
     let entries = units_by_entry(tree);
     let path = view.path().display().to_string();
     let mut code = FileCode { path, separate_procedures: separate_procedures(tree), ..FileCode::default() };
-    let file_data = (&initial_values, &entries);
     for (unit, program_unit) in tree.units.iter_enumerated() {
+        let lowerer = |effects| UnitLowerer::new(&calls, &initial_values, &entries, failures, unit, effects, view);
         if program_unit.kind == UnitKind::MainProgram || program_unit.kind.is_subprogram() {
-            let effects = calls.procedures.effects_with_known_callees(unit, &known_procedures);
-            let mut lower = UnitLowerer::new(&calls, file_data, failures, unit, effects, view);
+            let mut lower = lowerer(calls.procedures.effects_with_known_callees(unit, &known_procedures));
             lower.lower_body();
-            code.procedures.push(lower.into_procedure(unit, Arc::clone(&paths)));
+            code.procedures.push(lower.into_procedure(Arc::clone(&paths)));
         } else if let Some(module) = module_identifier(tree, unit) {
-            let lower = UnitLowerer::new(&calls, file_data, failures, unit, Effects::default(), view);
-            code.modules.insert(module, lower.into_module());
+            code.modules.insert(module, lowerer(Effects::default()).into_module());
         }
     }
     code
@@ -79,16 +77,13 @@ pub(super) struct EnclosingConstruct {
     pub(super) exit_target: CodeNodeId,
 }
 
-/// The data that the units of a file share: initial values and ENTRY statements.
-type SharedFileData<'t> = (&'t InitialValues<'t>, &'t FxHashMap<Name, UnitId>);
-
 /// The state for lowering one program unit.
 pub(super) struct UnitLowerer<'t> {
     /// The state for lowering the unit's expressions and variables.
     pub expressions: ExpressionLowerer<'t>,
     /// The nodes that have been built so far.
     pub nodes: Vec<CodeNode>,
-    pub(super) procedures: &'t FileProcedures<'t>,
+    unit: UnitId,
     pub(super) failures: &'t FailureOptions,
     effects: Effects,
     /// The statements of the program unit, without those of contained procedures.
@@ -117,7 +112,8 @@ pub(super) struct UnitLowerer<'t> {
 impl<'t> UnitLowerer<'t> {
     fn new(
         calls: &'t FileCalls<'t>,
-        (initial_values, entries): SharedFileData<'t>,
+        initial_values: &'t InitialValues<'t>,
+        entries: &'t FxHashMap<Name, UnitId>,
         failures: &'t FailureOptions,
         unit: UnitId,
         effects: Effects,
@@ -134,7 +130,7 @@ impl<'t> UnitLowerer<'t> {
         UnitLowerer {
             expressions,
             nodes: Vec::new(),
-            procedures,
+            unit,
             failures,
             effects,
             statements,
@@ -214,15 +210,14 @@ impl<'t> UnitLowerer<'t> {
     }
 
     pub(super) fn is_main(&self) -> bool {
-        let unit = self.statements.last().and_then(|&last| self.tree().unit_of[last]);
-        unit.is_some_and(|unit| self.tree().units[unit].kind == UnitKind::MainProgram)
+        self.tree().units[self.unit].kind == UnitKind::MainProgram
     }
 
     /// Clears `is_shared` for the saved local variables that nothing outside the unit can change: the variables of a
     /// main program, and the variables that the unit never changes.
-    fn unshare_saved_locals(&mut self, unit: UnitId) {
-        let is_main = self.tree().units[unit].kind == UnitKind::MainProgram;
-        let may_change = !is_main && self.procedures.has_internal_procedures(unit);
+    fn unshare_saved_locals(&mut self) {
+        let is_main = self.is_main();
+        let may_change = !is_main && self.calls.procedures.has_internal_procedures(self.unit);
         for (variable, &symbol) in self.expressions.variables.iter_mut().zip(&self.expressions.root_symbols) {
             let is_local = variable.owner == Owner::Unit(self.expressions.scope);
             let is_changed = || self.effects.changes.iter().any(|&(candidate, _)| candidate == symbol);
@@ -232,12 +227,12 @@ impl<'t> UnitLowerer<'t> {
         }
     }
 
-    fn into_procedure(mut self, unit: UnitId, paths: Arc<[String]>) -> ProcedureCode {
+    fn into_procedure(mut self, paths: Arc<[String]>) -> ProcedureCode {
         // Callers cannot track changes through a pointer either.
         let targets = self.expressions.dummies.keys().copied().filter(|&dummy| self.resolved().symbol(dummy).is_target);
         targets.collect::<Vec<_>>().into_iter().for_each(|dummy| self.expressions.create_variables(dummy));
-        self.unshare_saved_locals(unit);
-        let tree = self.tree();
+        self.unshare_saved_locals();
+        let (tree, unit) = (self.tree(), self.unit);
         let heading = ProcedureHeading::new(tree, self.resolved(), unit);
         let module = tree.owning_module(unit).map(|module| self.text(module).to_owned());
         let entry_name = |id: &StatementId| match &tree.statements[*id].kind {
@@ -260,7 +255,7 @@ impl<'t> UnitLowerer<'t> {
             name: heading.as_ref().map_or(String::new(), |heading| heading.name.to_owned()),
             module,
             scope: self.expressions.scope,
-            is_main: tree.units[unit].kind == UnitKind::MainProgram,
+            is_main: self.is_main(),
             is_external: tree.units[unit].parent.is_none(),
             path: self.path,
             paths,
