@@ -4,7 +4,7 @@
 //! preprocessed file, the word MODULE may come from an included file or be assembled by a macro. If either is possible,
 //! the file is preprocessed first. Each included file is scanned only once.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -37,10 +37,25 @@ pub struct FileModules {
 #[derive(Clone, Debug, Default)]
 pub struct SummaryCache(Arc<OnceMap<u128, Traced<Vec<ModuleSummary>>>>);
 
-/// A source file, with the directories in which its includes are looked for.
-struct IncludingSource<'s> {
-    path: &'s Path,
-    include_path: Vec<PathBuf>,
+/// The quick scans of a source file and of the files that it includes, directly or indirectly.
+struct SourceScans {
+    own: Arc<QuickScan>,
+    included: HashMap<PathBuf, Arc<QuickScan>>,
+}
+
+impl SourceScans {
+    fn all(&self) -> impl Iterator<Item = &Arc<QuickScan>> {
+        self.included.values().chain([&self.own])
+    }
+
+    fn used_modules(&self) -> HashSet<String> {
+        self.all().flat_map(|scan| &scan.used_modules).cloned().collect()
+    }
+
+    /// Returns whether a macro provides the name of an included file, which may then be any file.
+    fn has_unknown_include(&self) -> bool {
+        self.all().any(|scan| scan.included_names.contains(&None))
+    }
 }
 
 /// A search for the modules of a project's files, with a cache of included files.
@@ -61,27 +76,27 @@ impl<'o> ModuleSearch<'o> {
     /// Returns the modules that a file defines and uses. An unreadable file has none.
     pub fn scan_file(&self, path: &Path) -> FileModules {
         let Ok(bytes) = self.options.files.read(path) else { return FileModules::default() };
-        let scan = QuickScan::from_text(&bytes);
-        let (mut used_modules, mut included_files) = (HashSet::new(), HashSet::new());
-        self.record_uses(&self.source(path), path, &scan, &mut used_modules, &mut included_files);
-        let summarise =
-            || if self.may_export(path, &bytes, &scan) { self.summaries(path, &bytes, &scan) } else { Vec::new() };
+        let scans = self.follow_includes(path, QuickScan::from_text(&bytes));
+        let summarise = || {
+            if self.may_export(path, &bytes, &scans) { self.summaries(path, &bytes, &scans.own) } else { Vec::new() }
+        };
         let modules = match &self.options.summary_cache {
             Some(SummaryCache(cache)) => {
-                let key = self.source_digest(path, &bytes, &scan, &included_files);
+                let key = self.source_digest(path, &bytes, &scans);
                 let mut modules = cache.get_or_init(key, || Traced::new(summarise)).into_inner();
                 modules.iter_mut().for_each(|module| module.file = path.to_path_buf());
                 modules
             }
             None => summarise(),
         };
+        let mut used_modules = scans.used_modules();
         used_modules.extend(modules.iter().flat_map(|module| &module.uses).map(|import| import.module.clone()));
-        FileModules { modules, used_modules, included_files }
+        FileModules { modules, used_modules, included_files: scans.included.into_keys().collect() }
     }
 
     /// Hashes everything on which the summaries of a file depend. Its directory counts only if it may decide which
     /// further text is read.
-    fn source_digest(&self, path: &Path, bytes: &[u8], scan: &QuickScan, included_files: &HashSet<PathBuf>) -> u128 {
+    fn source_digest(&self, path: &Path, bytes: &[u8], scans: &SourceScans) -> u128 {
         let SourceOptions { form, fixed_line_length, defines, undefines, max_configurations, .. } = self.options;
         let overrides = self.options.per_file.overrides_for(path);
         let file_options = (form, fixed_line_length, &overrides, self.options.build.options(path));
@@ -89,10 +104,8 @@ impl<'o> ModuleSearch<'o> {
             self.included_digests
                 .get_or_init(path.clone(), || digest(&(path.file_name(), self.options.files.read(path).ok())))
         };
-        let contents = BTreeSet::from_iter(included_files.iter().map(content));
-        let scans = self.included.table();
-        let mut all_scans = included_files.iter().filter_map(|path| scans.get(path)?.as_deref()).chain([scan]);
-        let is_open = overrides.expansion.is_some() || all_scans.any(|scan| scan.included_names.contains(&None));
+        let contents = BTreeSet::from_iter(scans.included.keys().map(content));
+        let is_open = overrides.expansion.is_some() || scans.has_unknown_include();
         let name = if is_open { Some(path.as_os_str()) } else { path.file_name() };
         let configurations = (max_configurations, self.options.overrides_definitions);
         digest(&(name, bytes, contents, format!("{file_options:?}"), defines, undefines, configurations))
@@ -100,23 +113,13 @@ impl<'o> ModuleSearch<'o> {
 
     /// Returns the files that a file includes directly or indirectly, according to a quick scan of its text.
     pub fn included_files(&self, path: &Path, bytes: &[u8]) -> HashSet<PathBuf> {
-        let mut files = HashSet::new();
-        self.record_uses(
-            &self.source(path),
-            path,
-            &QuickScan::from_include_lines(bytes),
-            &mut HashSet::new(),
-            &mut files,
-        );
-        files
+        self.follow_includes(path, QuickScan::from_include_lines(bytes)).included.into_keys().collect()
     }
 
     /// Returns the modules that a file uses, according to a quick scan of its text and included files.
     pub(super) fn used_modules(&self, path: &Path) -> HashSet<String> {
         let scan = QuickScan::from_text(&self.options.files.read(path).unwrap_or_default());
-        let mut modules = HashSet::new();
-        self.record_uses(&self.source(path), path, &scan, &mut modules, &mut HashSet::new());
-        modules
+        self.follow_includes(path, scan).used_modules()
     }
 
     /// Returns a file's module summaries in the primary configuration, followed by the summaries merged over all
@@ -165,40 +168,29 @@ impl<'o> ModuleSearch<'o> {
             .additional_configurations(scope, self.options.max_configurations)
     }
 
-    fn source<'s>(&self, path: &'s Path) -> IncludingSource<'s> {
-        IncludingSource { path, include_path: self.options.include_path(path) }
-    }
-
-    /// Records the modules that a text uses and the files that it includes. `seen` holds the included files visited so
-    /// far.
-    fn record_uses(
-        &self,
-        source: &IncludingSource<'_>,
-        path: &Path,
-        scan: &QuickScan,
-        used_modules: &mut HashSet<String>,
-        seen: &mut HashSet<PathBuf>,
-    ) {
-        used_modules.extend(scan.used_modules.iter().cloned());
-        for name in scan.included_names.iter().flatten() {
-            if let Some((included_path, scan)) = self.scan_included(source, path, name)
-                && seen.insert(included_path.clone())
-            {
-                self.record_uses(source, &included_path, &scan, used_modules, seen);
+    /// Scans the files that a source file includes, given its own scan.
+    fn follow_includes(&self, source: &Path, own: QuickScan) -> SourceScans {
+        let include_path = self.options.include_path(source);
+        let mut scans = SourceScans { own: Arc::new(own), included: HashMap::new() };
+        let mut pending = vec![(source.to_path_buf(), Arc::clone(&scans.own))];
+        while let Some((includer, includer_scan)) = pending.pop() {
+            for name in includer_scan.included_names.iter().flatten() {
+                let in_project = std::iter::once_with(|| self.options.headers.find(source, name));
+                let candidates = include_candidates(&includer, name, &include_path);
+                if let Some((path, scan)) =
+                    self.scan_first(candidates.chain(in_project.flatten().map(|file| file.path)))
+                    && scans.included.insert(path.clone(), Arc::clone(&scan)).is_none()
+                {
+                    pending.push((path, scan));
+                }
             }
         }
+        scans
     }
 
-    /// Returns the file that is included under this name, with the result of scanning it.
-    fn scan_included(
-        &self,
-        source: &IncludingSource<'_>,
-        includer: &Path,
-        name: &str,
-    ) -> Option<(PathBuf, Arc<QuickScan>)> {
-        let in_project =
-            std::iter::once(name).filter_map(|name| Some(self.options.headers.find(source.path, name)?.path));
-        include_candidates(includer, name, &source.include_path).chain(in_project).find_map(|path| {
+    /// Returns the first candidate that can be included, with the result of scanning it.
+    fn scan_first(&self, mut candidates: impl Iterator<Item = PathBuf>) -> Option<(PathBuf, Arc<QuickScan>)> {
+        candidates.find_map(|path| {
             record_file(&path);
             let scan = self.included.get_or_compute(&path, || {
                 let bytes = self.options.files.read(&path).ok()?;
@@ -209,20 +201,19 @@ impl<'o> ModuleSearch<'o> {
     }
 
     /// Returns whether a file may define a module, a submodule or an external function.
-    fn may_export(&self, path: &Path, bytes: &FileBytes, scan: &QuickScan) -> bool {
+    fn may_export(&self, path: &Path, bytes: &FileBytes, scans: &SourceScans) -> bool {
         // The output of an expansion command is known only after running it.
         self.options.per_file.overrides_for(path).expansion.is_some()
-            || scan.may_have_module
-            || scan.may_have_function
-            || (scan.is_preprocessed && self.may_get_module(path, bytes, scan))
+            || scans.own.may_have_module
+            || scans.own.may_have_function
+            || (scans.own.is_preprocessed && self.may_get_module(path, bytes, scans))
     }
 
     /// Returns whether a preprocessed file may get a module from an included file or a macro.
-    fn may_get_module(&self, path: &Path, bytes: &FileBytes, scan: &QuickScan) -> bool {
+    fn may_get_module(&self, path: &Path, bytes: &FileBytes, scans: &SourceScans) -> bool {
         let may_define = || self.options.defines.iter().any(|define| contains_word(define.as_bytes(), b"mod"));
-        let may_include =
-            || self.may_include_module(&self.source(path), path, &scan.included_names, &mut HashSet::new());
-        if !(may_define() || scan.uses_token_pasting || may_include()) {
+        let may_have_word = scans.all().any(|scan| scan.may_have_module || scan.uses_token_pasting);
+        if !(may_have_word || scans.has_unknown_include() || may_define()) {
             return false;
         }
         let prescan = |configuration: &_| PendingFile::new(path, bytes, self.options, configuration).first_prescan();
@@ -230,24 +221,6 @@ impl<'o> ModuleSearch<'o> {
         let primary = prescan(&Configuration::default());
         let further_configurations = || self.further_configurations(path, bytes, &primary, BranchScope::Code);
         has_module(&primary) || further_configurations().iter().any(|configuration| has_module(&prescan(configuration)))
-    }
-
-    /// Returns whether the included files may contain the word MODULE. `seen` holds the files visited so far.
-    fn may_include_module(
-        &self,
-        source: &IncludingSource<'_>,
-        path: &Path,
-        included_names: &[Option<String>],
-        seen: &mut HashSet<PathBuf>,
-    ) -> bool {
-        let may_have_module = |name: &str, seen: &mut HashSet<PathBuf>| {
-            let Some((path, scan)) = self.scan_included(source, path, name) else { return false };
-            seen.insert(path.clone())
-                && (scan.may_have_module
-                    || scan.uses_token_pasting
-                    || self.may_include_module(source, &path, &scan.included_names, seen))
-        };
-        included_names.iter().any(|name| name.as_ref().is_none_or(|name| may_have_module(name, seen)))
     }
 }
 
@@ -263,12 +236,9 @@ mod tests {
             files: Files::default().with_texts(files.iter().map(|(path, text)| (path, text.as_bytes().to_vec()))),
             ..SourceOptions::default()
         };
-        let (path, text) = files[0];
-        ModuleSearch::new(&options).may_export(
-            Path::new(path),
-            &Arc::new(text.into()),
-            &QuickScan::from_text(text.as_bytes()),
-        )
+        let (path, bytes) = (Path::new(files[0].0), Arc::new(Vec::from(files[0].1)));
+        let search = ModuleSearch::new(&options);
+        search.may_export(path, &bytes, &search.follow_includes(path, QuickScan::from_text(&bytes)))
     }
 
     #[test]
