@@ -19,18 +19,10 @@ pub struct Coverage {
     files: usize,
     /// The number of lines, including comments and blank lines.
     lines: usize,
-    /// The number of lines in preprocessor branches that contain code but are inactive in every configuration.
-    unreached_lines: usize,
+    /// The number of lines that no configuration has analysed, by their best [`LineCoverage`].
+    skipped_lines: [usize; LineCoverage::Analysed as usize],
     /// Whether the options allow preprocessor configurations other than the primary one to be analysed.
     has_all_branches: bool,
-    /// The number of lines in statements that could not be parsed in any configuration.
-    unparsed_lines: usize,
-    /// The number of lines whose code is unknown, because fypp, pFUnit or an undefined macro generates it.
-    unexpanded_lines: usize,
-    /// The number of `!@cuf` lines that were not read as statements.
-    cuda_lines: usize,
-    /// The number of include lines whose files could not be read. Each stands for an unknown number of lines.
-    missing_include_lines: usize,
     /// The number of files that include text which is not fully analysed in their primary configuration.
     files_including_gaps: usize,
     /// The number of files with an unmatched construct start or END in their primary configuration.
@@ -49,10 +41,14 @@ const MAX_MISSING_NAMES: usize = 5;
 /// How far a line was analysed in one configuration. The variants are ordered from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum LineCoverage {
+    /// The line is in an inactive preprocessor branch.
     Inactive,
     Unparsed,
+    /// The line includes a file that could not be read, and so stands for an unknown number of lines.
     MissingInclude,
+    /// The code is unknown, because fypp, pFUnit or an undefined macro generates it.
     Unexpanded,
+    /// The line begins with `!@cuf`, and was not read as a statement.
     OnlyForCuda,
     Analysed,
 }
@@ -68,35 +64,28 @@ impl Coverage {
         };
         let mut best_coverage = vec![LineCoverage::Inactive; view.texts().root().line_count() as usize];
         for view in view.configurations() {
-            best_coverage
-                .iter_mut()
-                .zip(line_coverage(&view))
-                .for_each(|(best_coverage, line)| *best_coverage = line.max(*best_coverage));
-            coverage
-                .missing_modules
-                .extend(missing_modules(view.tree(), view.project().index_in(view.configuration())));
-            coverage.missing_includes.extend(view.tree().source.notes.iter().filter_map(|(_, note)| {
-                let SourceNote::NotIncluded { file, .. } = note else { return None };
-                (!is_library_header(file)).then(|| file.clone())
-            }));
-            coverage.ambiguous_includes.extend(view.tree().source.notes.iter().filter_map(|(_, note)| {
-                if let SourceNote::AmbiguousInclude { file, .. } = note { Some(file.clone()) } else { None }
-            }));
+            for (best, line) in best_coverage.iter_mut().zip(line_coverage(&view)) {
+                *best = line.max(*best);
+            }
+            let index = view.project().index_in(view.configuration());
+            coverage.missing_modules.extend(missing_modules(view.tree(), index));
+            for (_, note) in &view.tree().source.notes {
+                match note {
+                    SourceNote::NotIncluded { file, .. } if !is_library_header(file) => {
+                        coverage.missing_includes.insert(file.clone());
+                    }
+                    SourceNote::AmbiguousInclude { file, .. } => _ = coverage.ambiguous_includes.insert(file.clone()),
+                    _ => {}
+                }
+            }
         }
-        let count = |kind: LineCoverage| best_coverage.iter().filter(|&&line| line == kind).count();
-        Coverage {
-            lines: best_coverage.len(),
-            unreached_lines: if view.omits_further_configurations() {
-                0
-            } else {
-                unreached_lines(view, &best_coverage)
-            },
-            unparsed_lines: count(LineCoverage::Unparsed),
-            unexpanded_lines: count(LineCoverage::Unexpanded),
-            cuda_lines: count(LineCoverage::OnlyForCuda),
-            missing_include_lines: count(LineCoverage::MissingInclude),
-            ..coverage
+        coverage.lines = best_coverage.len();
+        for &line in best_coverage.iter().filter(|&&line| line != LineCoverage::Analysed) {
+            coverage.skipped_lines[line as usize] += 1;
         }
+        coverage.skipped_lines[LineCoverage::Inactive as usize] =
+            if view.omits_further_configurations() { 0 } else { unreached_lines(view, &best_coverage) };
+        coverage
     }
 
     /// Counts comment lines that the file has on the disk, but that the analysed text lacks.
@@ -111,24 +100,20 @@ impl Coverage {
 
     /// Returns whether some code was skipped or is missing.
     pub fn has_gaps(&self) -> bool {
-        self.skipped_lines() + self.files_including_gaps + self.unbalanced_files > 0
+        self.skipped_line_count() + self.files_including_gaps + self.unbalanced_files > 0
             || [&self.missing_modules, &self.missing_includes, &self.ambiguous_includes]
                 .iter()
                 .any(|names| !names.is_empty())
     }
 
-    fn skipped_lines(&self) -> usize {
-        self.unreached_lines
-            + self.unparsed_lines
-            + self.unexpanded_lines
-            + self.cuda_lines
-            + self.missing_include_lines
+    fn skipped_line_count(&self) -> usize {
+        self.skipped_lines.iter().sum()
     }
 
     /// Returns a summary such as `3 files, 2670 lines; 98 % analysed (39 lines are in branches that no configuration
     /// reaches)`. Unless `lists_details` is set, it mentions `-v` if that option would explain some gaps.
     pub fn summary(&self, lists_details: bool) -> String {
-        let analysed_lines = self.lines.saturating_sub(self.skipped_lines());
+        let analysed_lines = self.lines.saturating_sub(self.skipped_line_count());
         // Rounded down, so that 100 % means every line.
         let percent = (100 * analysed_lines).checked_div(self.lines).unwrap_or(100);
         let percent = if self.files_including_gaps > 0 { percent.min(99) } else { percent };
@@ -137,14 +122,15 @@ impl Coverage {
         } else {
             "in inactive preprocessor branches"
         };
+        let skipped = |reason: LineCoverage| self.skipped_lines[reason as usize];
         let plain_gaps = [
-            (self.unreached_lines, "line is", "lines are", branch_phrase),
-            (self.unexpanded_lines, "line has", "lines have", "macros that were not expanded"),
-            (self.cuda_lines, "line is", "lines are", "only for CUDA builds"),
+            (skipped(LineCoverage::Inactive), "line is", "lines are", branch_phrase),
+            (skipped(LineCoverage::Unexpanded), "line has", "lines have", "macros that were not expanded"),
+            (skipped(LineCoverage::OnlyForCuda), "line is", "lines are", "only for CUDA builds"),
             (self.files_including_gaps, "file includes", "files include", "text that was not fully analysed"),
         ];
         let detailed_gaps = [
-            (self.unparsed_lines, "line", "lines", "could not be parsed"),
+            (skipped(LineCoverage::Unparsed), "line", "lines", "could not be parsed"),
             (self.unbalanced_files, "file has", "files have", "unbalanced constructs"),
             (self.ambiguous_includes.len(), "include file is", "include files are", "ambiguous"),
         ];
@@ -172,12 +158,8 @@ impl Additive for Coverage {
     fn add(&mut self, other: &Self) {
         self.files += other.files;
         self.lines += other.lines;
-        self.unreached_lines += other.unreached_lines;
+        self.skipped_lines.iter_mut().zip(other.skipped_lines).for_each(|(total, count)| *total += count);
         self.has_all_branches |= other.has_all_branches;
-        self.unparsed_lines += other.unparsed_lines;
-        self.unexpanded_lines += other.unexpanded_lines;
-        self.cuda_lines += other.cuda_lines;
-        self.missing_include_lines += other.missing_include_lines;
         self.files_including_gaps += other.files_including_gaps;
         self.unbalanced_files += other.unbalanced_files;
         self.missing_modules.extend(other.missing_modules.iter().cloned());
