@@ -177,9 +177,8 @@ impl Exclusions {
     /// Returns the reason why a search from `root` takes a path for generated.
     fn generated_reason(&self, path: &Path, is_directory: bool, root: &Path) -> Option<SkipReason> {
         let rules = &self.ignore_rules;
-        let is_ignored = if is_directory { rules.ignores_directory(path) } else { rules.ignores_file(path) };
         // A user who names an ignored directory asks for its files.
-        if is_ignored && !rules.ignores_contents(root) {
+        if rules.ignores(path, is_directory) && !rules.ignores_contents(root) {
             return Some(SkipReason::Ignored);
         }
         (is_directory && rules.is_build_output(path)).then_some(SkipReason::BuildDirectory)

@@ -26,17 +26,14 @@ pub(super) struct IgnoreRules {
 }
 
 impl IgnoreRules {
-    /// Returns whether git ignores a file. The file need not exist.
-    pub(super) fn ignores_file(&self, path: &Path) -> bool {
-        self.locate(path).is_some_and(|(parent, path)| parent.ignores(&path, false))
+    /// Returns whether the repository around a file or directory ignores all of it. The path need not exist.
+    pub(super) fn ignores(&self, path: &Path, is_directory: bool) -> bool {
+        self.locate(path).is_some_and(|(parent, path)| {
+            parent.matches(&path, is_directory) && !parent.work_tree.may_track(&path, |_| true)
+        })
     }
 
-    /// Returns whether the repository around a directory ignores everything in it.
-    pub(super) fn ignores_directory(&self, path: &Path) -> bool {
-        self.locate(path).is_some_and(|(parent, path)| parent.ignores(&path, true))
-    }
-
-    /// Like [`IgnoreRules::ignores_directory`], but a directory that is itself a repository has its own rules.
+    /// Like [`IgnoreRules::ignores`], but a directory that is itself a repository has its own rules.
     pub(super) fn ignores_contents(&self, directory: &Path) -> bool {
         self.rules(directory).is_some_and(|rules| rules.is_matched && !rules.work_tree.may_track(&rules.path, |_| true))
     }
@@ -102,10 +99,6 @@ impl DirectoryRules {
     fn matches(&self, entry: &Path, is_directory: bool) -> bool {
         let mut verdicts = self.patterns.iter().map(|patterns| patterns.matched(entry, is_directory));
         self.is_matched || verdicts.rfind(|verdict| !verdict.is_none()).is_some_and(|verdict| verdict.is_ignore())
-    }
-
-    fn ignores(&self, entry: &Path, is_directory: bool) -> bool {
-        self.matches(entry, is_directory) && !self.work_tree.may_track(entry, |_| true)
     }
 }
 
