@@ -24,11 +24,6 @@ impl<'a> LinkedArgument<'a> {
         let PassedArgument { callee, position, ref keyword, argument_count } = *argument;
         LinkedArgument { targets: graph.targets(caller, callee), position, keyword: keyword.as_deref(), argument_count }
     }
-
-    /// Returns whether a procedure that is not part of the project may change the argument.
-    fn is_changed_by_library(&self, name: &str) -> bool {
-        library_may_change(name, self.position, self.keyword.is_some())
-    }
 }
 
 /// The effects of the procedures of the program on their dummy arguments.
@@ -94,28 +89,12 @@ impl DummyEffects {
     /// Returns whether a call may change an argument. If `is_integer` is set, a callee of a generic name or binding is
     /// ignored if its dummy argument is not an integer.
     pub(crate) fn may_change(&self, argument: LinkedArgument<'_>, is_integer: bool) -> bool {
-        let CallTargets { name, form, .. } = argument.targets;
-        let is_changed = |procedure: &str, dummy: &DummyEffect| {
-            // A call by a generic name or a binding has an explicit interface, so the types agree.
-            let has_interface = procedure != name || *form == CalleeForm::Bound;
-            dummy.is_changed && !(is_integer && dummy.has_other_type && has_interface)
-        };
-        self.any_dummy(argument, &is_changed, &|name| argument.is_changed_by_library(name))
-    }
-
-    /// Returns whether `predicate` holds for any dummy argument that may receive the actual argument, or `test_missing`
-    /// holds for any callee outside the project. Both tests receive the callee's name.
-    fn any_dummy(
-        &self,
-        argument: LinkedArgument<'_>,
-        predicate: &dyn Fn(&str, &DummyEffect) -> bool,
-        test_missing: &dyn Fn(&str) -> bool,
-    ) -> bool {
         let LinkedArgument { targets, position, keyword, argument_count: count } = argument;
+        let is_changed_by_library = |name: &str| library_may_change(name, position, keyword.is_some());
         let may_be_procedure =
             |name: &str| targets.form != CalleeForm::ArrayOrFunction || library_procedure(name).is_some();
         if targets.form == CalleeForm::Indirect
-            || targets.missing_names.iter().any(|name| may_be_procedure(name) && test_missing(name))
+            || targets.missing_names.iter().any(|name| may_be_procedure(name) && is_changed_by_library(name))
         {
             return true;
         }
@@ -127,8 +106,10 @@ impl DummyEffects {
             if *procedure != targets.name && (required_count > count + object_count || dummies.len() < count) {
                 return false;
             }
+            // A call by a generic name or a binding has an explicit interface, so the types agree.
+            let has_interface = *procedure != targets.name || targets.form == CalleeForm::Bound;
             receiving_dummies(dummies, keyword, position..=position + object_count)
-                .any(|dummy| predicate(procedure, dummy))
+                .any(|dummy| dummy.is_changed && !(is_integer && dummy.has_other_type && has_interface))
         })
     }
 }
