@@ -51,7 +51,7 @@ impl FileGraph {
                 procedures[caller].callees.push(callee);
             }
         }
-        FileGraph { callees: text.callees.clone(), procedures, aliases: text.aliases.clone() }
+        FileGraph { callees: text.callees.clone(), procedures, aliases: text.aliases.pairs.clone() }
     }
 
     /// Returns the name of each procedure with the names under which its callees may be defined, all without modules

@@ -58,8 +58,9 @@ impl FileEntries {
     /// Finds the possible callers of the procedures of a file.
     pub(super) fn collect(scan: &FileScan<'_>) -> Self {
         let (tree, lacks_code) = (scan.tree, may_lack_code(scan.tree));
-        let alias_targets = scan.text.aliases.iter().map(|(_, target)| target);
-        let alias_targets: FxHashSet<&str> = alias_targets.chain(&scan.text.self_aliased).map(String::as_str).collect();
+        let aliases = &scan.text.aliases;
+        let alias_targets = aliases.pairs.iter().map(|(_, target)| target).chain(&aliases.self_aliased);
+        let alias_targets: FxHashSet<&str> = alias_targets.map(String::as_str).collect();
         let callers = |&id: &UnitId| {
             let unit = &tree.units[id];
             if unit.kind == UnitKind::MainProgram && !tree.is_fragment(id) {

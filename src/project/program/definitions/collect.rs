@@ -139,7 +139,7 @@ impl Collector<'_, '_> {
             }
         }
         self.add_hidden_text(record);
-        record.overview.aliases.extend(text.aliases.iter().cloned());
+        record.overview.aliases.extend(text.aliases.pairs.iter().cloned());
         record.callees.push(text.callees.clone());
     }
 

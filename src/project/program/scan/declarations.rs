@@ -52,7 +52,7 @@ pub fn data_values(data_set: &DataSet) -> Vec<(Identifier, &Expression)> {
 
 /// The aliases through which the procedures and variables of a file may be referenced.
 #[derive(Default)]
-pub(super) struct DeclaredAliases {
+pub(crate) struct DeclaredAliases {
     /// Pairs of an alias and a name that it may stand for. Aliases are generic names, bindings and renames.
     pub pairs: Vec<(String, String)>,
     /// The procedures that have a binding or a generic interface of their own name.

@@ -26,10 +26,7 @@ pub(crate) struct ScannedText<'t> {
     pub writes: Vec<VariableWrite<'t>>,
     pub mentions: Vec<ProcedureMention<'t>>,
     pub hidden: HiddenAccesses,
-    /// Pairs of an alias and a name that it may stand for. Aliases are generic names, bindings and renames.
-    pub aliases: Vec<(String, String)>,
-    /// The procedures that have a binding or a generic interface of their own name.
-    pub self_aliased: Vec<String>,
+    pub aliases: DeclaredAliases,
 }
 
 impl<'t> ScannedText<'t> {
@@ -40,22 +37,12 @@ impl<'t> ScannedText<'t> {
         let mut callees = CalleeTable::default();
         let mut aliases = DeclaredAliases::default();
         [tree].into_iter().chain(inactive_tree).for_each(|tree| aliases.add(tree));
-        let hidden_accesses = HiddenAccesses::new(tree, inactive_tree, aliases.implicitly_called, &mut callees);
+        let hidden = HiddenAccesses::new(tree, inactive_tree, aliases.implicitly_called.clone(), &mut callees);
         let is_hidden = |name: &str| inactive_tree.is_some_and(|tree| tree.names.get(name).is_some());
         let FileWrites { writes, mentions, .. } =
             FileWrites::new(tree, tree.statements.indices(), Some(calls), &mut callees, &is_hidden);
-        let (aliases, self_aliased) = (aliases.pairs, aliases.self_aliased);
-        ScannedText {
-            tree,
-            resolved,
-            units: procedures_among(tree, tree.units.indices()),
-            callees: callees.names,
-            writes,
-            mentions,
-            hidden: hidden_accesses,
-            aliases,
-            self_aliased,
-        }
+        let units = procedures_among(tree, tree.units.indices());
+        ScannedText { tree, resolved, units, callees: callees.names, writes, mentions, hidden, aliases }
     }
 
     /// Scans only some statements of a file, in one configuration. `calls` holds their call sites.
@@ -66,8 +53,8 @@ impl<'t> ScannedText<'t> {
             FileWrites::new(tree, statements.iter().copied(), Some(calls), &mut callees, &|_| false);
         let units = BTreeSet::from_iter(statements.iter().filter_map(|&id| tree.unit_of[id]));
         let units = procedures_among(tree, units.into_iter());
-        let (hidden, aliases, self_aliased) = Default::default();
-        ScannedText { tree, resolved, units, callees: callees.names, writes, mentions, hidden, aliases, self_aliased }
+        let (hidden, aliases) = Default::default();
+        ScannedText { tree, resolved, units, callees: callees.names, writes, mentions, hidden, aliases }
     }
 
     pub(crate) fn callee(&self, id: CalleeId) -> &CalleeName {
