@@ -90,6 +90,11 @@ impl FileRecord {
     }
 }
 
+/// Returns the subscripts in the last part of a designator, without those of a substring.
+pub(super) fn last_subscripts(reference: &Reference) -> &[Argument] {
+    reference.parts.last().and_then(|part| part.lists.first()).map_or(&[], |list| &list.items)
+}
+
 /// Converts the scan of one configuration.
 pub(super) struct Collector<'c, 't> {
     pub scan: &'c FileScan<'t>,
@@ -277,14 +282,9 @@ impl Collector<'_, '_> {
         if header == id {
             change.bounds = self.bounds_change(&mut change, write);
         }
+        let is_target = |value| reference.as_name().is_some_and(|target| as_name(value) == Some(target.name));
         match (&write.kind, kind) {
-            (WriteKind::Assigned(value), _)
-                if as_name(value)
-                    .is_some_and(|source| reference.as_name().is_some_and(|target| target.name == source))
-                    && header == id =>
-            {
-                return;
-            }
+            (WriteKind::Assigned(value), _) if header == id && is_target(value) => return,
             (WriteKind::Assigned(value), _) if is_reliable && header == id => self.assign(&mut change, write, value),
             (WriteKind::Allocated(None), _) => change.value = ValueChange::Kept,
             (WriteKind::Released, _) => {
@@ -382,21 +382,14 @@ impl Collector<'_, '_> {
             }
             _ => constant(item.expression()).map(|index| index..=index),
         };
-        reference
-            .parts
-            .last()
-            .and_then(|part| part.lists.first())
-            .iter()
-            .flat_map(|list| &list.items)
-            .map(range)
-            .collect()
+        last_subscripts(reference).iter().map(range).collect()
     }
 
     /// Hashes the subscripts in the last part of a reference.
     pub(super) fn subscript_hash(&self, id: StatementId, reference: &Reference) -> u64 {
-        let subscripts = reference.parts.last().and_then(|part| part.lists.first()).map_or(&[][..], |list| &list.items);
         let context = self.scan.context(id);
-        FxBuildHasher.hash_one(Vec::from_iter(subscripts.iter().map(|subscript| context.resolve_argument(subscript))))
+        let subscripts = last_subscripts(reference).iter().map(|subscript| context.resolve_argument(subscript));
+        FxBuildHasher.hash_one(Vec::from_iter(subscripts))
     }
 
     pub(super) fn variable(&self, symbol: SymbolId) -> Option<EntityId> {

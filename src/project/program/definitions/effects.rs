@@ -6,7 +6,7 @@ use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
 use super::ExpressionClass;
-use super::collect::Collector;
+use super::collect::{Collector, last_subscripts};
 use super::expressions::ExpressionRecorder;
 use super::record::{Assignment, BoundsChange, Change, DefiningExpression, Subject, ValueChange};
 use super::size::SizeSum;
@@ -24,7 +24,7 @@ impl<'t> Collector<'_, 't> {
         if self.class == ExpressionClass::Sums {
             return self.assign_sum(change, write, value);
         }
-        let subscripts = target.parts.last().and_then(|part| part.lists.first()).map_or(&[][..], |list| &list.items);
+        let subscripts = last_subscripts(target);
         // `if (wet(i)) a(i) = 0` does not define all elements over which its loops run.
         let mut loops = Vec::new();
         if tree.statements[id].kind.action().is_none() {

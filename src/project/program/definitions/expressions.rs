@@ -118,8 +118,7 @@ impl<'b, 't> ExpressionRecorder<'b, 't> {
 
     /// Adds the subscripts of the target.
     pub(super) fn add_subscripts(&mut self, statement: StatementId, target: &Reference) {
-        let subscripts = target.parts.last().into_iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
-        for subscript in subscripts {
+        for subscript in target.arguments() {
             let parts = subscript_parts(subscript);
             (subscript.expression().is_some(), parts.map(|part| part.is_some())).hash(&mut self.hasher);
             parts.into_iter().flatten().for_each(|part| self.add(statement, part));

@@ -42,11 +42,8 @@ impl SizeEvaluator<'_> {
     /// Returns the extents with which the local array `copy` is allocated, provided that its only other possible shape
     /// is the shape of `target`. This covers code that saves an array and restores it later.
     fn copy_extents(&self, id: StatementId, target: &Reference, copy: &Reference) -> Option<KnownExtents> {
-        if target.as_name().is_none() || copy.as_name().is_none() {
-            return None;
-        }
-        let original = self.scan.symbol(id, target)?;
-        let symbol = self.scan.symbol(id, copy)?;
+        let original = self.resolved.symbol_at(id, target.as_name()?.name)?;
+        let symbol = self.resolved.symbol_at(id, copy.as_name()?.name)?;
         self.allocated_extents(symbol, Some(original))
     }
 
@@ -162,10 +159,8 @@ impl SizeEvaluator<'_> {
                 WriteKind::Assigned(value) if is_whole_array && variable.is_allocatable => {
                     let keeps_shape = |operand: &Expression| {
                         let ExpressionKind::Reference(array) = &operand.kind else { return false };
-                        if array.as_name().is_none() {
-                            return false;
-                        }
-                        let array = self.scan.symbol(write.statement, array);
+                        let array =
+                            array.as_name().and_then(|name| self.resolved.symbol_at(write.statement, name.name));
                         array.is_some_and(|array| array == symbol || Some(array) == original)
                     };
                     let operands = self.array_operands(write.statement, value);
