@@ -7,7 +7,7 @@ use camfort_diagnostics::paths;
 use camfort_semantics::names::{fingerprint, nearest_files};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use camfort_syntax::{StatementKind, Tree, UnitKind};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
 use crate::workspace::{ProgramLayout, digest};
@@ -164,15 +164,8 @@ impl ExternalProcedures {
             nearest
                 .extend(foreign_definitions.into_iter().filter(|candidate| is_last_resort || is_neighbour(candidate)));
         }
-        let mut distinct_definitions: Vec<&LocatedDefinition> = Vec::new();
-        for candidate in nearest {
-            if distinct_definitions
-                .iter()
-                .all(|kept_definition| kept_definition.1.fingerprint != candidate.1.fingerprint)
-            {
-                distinct_definitions.push(candidate);
-            }
-        }
-        distinct_definitions
+        let mut fingerprints = FxHashSet::default();
+        nearest.retain(|(_, definition)| fingerprints.insert(definition.fingerprint));
+        nearest
     }
 }

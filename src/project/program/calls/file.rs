@@ -1,5 +1,6 @@
 //! The resolved call sites of a file, and the order in which its procedures are analysed.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use camfort_semantics::names::{ProcedureInterface, SpecificName, SymbolId};
@@ -103,15 +104,13 @@ impl<'t> FileCalls<'t> {
 
     /// Returns the files that define the callees whose summaries this file needs, in order.
     pub fn dependencies(&self) -> Vec<PathBuf> {
-        let mut files: Vec<PathBuf> = Vec::new();
+        let mut files = BTreeSet::new();
         for location in self.sites.iter().flat_map(|site| self.summarised_callees(site)) {
-            if let ProcedureLocation::OtherFile { file, .. } = location
-                && let Err(position) = files.binary_search_by(|listed_file| listed_file.as_path().cmp(file))
-            {
-                files.insert(position, file.to_path_buf());
+            if let ProcedureLocation::OtherFile { file, .. } = location {
+                files.insert(file);
             }
         }
-        files
+        files.into_iter().map(Path::to_path_buf).collect()
     }
 
     /// Returns the procedures of this file that a statement may call or passes as arguments.
