@@ -107,7 +107,7 @@ pub struct Definitions {
     histories: Memo<VariableKey, Traced<Answer<Vec<Found>>>>,
     values: Memo<Elements, Traced<Answer<Relation>>>,
     /// Whether a relation that replaces an initial value holds in a procedure.
-    readers: Memo<(Elements, UnitPath), Traced<Result<(), Refusal>>>,
+    readers: Memo<(Elements, UnitPath), Traced<bool>>,
     /// Whether a procedure is not called before a variable is first assigned.
     orders: Memo<(EntityId, UnitPath), Traced<Result<(), Refusal>>>,
     /// The bounds in the ALLOCATE statements of each array.
@@ -137,7 +137,7 @@ impl Definitions {
         element: &[i64],
         reader: &UnitPath,
     ) -> Answer<Relation> {
-        self.find_value(Search::new(self, project), variable, element, reader)
+        Search::new(self, project).value_for_reader(variable, element, reader)
     }
 
     /// Like [`Definitions::value`], given the file of the `reader`. If that is in the variable's own module, the
@@ -156,23 +156,7 @@ impl Definitions {
     ) -> Answer<Relation> {
         let module = variable.unit().filter(|&module| module == reader.root());
         let search = Search { home: module.map(|module| (module, file)), ..Search::new(self, project) };
-        self.find_value(search, variable, element, reader)
-    }
-
-    fn find_value(
-        &self,
-        search: Search<'_>,
-        variable: &EntityId,
-        element: &[i64],
-        reader: &UnitPath,
-    ) -> Answer<Relation> {
-        let (key, relation) = search.value(variable, element)?;
-        if let Some(initial) = &relation.replaced {
-            self.readers.get_or_trace(&(key, reader.clone()), || {
-                search.check_reader(variable, &relation.assignments, initial, reader)
-            })?;
-        }
-        Ok(relation)
+        search.value_for_reader(variable, element, reader)
     }
 
     /// Like [`Definitions::value`], but does not trust that `reader` uses the variable only after the set-up. That

@@ -26,7 +26,7 @@ pub struct Relation {
     pub is_protected: bool,
     pub(super) assignments: Vec<Found>,
     /// The declaration whose different initial value the assignments replace, if there is one.
-    pub(super) replaced: Option<Found>,
+    replaced: Option<Found>,
 }
 
 /// The kinds of statements in a [`Relation`].
@@ -161,23 +161,21 @@ impl Search<'_> {
         Ok(Arc::new(Relation { kind, sequences, is_protected, assignments, replaced }))
     }
 
-    /// Checks that a procedure, given by its path, cannot run while a variable still has an initial value that some
-    /// assignments replace. The users of a library are taken to call its set-up routines first.
-    pub(super) fn check_reader(
-        self,
-        variable: &EntityId,
-        assignments: &[Found],
-        initial: &Found,
-        reader: &UnitPath,
-    ) -> Result<(), Refusal> {
+    /// Returns the relation for an element of a variable, unless the procedure `reader` may run while the variable
+    /// still has an initial value that the relation replaces. The users of a library are taken to call its set-up
+    /// routines first.
+    pub(super) fn value_for_reader(self, variable: &EntityId, element: &[i64], reader: &UnitPath) -> Answer<Relation> {
+        let (key, relation) = self.value(variable, element)?;
+        let Some(initial) = &relation.replaced else { return Ok(relation) };
         let is_set_up = || {
-            let readers = self.procedures(reader)?;
+            let (readers, assignments) = (self.procedures(reader)?, &relation.assignments);
             let callers = self.callers(readers.iter().cloned().chain(assignments.iter().filter_map(Found::node)))?;
             let order = callers.order();
             let sites = Evaluations::new(&order, evaluations_of(&callers, &Vec::from_iter(assignments)), None);
             Some((0..readers.len()).all(|reader| sites.precede(reader, &mut FxHashSet::default())))
         };
-        if is_set_up() == Some(true) { Ok(()) } else { Err(initial.obstacle(still_initial(variable))) }
+        let holds = self.index.readers.get_or_trace(&(key, reader.clone()), || is_set_up() == Some(true));
+        if holds { Ok(relation) } else { Err(initial.obstacle(still_initial(variable))) }
     }
 
     /// Checks that no main program can be seen to call a procedure, given by its path, before all of some assignments.
