@@ -11,7 +11,7 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use camfort_source::{FileBytes, Prescanned, SourceNote, SourceTexts, Span, line_end};
+use camfort_source::{FileBytes, Prescanned, SourceTexts, Span, line_end};
 
 /// The maximum size of a preprocessor command's output, in bytes.
 const MAX_BYTES: usize = 1 << 30;
@@ -217,11 +217,6 @@ impl ExpandedText {
         };
         Span::new(start, end.max(start))
     }
-}
-
-/// Builds the note that the preprocessor command failed on a file.
-pub(super) fn failure_note(reason: String) -> (Span, SourceNote) {
-    (Span::default(), SourceNote::Preprocessor { reason })
 }
 
 /// Returns the lines of a text, without their terminators.

@@ -17,7 +17,7 @@ use camfort_source::{BranchModel, Configuration, FileBytes, Prescanned, SourceFo
 use camfort_syntax::{ConstructKind, StatementKind, Tree, nesting};
 
 use super::build_description::macro_name;
-use super::expansion::{ExpandedText, failure_note};
+use super::expansion::ExpandedText;
 use super::forms::{FileOverrides, FixedLineLength};
 use super::line_length::{STANDARD_COLUMNS, Tails};
 use super::options::SourceOptions;
@@ -172,7 +172,7 @@ impl<'f> PendingFile<'f> {
         match &self.expansion {
             Some(Ok(expansion)) => expansion.map_to_original(source),
             Some(Err(reason)) => {
-                source.notes.push(failure_note(reason.clone()));
+                source.notes.push((Span::default(), SourceNote::Preprocessor { reason: reason.clone() }));
                 source
             }
             None => source,
