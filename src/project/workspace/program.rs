@@ -37,13 +37,6 @@ pub struct Program {
 }
 
 impl Program {
-    /// Creates a program whose files are named relative to a directory.
-    fn relative_to_directory(files: Vec<PathBuf>, options: &SourceOptions, directory: &Path) -> Self {
-        let mut program = Program { options: options.clone(), ..Program::default() };
-        program.add_files(files, directory);
-        program
-    }
-
     /// Adds files, which are named relative to a directory.
     fn add_files(&mut self, files: Vec<PathBuf>, directory: &Path) {
         let real_directory = directory.canonicalize().unwrap_or_else(|_| directory.to_path_buf());
@@ -248,8 +241,8 @@ pub fn versions_from_directory(
         }
         (named_paths.len() == 1 && path.is_dir()).then(|| base.to_path_buf())
     };
-    let mut programs = (Vec::new(), Vec::new());
-    let mut roots = (Vec::new(), Vec::new());
+    let mut old = Program { options: options.clone(), ..Program::default() };
+    let mut new = Program { roots: named_paths.to_vec(), ..old.clone() };
     for path in named_paths {
         let label = |root: &Path, file: &Path| {
             let relative_path = file.strip_prefix(root).unwrap_or(file);
@@ -260,30 +253,27 @@ pub fn versions_from_directory(
         if let Some(old_root) = counterpart(path) {
             let old_files = discovery::find_old_files(&old_root, path, exclusions);
             let source_file = |file: PathBuf| SourceFile { name: label(&old_root, &file), path: file };
-            programs.0.extend(old_files.into_iter().map(source_file));
-            roots.0.push(old_root);
+            old.files.extend(old_files.into_iter().map(source_file));
+            old.roots.push(old_root);
         } else {
-            roots.0.push(base.join(path));
+            old.roots.push(base.join(path));
         }
         let new_files = discovery::find(std::slice::from_ref(path), exclusions);
-        programs.1.extend(new_files.files.into_iter().map(|file| SourceFile { name: label(path, &file), path: file }));
-        roots.1.push(path.clone());
+        new.files.extend(new_files.files.into_iter().map(|file| SourceFile { name: label(path, &file), path: file }));
     }
     if named_paths.iter().all(|path| counterpart(path).is_none()) {
         bail!("none of the paths is below '{}'", base.display());
     }
-    if programs.0.is_empty() {
+    if old.files.is_empty() {
         bail!("'{}' has no Fortran file below these paths, so there is nothing to compare with", base.display());
     }
-    let mut base_options = options.clone();
-    for directory in &mut base_options.include_directories {
+    for directory in &mut old.options.include_directories {
         let base_directory = base.join(&*directory);
         if directory.is_relative() && base_directory.exists() {
             *directory = base_directory;
         }
     }
-    let program = |files, options, roots| Program { files, options, roots, ..Program::default() };
-    Ok(Versions { old: program(programs.0, base_options, roots.0), new: program(programs.1, options.clone(), roots.1) })
+    Ok(Versions { old, new })
 }
 
 /// Pairs the files that were found at these paths, or else their `current` versions, with their versions in a
@@ -297,22 +287,15 @@ pub fn versions_from_revision(
     exclusions: &Exclusions,
 ) -> Versions {
     current.iter().for_each(|current| current.adjust_sources(&mut files, named_paths, exclusions));
-    let mut new = Program::relative_to_directory(files, options, &revision.root);
+    let mut new = Program { options: options.clone(), ..Program::default() };
+    new.add_files(files, &revision.root);
     if let Some(current) = current {
         (new.options, new.revision) = (current.source_options(options), Some(current));
     }
-    Versions { old: revision_program(revision, named_paths, old_options, exclusions), new }
-}
 
-/// Creates the program of a revision. Unchanged files are read from the work tree.
-fn revision_program(
-    revision: Revision,
-    named_paths: &[PathBuf],
-    options: &SourceOptions,
-    exclusions: &Exclusions,
-) -> Program {
     let name = |path: &Path| paths::text(path.strip_prefix(&revision.root).unwrap_or(path));
     let sources = revision.sources(named_paths, exclusions);
     let files = sources.into_iter().map(|path| SourceFile { name: name(&path), path }).collect();
-    Program { files, options: revision.source_options(options), revision: Some(revision), ..Program::default() }
+    let options = revision.source_options(old_options);
+    Versions { old: Program { files, options, revision: Some(revision), ..Program::default() }, new }
 }
