@@ -61,7 +61,7 @@ pub fn read_staged(path: &Path) -> anyhow::Result<Revision> {
         |file: &PathBuf| discovery::is_fortran(file) && !file.exists() && omitted_files.binary_search(file).is_err();
     let is_wanted = |file: &PathBuf| is_comparable(file) || is_removed_source(file);
     let wanted_blobs = objects(&index.all, FILE_MODE).filter(|(path, _)| is_wanted(&root.join(path))).collect();
-    Arc::make_mut(&mut revision.different_files).extend(different_blobs(&repository, INDEX_NAME, wanted_blobs)?);
+    Arc::make_mut(&mut revision.differences).files.extend(different_blobs(&repository, INDEX_NAME, wanted_blobs)?);
     revision.files.extend(objects(&index.all, FILE_MODE).map(|(path, _)| root.join(path)));
     revision.files.sort();
     // The links that a sparse checkout omits have been added already.
@@ -114,7 +114,7 @@ fn read_omitted_files(repository: &Repository, index: &Index) -> anyhow::Result<
         revision.files.push(file);
     }
     revision.files.sort();
-    revision.different_files = Arc::new(different_blobs(repository, INDEX_NAME, wanted_blobs)?);
+    Arc::make_mut(&mut revision.differences).files = different_blobs(repository, INDEX_NAME, wanted_blobs)?;
     let is_omitted = |path: &Path| root.join(path).symlink_metadata().is_err();
     let is_present = |id: &str| matches!(other_inventory.get(id), Some(Availability::Present));
     let links = objects(&index.skipped, LINK_MODE).filter(|(path, id)| is_omitted(path) && is_present(id));

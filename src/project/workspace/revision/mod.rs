@@ -54,18 +54,16 @@ pub struct Revision {
     files: Vec<PathBuf>,
     /// Whether the revision also has all files on the disk, as the work tree of a sparse checkout does.
     has_files_on_disk: bool,
-    /// The files that differ between this revision and the work tree.
-    pub(super) different_files: Arc<DifferentFiles>,
-    /// The paths that the revision has in another form than the work tree.
-    paths: Arc<DifferentPaths>,
+    differences: Arc<Differences>,
     /// The files whose contents this clone lacks, each with whether an analysis has tried to read it.
     unavailable: Arc<BTreeMap<PathBuf, AtomicBool>>,
     gaps: CloneGaps,
 }
 
-/// The differences between the directory trees of a revision and the work tree.
+/// The differences between a revision and the work tree.
 #[derive(Clone, Debug, Default)]
-struct DifferentPaths {
+struct Differences {
+    files: DifferentFiles,
     /// The revision's symbolic links that the work tree lacks or points elsewhere, each with its target. The old
     /// directory of a moved submodule counts as a link to the new one.
     links: HashMap<PathBuf, PathBuf>,
@@ -73,7 +71,7 @@ struct DifferentPaths {
     absent: HashSet<PathBuf>,
 }
 
-impl DifferentPaths {
+impl Differences {
     /// Follows the revision's own links in a path. Returns `None` if the path has none.
     fn follow_links(&self, path: &Path) -> Option<PathBuf> {
         /// The number of links in one path at which Linux gives up too.
@@ -90,16 +88,16 @@ impl DifferentPaths {
     }
 
     /// Returns the key of a file in the revision.
-    fn resolve(&self, path: &Path, different_files: &DifferentFiles) -> PathBuf {
+    fn resolve(&self, path: &Path) -> PathBuf {
         let path = self.follow_links(path).unwrap_or_else(|| paths::normalised(path));
         // The path of a file in the revision may be a symbolic link in the work tree, and lead anywhere.
-        if different_files.contains_key(&path) || self.absent.contains(&path) { path } else { paths::canonical(&path) }
+        if self.files.contains_key(&path) || self.absent.contains(&path) { path } else { paths::canonical(&path) }
     }
 
     /// Returns the contents of a resolved path in the revision, or `None` if they are those on the disk.
-    fn contents(&self, key: &Path, different_files: &DifferentFiles) -> Option<io::Result<Vec<u8>>> {
+    fn contents(&self, key: &Path) -> Option<io::Result<Vec<u8>>> {
         let is_absent = || key.ancestors().any(|ancestor| self.absent.contains(ancestor));
-        let contents = different_files.get(key).cloned().or_else(|| is_absent().then_some(None))?;
+        let contents = self.files.get(key).cloned().or_else(|| is_absent().then_some(None))?;
         Some(contents.ok_or_else(|| io::ErrorKind::NotFound.into()))
     }
 }
@@ -107,25 +105,25 @@ impl DifferentPaths {
 impl Revision {
     /// Returns the revision's version of a file, or `None` if it is the one on the disk.
     pub fn different_contents(&self, path: &Path) -> Option<io::Result<Vec<u8>>> {
-        self.paths.contents(&self.paths.resolve(path, &self.different_files), &self.different_files)
+        self.differences.contents(&self.differences.resolve(path))
     }
 
     /// Returns the paths that the revision has with other contents than the work tree.
     pub(super) fn changed_paths(&self) -> impl Iterator<Item = &PathBuf> {
-        self.different_files.keys().chain(self.paths.links.keys())
+        self.differences.files.keys().chain(self.differences.links.keys())
     }
 
     /// Returns whether two revisions differ from the work tree in the same way at a path.
     pub(super) fn has_same_entry(&self, other: &Revision, path: &Path) -> bool {
-        self.different_files.get(path) == other.different_files.get(path)
-            && self.paths.links.get(path) == other.paths.links.get(path)
+        self.differences.files.get(path) == other.differences.files.get(path)
+            && self.differences.links.get(path) == other.differences.links.get(path)
     }
 
     /// Adds symbolic links of this revision, each given by its path and its id.
     fn add_links(&mut self, repository: &Repository, links: Vec<(PathBuf, &str)>) -> anyhow::Result<()> {
         let is_different = |path: &Path, target: &[u8]| path.read_link().ok() != Some(path_from_bytes(target));
         let links = read_blobs(repository, &self.name, links, &is_different)?.into_iter();
-        Arc::make_mut(&mut self.paths).links.extend(links.map(|(path, target)| (path, path_from_bytes(&target))));
+        Arc::make_mut(&mut self.differences).links.extend(links.map(|(path, target)| (path, path_from_bytes(&target))));
         Ok(())
     }
 
@@ -147,7 +145,7 @@ impl Revision {
         let untracked_files = untracked_files.map(|path| self.root.join(path_from_bytes(path)));
         let absent =
             untracked_files.filter(|path| self.files.binary_search(path).is_err() && !revision_links.contains(path));
-        Arc::make_mut(&mut self.paths).absent.extend(absent);
+        Arc::make_mut(&mut self.differences).absent.extend(absent);
         Ok(())
     }
 
@@ -158,11 +156,11 @@ impl Revision {
             let has_commit = |added: &&PathBuf| is_checked_out(added) && exists(commit, added);
             if is_checked_out(&directory) {
                 self.add_submodule(&path, read_commit(commit, &directory))?;
-            } else if let Some(new_directory) = self.paths.absent.iter().filter(has_commit).min().cloned() {
+            } else if let Some(new_directory) = self.differences.absent.iter().filter(has_commit).min().cloned() {
                 self.add_submodule(&path, read_commit(commit, &new_directory))?;
-                let paths = Arc::make_mut(&mut self.paths);
-                paths.absent.remove(&new_directory);
-                paths.links.insert(directory, new_directory);
+                let differences = Arc::make_mut(&mut self.differences);
+                differences.absent.remove(&new_directory);
+                differences.links.insert(directory, new_directory);
             } else if objects(index, SUBMODULE_MODE).any(|(_, current_commit)| current_commit == commit) {
                 self.gaps.unchanged_submodules.insert(directory);
             } else {
@@ -177,11 +175,11 @@ impl Revision {
         let submodule = submodule.with_context(|| format!("submodule '{}'", path.display()))?;
         self.files.extend(submodule.files);
         self.files.sort();
-        Arc::make_mut(&mut self.different_files).extend(Arc::unwrap_or_clone(submodule.different_files));
-        let (paths, DifferentPaths { links, absent }) =
-            (Arc::make_mut(&mut self.paths), Arc::unwrap_or_clone(submodule.paths));
-        paths.links.extend(links);
-        paths.absent.extend(absent);
+        let Differences { files, links, absent } = Arc::unwrap_or_clone(submodule.differences);
+        let differences = Arc::make_mut(&mut self.differences);
+        differences.files.extend(files);
+        differences.links.extend(links);
+        differences.absent.extend(absent);
         self.gaps.add(submodule.gaps);
         Ok(())
     }
@@ -199,7 +197,7 @@ impl Revision {
     /// Returns the revision's version of a file, unless it is absent or too large.
     fn contents(&self, file: &Path) -> Option<Vec<u8>> {
         let read_unchanged = || is_comparable(file).then(|| files::read(file).ok())?;
-        self.different_files.get(file).cloned().unwrap_or_else(read_unchanged)
+        self.differences.files.get(file).cloned().unwrap_or_else(read_unchanged)
     }
 
     /// Returns the files that a run on the named paths would have found in the revision.
@@ -224,7 +222,7 @@ impl Revision {
         exclusions: &Exclusions,
     ) -> Vec<PathBuf> {
         let mut sources = self.sources(searched_paths, exclusions);
-        sources.retain(|file| self.different_files.contains_key(file) && !file.exists());
+        sources.retain(|file| self.differences.files.contains_key(file) && !file.exists());
         discovery::spelled_like(named_paths, sources)
     }
 
@@ -236,16 +234,15 @@ impl Revision {
 
     /// Returns options that read files as they were in the revision.
     pub fn source_options(&self, options: &SourceOptions) -> SourceOptions {
-        let (different_files, unavailable) = (Arc::clone(&self.different_files), Arc::clone(&self.unavailable));
-        let (roots, paths) = (options.roots.clone(), Arc::clone(&self.paths));
-        let work_tree = options.files.clone();
+        let (differences, unavailable) = (Arc::clone(&self.differences), Arc::clone(&self.unavailable));
+        let (roots, work_tree) = (options.roots.clone(), options.files.clone());
         let files = options.files.in_version(move |path| {
-            let key = paths.resolve(path, &different_files);
+            let key = differences.resolve(path);
             if let Some(is_needed) = unavailable.get(&key) {
                 is_needed.store(true, Ordering::Relaxed);
             }
-            let link_target = paths.follow_links(path);
-            match paths.contents(&key, &different_files) {
+            let link_target = differences.follow_links(path);
+            match differences.contents(&key) {
                 _ if link_target.is_some() && !roots.contains_real_path(&key) => Err(io::ErrorKind::NotFound.into()),
                 Some(contents) => contents.map(Arc::new),
                 None if link_target.is_some() || roots.contains(path) => work_tree.read_from_disk(&key),
@@ -326,13 +323,14 @@ fn read_tree(repository: &Repository, name: &str, commit: &str) -> anyhow::Resul
     }
     different_files.extend(different_blobs(repository, name, wanted_blobs)?);
     files.sort();
-    let (different_files, unavailable) = (Arc::new(different_files), Arc::new(unavailable));
+    let differences = Arc::new(Differences { files: different_files, ..Differences::default() });
+    let unavailable = Arc::new(unavailable);
     let mut revision =
-        Revision { name: name.to_owned(), root, files, different_files, unavailable, gaps, ..Revision::default() };
+        Revision { name: name.to_owned(), root, files, differences, unavailable, gaps, ..Revision::default() };
     revision.add_links_and_untracked_files(repository, &tree, &|id| {
         matches!(other_inventory.get(id), Some(Availability::Present))
     })?;
-    Arc::make_mut(&mut revision.paths).absent.extend(added_submodules);
+    Arc::make_mut(&mut revision.differences).absent.extend(added_submodules);
     revision.add_submodules(&tree, &index)?;
     Ok(revision)
 }
@@ -357,11 +355,11 @@ pub fn read_base(name: &str, path: &Path, current: Option<&Revision>) -> anyhow:
         BTreeMap::from_iter(removed_files.filter_map(|file| Some((file.clone(), revision.contents(file)?))));
     let removed_texts = Vec::from_iter(old_texts.iter().map(|(file, text)| (file, &text[..])));
     let added_files = BTreeSet::from_iter(
-        revision.different_files.keys().filter(|file| !removed_texts.is_empty() && !revision.contains(file)),
+        revision.differences.files.keys().filter(|file| !removed_texts.is_empty() && !revision.contains(file)),
     );
     let added_texts = added_files.into_iter().filter_map(|file| Some((file.clone(), current.contents(file)?)));
     let renames = changes::renames(&removed_texts, added_texts);
-    let different_files = Arc::make_mut(&mut revision.different_files);
+    let different_files = &mut Arc::make_mut(&mut revision.differences).files;
     for file in &mut revision.files {
         if let Some(new) = renames.get(file) {
             // The old name stays readable, because the revision's INCLUDE lines use it.
