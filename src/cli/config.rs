@@ -155,7 +155,7 @@ struct Extra {
     camfort: Option<Config>,
 }
 
-/// A configuration file that was read.
+/// A configuration file that was read. It is empty if the run has none.
 #[derive(Debug)]
 pub(super) struct ConfigFile {
     /// The absolute directory to which the paths in the configuration file are relative.
@@ -172,10 +172,10 @@ pub(super) struct ConfigFile {
 }
 
 impl ConfigFile {
-    /// Returns whether the setting at `span` comes from the user (the command line or a file passed to `--config`), and
+    /// Returns whether a setting comes from the user (the command line or a file passed to `--config`), and
     /// not from a file that was found by searching.
-    pub(super) fn is_from_user(&self, span: &Range<usize>) -> bool {
-        self.is_named || self.inline_setting_at(span).is_some()
+    pub(super) fn is_from_user<T>(&self, setting: &Located<T>) -> bool {
+        self.is_named || self.inline_setting_at(&setting.span).is_some()
     }
 
     /// Returns the command-line setting that contains a span.
@@ -185,18 +185,18 @@ impl ConfigFile {
     }
 
     /// Formats the location of a setting: `camfort.toml:3`.
-    pub(super) fn location_text(&self, span: &Range<usize>) -> String {
-        if self.inline_setting_at(span).is_some() {
+    pub(super) fn location_text<T>(&self, setting: &Located<T>) -> String {
+        if self.inline_setting_at(&setting.span).is_some() {
             return "command line".to_owned();
         }
         let file = self.texts.root();
-        format!("{}:{}", file.path.display(), file.line_column(span.start as u32).line)
+        format!("{}:{}", file.path.display(), file.line_column(setting.span.start as u32).line)
     }
 
-    pub(super) fn error(&self, span: &Range<usize>, message: &str) -> anyhow::Error {
-        match self.inline_setting_at(span) {
-            Some(setting) => anyhow!("--config '{setting}': {message}"),
-            None => error_at(&self.texts, Some(span.clone()), message),
+    pub(super) fn error<T>(&self, setting: &Located<T>, message: &str) -> anyhow::Error {
+        match self.inline_setting_at(&setting.span) {
+            Some(text) => inline_error(text, message),
+            None => error_at(&self.texts, Some(setting.span.clone()), message),
         }
     }
 
@@ -207,10 +207,10 @@ impl ConfigFile {
         self.inline_settings.push((start, setting.to_owned()));
         // Pad the text so that its spans come after those of the file.
         let text = format!("{}{setting}", " ".repeat(start));
-        let convert_error = |error: toml::de::Error| self.error(&(start..start), &one_line_message(&error));
+        let convert_error = |error: toml::de::Error| inline_error(setting, &one_line_message(&error));
         let root = DeTable::parse(&text).map_err(convert_error)?;
-        if let Some(UnknownKey { span, message }) = first_unknown_key(root.get_ref()) {
-            return Err(self.error(&span, &message));
+        if let Some(UnknownKey { message, .. }) = first_unknown_key(root.get_ref()) {
+            return Err(inline_error(setting, &message));
         }
         let inline_config: Config = toml::from_str(&text).map_err(convert_error)?;
         self.config = inline_config.or(std::mem::take(&mut self.config));
@@ -260,6 +260,10 @@ fn one_line_message(error: &toml::de::Error) -> String {
     error.message().replace('`', "'").replace('\n', "; ")
 }
 
+fn inline_error(setting: &str, message: &str) -> anyhow::Error {
+    anyhow!("--config '{setting}': {message}")
+}
+
 fn error_at(texts: &SourceTexts, span: Option<Range<usize>>, message: &str) -> anyhow::Error {
     let file = texts.root();
     let position = file.line_column(span.map_or(0, |span| span.start as u32));
@@ -274,7 +278,7 @@ pub(super) fn find_config(
     paths: &[PathBuf],
     config_arguments: &[String],
     revision: Option<&Revision>,
-) -> anyhow::Result<Option<ConfigFile>> {
+) -> anyhow::Result<ConfigFile> {
     let is_setting = |text: &&String| text.contains('=') && !Path::new(text).is_file();
     let (settings, files): (Vec<&String>, Vec<&String>) = config_arguments.iter().partition(is_setting);
     let file = match files[..] {
@@ -282,15 +286,13 @@ pub(super) fn find_config(
         [file] => find_file(paths, Some(Path::new(file)), revision)?,
         [..] => bail!("--config names more than one file"),
     };
-    if settings.is_empty() {
-        return Ok(file);
-    }
-    let empty_config = || {
-        let (directory, texts) = (paths::normalised(Path::new(".")), SourceTexts::new("--config", Vec::new()));
+    let file = file.unwrap_or_else(|| {
+        // Without settings there are no paths to resolve, and the cache need not depend on the working directory.
+        let directory = if settings.is_empty() { PathBuf::new() } else { paths::normalised(Path::new(".")) };
+        let texts = SourceTexts::new("--config", Vec::new());
         ConfigFile { directory, config: Config::default(), is_named: false, texts, inline_settings: Vec::new() }
-    };
-    let file = file.unwrap_or_else(empty_config);
-    settings.into_iter().try_fold(file, |file, text| file.with_inline_setting(text)).map(Some)
+    });
+    settings.into_iter().try_fold(file, |file, text| file.with_inline_setting(text))
 }
 
 fn find_file(

@@ -55,11 +55,9 @@ pub(super) fn setting_lines_text(lines: &[SettingLine]) -> String {
 
 /// A merge of settings in progress.
 pub(super) struct SettingsMerge<'f> {
-    pub file: Option<&'f ConfigFile>,
-    /// The contents of `file`, which are empty if there is no file.
+    pub file: &'f ConfigFile,
+    /// The contents of `file`.
     pub config: &'f Config,
-    /// The directory to which the paths in `config` are relative.
-    pub directory: &'f Path,
     pub lines: Vec<SettingLine>,
     /// Warnings about parts of the configuration that are not used.
     pub warnings: Vec<String>,
@@ -68,21 +66,6 @@ pub(super) struct SettingsMerge<'f> {
 impl SettingsMerge<'_> {
     fn record(&mut self, key: &str, value: String, origin: String) {
         self.lines.push(SettingLine { key: key.to_owned(), value, origin });
-    }
-
-    fn location_text<T>(&self, setting: &Located<T>) -> String {
-        self.file.map_or_else(String::new, |file| file.location_text(&setting.span))
-    }
-
-    fn is_from_user<T>(&self, setting: &Located<T>) -> bool {
-        self.file.is_some_and(|file| file.is_from_user(&setting.span))
-    }
-
-    fn error<T>(&self, setting: &Located<T>, message: &str) -> anyhow::Error {
-        match self.file {
-            Some(file) => file.error(&setting.span, message),
-            None => anyhow::anyhow!("{message}"),
-        }
     }
 
     /// Merges a setting with a single value.
@@ -97,7 +80,7 @@ impl SettingsMerge<'_> {
         let (value, origin) = match (flag, file) {
             (Some(value), _) => (value, "command line".to_owned()),
             (None, Some(setting)) => {
-                let origin = self.location_text(&setting);
+                let origin = self.file.location_text(&setting);
                 (setting.value, origin)
             }
             (None, None) => (default, "default".to_owned()),
@@ -128,9 +111,9 @@ impl SettingsMerge<'_> {
         if let Some(procedures) = &self.config.requires.fatal {
             for procedure in &procedures.value {
                 let result = FatalProcedure::parse(&procedure.value);
-                options.fatal_procedures.push(result.map_err(|message| self.error(procedure, &message))?);
+                options.fatal_procedures.push(result.map_err(|message| self.file.error(procedure, &message))?);
             }
-            self.record("requires.fatal", toml_array(&procedures.value), self.location_text(procedures));
+            self.record("requires.fatal", toml_array(&procedures.value), self.file.location_text(procedures));
         }
         Ok(options)
     }
@@ -139,9 +122,10 @@ impl SettingsMerge<'_> {
     /// are any.
     pub(super) fn facts(&mut self) -> anyhow::Result<Vec<StatedFact>> {
         let Some(facts) = &self.config.facts.assume else { return Ok(Vec::new()) };
-        self.record("facts.assume", toml_array(&facts.value), self.location_text(facts));
+        self.record("facts.assume", toml_array(&facts.value), self.file.location_text(facts));
         let parse = |fact: &Located<String>| {
-            StatedFact::parse(&fact.value, self.location_text(fact)).map_err(|message| self.error(fact, &message))
+            StatedFact::parse(&fact.value, self.file.location_text(fact))
+                .map_err(|message| self.file.error(fact, &message))
         };
         facts.value.iter().map(parse).collect()
     }
@@ -149,10 +133,12 @@ impl SettingsMerge<'_> {
     /// Returns the assumptions about the inputs of `guard --same-results`, which include the facts about sizes.
     pub(super) fn assumptions(&mut self) -> Vec<StatedAssumption> {
         if let Some(assumptions) = &self.config.guard.assume {
-            self.record("guard.assume", toml_array(&assumptions.value), self.location_text(assumptions));
+            self.record("guard.assume", toml_array(&assumptions.value), self.file.location_text(assumptions));
         }
         let texts = self.config.guard.assume.iter().chain(&self.config.facts.assume).flat_map(|list| &list.value);
-        texts.map(|text| StatedAssumption { text: text.value.clone(), location: self.location_text(text) }).collect()
+        texts
+            .map(|text| StatedAssumption { text: text.value.clone(), location: self.file.location_text(text) })
+            .collect()
     }
 
     /// Returns the configured data files, each with the program that reads it. `--show-settings` lists the data files
@@ -161,11 +147,11 @@ impl SettingsMerge<'_> {
         let mut data_files = Vec::new();
         for (argument, sources) in &self.config.inputs {
             let (name, path) = split_argument(&argument.value);
-            let resolve = |path: &Path| paths::normalised(&self.directory.join(path));
+            let resolve = |path: &Path| paths::normalised(&self.file.directory.join(path));
             let name = name.map(str::to_owned);
             data_files.push(DataSettings { name, path: resolve(Path::new(path)), sources: resolve(&sources.value) });
             let key = format!("inputs.{}", toml_string(&argument.value));
-            self.record(&key, toml_string(&sources.value.display().to_string()), self.location_text(sources));
+            self.record(&key, toml_string(&sources.value.display().to_string()), self.file.location_text(sources));
         }
         data_files
     }
@@ -182,7 +168,7 @@ impl SettingsMerge<'_> {
         if !flags.is_empty() {
             origin.push("command line".to_owned());
         }
-        origin.extend(file.as_ref().map(|setting| self.location_text(setting)));
+        origin.extend(file.as_ref().map(|setting| self.file.location_text(setting)));
         if origin.is_empty() {
             origin.push("default".to_owned());
         }
@@ -200,7 +186,7 @@ impl SettingsMerge<'_> {
     /// Merges the include directories. The directories in the configuration file are relative to that file, but are
     /// shown relative to the working directory.
     pub(super) fn include_directories(&mut self, flags: Vec<PathBuf>) -> Vec<PathBuf> {
-        let relative_path = |path: &PathBuf| paths::shortened(&self.directory.join(path));
+        let relative_path = |path: &PathBuf| paths::shortened(&self.file.directory.join(path));
         let setting = self.config.include_paths.as_ref();
         let file =
             setting.map(|setting| setting.as_ref().map(|directories| directories.iter().map(relative_path).collect()));
@@ -228,13 +214,13 @@ impl SettingsMerge<'_> {
             (None, None) => return Ok(None),
             (Some(path), _) => (path, "command line".to_owned()),
             (None, Some(setting)) if setting.value == Path::new(NO_FILE) => {
-                (NO_FILE.into(), self.location_text(setting))
+                (NO_FILE.into(), self.file.location_text(setting))
             }
             (None, Some(setting)) => {
-                let path = paths::shortened(&self.directory.join(&setting.value));
+                let path = paths::shortened(&self.file.directory.join(&setting.value));
                 let refusal = format!("this file is hidden or lies outside of the project: pass it to --{key}");
-                ensure!(self.is_from_user(setting) || roots.contains(&path), self.error(setting, &refusal));
-                (path, self.location_text(setting))
+                ensure!(self.file.is_from_user(setting) || roots.contains(&path), self.file.error(setting, &refusal));
+                (path, self.file.location_text(setting))
             }
         };
         self.record(key, toml_string(&paths::text(&path)), origin);
@@ -254,7 +240,7 @@ impl SettingsMerge<'_> {
         let database =
             self.path("compile-commands", flags.source.compile_commands.clone(), configured_database, &roots)?;
         let is_chosen = flags.source.compile_commands.is_some()
-            || configured_database.is_some_and(|setting| self.is_from_user(setting));
+            || configured_database.is_some_and(|setting| self.file.is_from_user(setting));
         let directories = searched_directories(named_paths, &roots, false);
         let build = build::read_build_description(&directories, database.as_deref(), &roots, revision)?;
         self.warnings.extend(build.warnings.iter().cloned());
@@ -269,9 +255,9 @@ impl SettingsMerge<'_> {
     /// file are trusted. A configuration file that was found by searching is not trusted, because it may have come with
     /// the sources.
     fn source_roots(&self, named_paths: &[PathBuf], flags: &Flags, build_directories: Vec<PathBuf>) -> SourceRoots {
-        let setting = self.config.include_paths.as_ref().filter(|setting| self.is_from_user(setting));
+        let setting = self.config.include_paths.as_ref().filter(|setting| self.file.is_from_user(setting));
         let configured_directories =
-            setting.into_iter().flat_map(|setting| setting.value.iter().map(|path| self.directory.join(path)));
+            setting.into_iter().flat_map(|setting| setting.value.iter().map(|path| self.file.directory.join(path)));
         SourceRoots::new(
             named_paths,
             flags.source.include.iter().cloned().chain(configured_directories).chain(build_directories),
@@ -296,15 +282,15 @@ impl SettingsMerge<'_> {
             self.check_glob(&table.glob)?;
             let rules = self.rule_levels(&table.rules)?;
             levels
-                .set_for_glob(self.directory, &table.glob.value, rules)
-                .map_err(|error| self.error(&table.glob, &error.to_string()))?;
+                .set_for_glob(&self.file.directory, &table.glob.value, rules)
+                .map_err(|error| self.file.error(&table.glob, &error.to_string()))?;
         }
         if !self.config.rules.is_empty() {
             self.record("\n[rules]", String::new(), String::new());
         }
         for (rule_name, level) in &self.config.rules {
             let value = toml_string(&value_name(&level.value.0));
-            self.record(&toml_string(&rule_name.value), value, self.location_text(rule_name));
+            self.record(&toml_string(&rule_name.value), value, self.file.location_text(rule_name));
         }
         Ok(levels)
     }
@@ -314,10 +300,12 @@ impl SettingsMerge<'_> {
         let mut rules = BTreeMap::new();
         for (rule_name, level) in table {
             let Some(rule) = RULES.find(&rule_name.value) else {
-                return Err(self.error(rule_name, &unknown_rule_message(&rule_name.value)));
+                return Err(self.file.error(rule_name, &unknown_rule_message(&rule_name.value)));
             };
             if rules.insert(rule, level.value.0).is_some() {
-                return Err(self.error(rule_name, &format!("rule {} ({}) is configured twice", rule.code, rule.name)));
+                return Err(self
+                    .file
+                    .error(rule_name, &format!("rule {} ({}) is configured twice", rule.code, rule.name)));
             }
         }
         Ok(rules)
@@ -333,20 +321,20 @@ impl SettingsMerge<'_> {
             if !says_form && types.is_none() && define.is_none() && rules.is_empty() && preprocess.is_none() {
                 let message =
                     "this table sets nothing: add form, fixed-line-length, types, define, rules or preprocess";
-                return Err(self.error(glob, message));
+                return Err(self.file.error(glob, message));
             }
             self.record("\n[[files]]", String::new(), String::new());
-            self.record("glob", toml_string(&glob.value), self.location_text(glob));
+            self.record("glob", toml_string(&glob.value), self.file.location_text(glob));
             if let Some(form) = form {
-                self.record("form", toml_string(&value_name(&form.value.0)), self.location_text(form));
+                self.record("form", toml_string(&value_name(&form.value.0)), self.file.location_text(form));
             }
             if let Some(length) = fixed_line_length {
-                self.record("fixed-line-length", line_length_text(&length.value.0), self.location_text(length));
+                self.record("fixed-line-length", line_length_text(&length.value.0), self.file.location_text(length));
             }
             for (key, setting) in [("types", types), ("define", define)] {
                 if let Some(setting) = setting {
                     let texts: Vec<String> = setting.value.iter().map(|text| toml_string(text)).collect();
-                    self.record(key, format!("[{}]", texts.join(", ")), self.location_text(setting));
+                    self.record(key, format!("[{}]", texts.join(", ")), self.file.location_text(setting));
                 }
             }
             if let Some((first, _)) = rules.first_key_value() {
@@ -354,7 +342,7 @@ impl SettingsMerge<'_> {
                     format!("{} = {}", toml_string(&rule_name.value), toml_string(&value_name(&level.value.0)))
                 };
                 let texts: Vec<String> = rules.iter().map(text).collect();
-                self.record("rules", format!("{{ {} }}", texts.join(", ")), self.location_text(first));
+                self.record("rules", format!("{{ {} }}", texts.join(", ")), self.file.location_text(first));
             }
             let expansion = preprocess
                 .as_ref()
@@ -373,8 +361,8 @@ impl SettingsMerge<'_> {
                 fixed_line_length: fixed_line_length.as_ref().map(|length| length.value.0),
             });
         }
-        PerFileSettings::new(self.directory.to_path_buf(), overrides)
-            .map_err(|(number, error)| self.error(&self.config.files[number].glob, &error.to_string()))
+        PerFileSettings::new(self.file.directory.clone(), overrides)
+            .map_err(|(number, error)| self.file.error(&self.config.files[number].glob, &error.to_string()))
     }
 
     /// Returns the external command that preprocesses files, if running it is allowed.
@@ -383,11 +371,11 @@ impl SettingsMerge<'_> {
         text: &Located<String>,
         allows_commands: bool,
     ) -> anyhow::Result<Option<ExpansionCommand>> {
-        let may_run = allows_commands || self.is_from_user(text);
+        let may_run = allows_commands || self.file.is_from_user(text);
         let Some(command) = ExpansionCommand::new(&text.value) else {
-            return Err(self.error(text, "the command is empty"));
+            return Err(self.file.error(text, "the command is empty"));
         };
-        let origin = self.location_text(text);
+        let origin = self.file.location_text(text);
         if !may_run {
             self.warnings.push(format!(
                 "{origin}: '{}' was not run, so its files are read unexpanded; to run it, use `--allow-commands` or pass the configuration file to `--config`",
@@ -399,7 +387,7 @@ impl SettingsMerge<'_> {
     }
 
     fn check_glob(&self, glob: &Located<String>) -> anyhow::Result<()> {
-        Glob::new(&glob.value).map(drop).map_err(|error| self.error(glob, &error.to_string()))
+        Glob::new(&glob.value).map(drop).map_err(|error| self.file.error(glob, &error.to_string()))
     }
 }
 

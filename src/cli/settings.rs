@@ -23,7 +23,7 @@ use camfort_stencil::infer::describe_reads;
 use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 
 use super::baseline;
-use super::config::{self, Config, NO_FILE};
+use super::config::{self, NO_FILE};
 use super::flags::Flags;
 use super::merge::{SettingLine, SettingsMerge, searched_directories, setting_lines_text, toml_string};
 use super::narrowing::KnownFindings;
@@ -115,11 +115,8 @@ impl Settings {
             refuse_escaping_links(path).with_context(|| format!("cannot read '{}'", path.display()))?;
         }
         let file = config::find_config(named_paths, &flags.source.config, revision)?;
-        let file = file.as_ref();
-        let default_config = Config::default();
-        let config = file.map_or(&default_config, |file| &file.config);
-        let directory = file.map(|file| file.directory.clone()).unwrap_or_default();
-        let mut merge = SettingsMerge { file, config, directory: &directory, lines: Vec::new(), warnings: Vec::new() };
+        let config = &file.config;
+        let mut merge = SettingsMerge { file: &file, config, lines: Vec::new(), warnings: Vec::new() };
 
         let form = merge.choice("form", flags.source.form, &config.form, FormChoice::Auto);
         let fixed_line_length = merge.fixed_line_length(flags.source.fixed_line_length);
@@ -127,7 +124,7 @@ impl Settings {
         let include_directories = merge.include_directories(flags.source.include);
         let defines = merge.list("defines", flags.source.define, config.defines.clone(), |text| toml_string(text));
         let max_configurations = merge.max_configurations(flags.source.primary_only);
-        let configured_exclusions = (directory.clone(), merge.exclusion_globs(&flags.exclude)?);
+        let configured_exclusions = (file.directory.clone(), merge.exclusion_globs(&flags.exclude)?);
         let exclusions = Arc::new(Exclusions::new(&flags.exclude, &configured_exclusions, None, roots.clone())?);
         let files = Files::default();
         let headers =
