@@ -2,24 +2,23 @@
 //!
 //! The second analysis cannot omit the family, because the findings of one family may replace those of another.
 
-use std::collections::HashMap;
 use std::path::PathBuf;
-use std::sync::{Mutex, PoisonError};
 
 use camfort_diagnostics::{Finding, Rule};
 use camfort_lint_rules::Family;
 use camfort_lint_rules::context::FileContext;
+use camfort_project::workspace::Memo;
 use camfort_source::Configuration;
 
 /// A family that checks each configuration of a file once. It serves only one version of a project.
 pub(super) struct CachedFamily<F> {
     family: F,
-    findings: Mutex<HashMap<(PathBuf, Configuration), Vec<Finding>>>,
+    findings: Memo<(PathBuf, Configuration), Vec<Finding>>,
 }
 
 impl<F> CachedFamily<F> {
     pub(super) fn new(family: F) -> Self {
-        CachedFamily { family, findings: Mutex::default() }
+        CachedFamily { family, findings: Memo::default() }
     }
 }
 
@@ -34,12 +33,6 @@ impl<F: Family> Family for CachedFamily<F> {
 
     fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
         let key = (file.view.path().to_path_buf(), file.view.configuration().clone());
-        if let Some(findings) = self.findings.lock().unwrap_or_else(PoisonError::into_inner).get(&key) {
-            return findings.clone();
-        }
-
-        let findings = self.family.check(file);
-        self.findings.lock().unwrap_or_else(PoisonError::into_inner).insert(key, findings.clone());
-        findings
+        self.findings.get_or_compute(&key, || self.family.check(file))
     }
 }

@@ -9,7 +9,7 @@ use camfort_lint_rules::Family;
 use camfort_lint_rules::context::FileContext;
 use camfort_linter::Reporter;
 use camfort_project::analysis::Analysis;
-use camfort_project::workspace::{FileView, analyse_branches};
+use camfort_project::workspace::{FileView, findings_in_all_branches};
 use camfort_shapes::Shapes;
 
 use crate::RULES;
@@ -59,7 +59,7 @@ pub(super) fn findings(
 ) -> Vec<PlacedFinding> {
     let reporter = Reporter { rules: RULES, levels };
     let analyse = |view: &FileView<'_>| reporter.findings(&FileContext::new(view), None, families, Vec::new());
-    let (mut findings, _) = analyse_branches(view, &analyse, |findings| findings);
+    let mut findings = findings_in_all_branches(view, &analyse);
     findings
         .retain(|finding| is_wanted(finding) && families.iter().any(|family| family.rules().contains(&finding.rule)));
     findings.into_iter().map(|finding| PlacedFinding::new(finding, view)).collect()
