@@ -48,19 +48,8 @@ fn load_settings(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Resu
     let exclusions = settings.exclusions(None)?;
     // Without a folder, only open documents are analysed.
     let paths = discovery::find(roots, &exclusions).files;
-    let assist_options = settings.check_options();
-    let (lint_options, input_options) = (settings.lint_options(), settings.input_options());
-    let StencilOptions { rules, levels, .. } = settings.stencils;
-    let data_files = settings.data_files.clone();
-    let guard_settings = Some(GuardSettings { exclusions, rules, levels });
-    Ok(ServerSettings {
-        source: settings.source,
-        paths,
-        assist: assist_options,
-        lint: lint_options,
-        inputs: input_options,
-        data: data_files,
-        guard: guard_settings,
-        baseline: settings.baseline,
-    })
+    let (assist, lint, inputs) = (settings.check_options(), settings.lint_options(), settings.input_options());
+    let Settings { source, stencils: StencilOptions { rules, levels, .. }, data_files, baseline, .. } = settings;
+    let guard = Some(GuardSettings { exclusions, rules, levels });
+    Ok(ServerSettings { source, paths, assist, lint, inputs, data: data_files, guard, baseline })
 }
