@@ -51,8 +51,7 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
         Fragments::find(&driver, &package.files, &options).replace_with_hosts(&mut package.files);
     }
     let survey_options = SurveyOptions { paper: settings.stencils.paper };
-    let row_file = create_row_file(&arguments.output)?;
-    let writer = row_writer(&arguments.output, row_file.as_ref(), arguments.partial.is_some())?;
+    let (row_file, writer) = open_rows(arguments)?;
     let partial_file = match &arguments.partial {
         Some(path) => {
             Some(PartialFile::open(path, &PartialHeader::new(options_text(&settings.source, survey_options)))?)
@@ -118,26 +117,20 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     Ok(exit)
 }
 
-/// Creates the output file for the per-computation rows, if the user requested that file.
-fn create_row_file(output: &SurveyOutput) -> anyhow::Result<Option<NewFile>> {
-    if !output.format.is_rows() {
-        return Ok(None);
+/// Returns the output file and the writer of the per-computation rows, if the user requested them.
+fn open_rows(arguments: &SurveyArguments) -> anyhow::Result<(Option<NewFile>, Option<CsvRows>)> {
+    if !arguments.output.format.is_rows() {
+        return Ok((None, None));
     }
-    report_path(output.output.as_deref()).map(begin_report).transpose()
-}
-
-/// Returns the destination of the per-computation rows, if they are requested.
-fn row_writer(output: &SurveyOutput, file: Option<&NewFile>, has_partial: bool) -> anyhow::Result<Option<CsvRows>> {
-    if !output.format.is_rows() {
-        return Ok(None);
-    }
-    if has_partial {
+    let file = report_path(arguments.output.output.as_deref()).map(begin_report).transpose()?;
+    if arguments.partial.is_some() {
         bail!("--partial stores only counts, so it cannot produce rows");
     }
-    Ok(Some(match file {
+    let writer = match &file {
         Some(file) => CsvRows::new(file.handle()?)?,
         None => CsvRows::new(EscapingWriter::new(io::stdout()))?,
-    }))
+    };
+    Ok((file, Some(writer)))
 }
 
 /// Adds up partial results.
