@@ -1,7 +1,5 @@
 //! `camfort-rs lint PATH…`: runs every rule family, and merges repeated findings.
 
-use std::collections::BTreeSet;
-
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::render::quotation::printable;
 use camfort_diagnostics::{Finding, Format, Rule, Severity, rules};
@@ -129,17 +127,13 @@ impl FindingCommand for Linter {
         let Coverage { missing_modules, missing_includes, .. } = &summary.coverage;
         [(missing_modules, MISSING_MODULE_CONSEQUENCE), (missing_includes, MISSING_INCLUDE_CONSEQUENCE)]
             .into_iter()
-            .filter_map(|(names, consequence)| {
-                Some(format!("not checked without {}: {consequence}", listed_names(names)?))
+            .filter(|(names, _)| !names.is_empty())
+            .map(|(names, consequence)| {
+                let names = Vec::from_iter(names.iter().map(|name| format!("'{}'", printable(name))));
+                format!("not checked without {}: {consequence}", names.join(", "))
             })
             .collect()
     }
-}
-
-/// Lists some missing files or modules, or returns `None` if none is missing.
-fn listed_names(missing_names: &BTreeSet<String>) -> Option<String> {
-    let names = Vec::from_iter(missing_names.iter().map(|name| format!("'{}'", printable(name))));
-    (!names.is_empty()).then(|| names.join(", "))
 }
 
 pub(super) fn run(arguments: &LintArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {

@@ -33,14 +33,9 @@ pub(super) fn apply_rule_selection(levels: &mut Levels, selected: &[String], ign
     let ignored_rules = option_rules("--ignore", ignored)?;
     selected.iter().filter_map(|selector| RULES.find(selector)).for_each(|rule| levels.turn_on(rule));
     if !selected.is_empty() {
-        keep_only(levels, &selected_rules);
+        levels.mark_selected();
+        RULES.rules().filter(|rule| !selected_rules.contains(rule)).for_each(|rule| levels.turn_off(rule));
     }
     ignored_rules.into_iter().for_each(|rule| levels.turn_off(rule));
     Ok(())
-}
-
-/// Records that the user has selected some rules, and turns off all others.
-fn keep_only(levels: &mut Levels, selected_rules: &[&'static Rule]) {
-    levels.mark_selected();
-    RULES.rules().filter(|rule| !selected_rules.contains(rule)).for_each(|rule| levels.turn_off(rule));
 }

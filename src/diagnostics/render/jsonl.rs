@@ -1,20 +1,15 @@
 //! JSON Lines: the records of the [JSON document](super::json), one per line, each with its `type`. They are written as
 //! the run proceeds, which suits large code bases.
 
-use serde::Serialize;
+use serde_json::json;
 
 use super::json::{Records, Tags, VERSION};
 use super::piece::Piece;
 use crate::{Entry, Report};
 
-#[derive(Serialize)]
-struct Version {
-    version: u32,
-}
-
 /// Returns the first line: the version of the format.
 pub(super) fn head() -> String {
-    Tags::Type.serialise("version", &Version { version: VERSION })
+    Tags::Type.serialise("version", &json!({ "version": VERSION }))
 }
 
 /// Returns the JSON lines for one source file: its own record, then its entries, then its findings.

@@ -11,6 +11,7 @@ use camfort_source::{LineColumn, SourceText, SourceTexts};
 use serde::Serialize;
 
 use super::json;
+use crate::counts::capitalised;
 use crate::edit::LineChange;
 use crate::{Finding, Fix, Level, Location, Registry, Rule, Suggestion, explanation, paths};
 
@@ -158,15 +159,11 @@ pub(super) fn head(registry: Registry) -> String {
 }
 
 fn descriptor(rule: &Rule) -> ReportingDescriptor {
-    let mut title = rule.name.replace('-', " ");
-    if let Some(first) = title.get_mut(..1) {
-        first.make_ascii_uppercase();
-    }
     let help = explanation::rule_page(rule);
     ReportingDescriptor {
         id: rule.code,
         name: rule.name,
-        short_description: message(title),
+        short_description: message(capitalised(&rule.name.replace('-', " "))),
         full_description: message(rule.explanation.to_owned()),
         help: Message { text: help.clone(), markdown: Some(help) },
         default_configuration: ReportingConfiguration { level: level(rule.level) },
