@@ -18,7 +18,7 @@
 //!   analysis aware of the preprocessor. Instead a `FileView` shows one configuration, and an analysis sees an ordinary
 //!   program. `src/source/preprocess/branches` turns the conditionals into a Boolean circuit and chooses a few
 //!   configurations that together activate the branches. `FileView::configurations` returns their views,
-//!   `Analysis::merge_branches` says how outcomes combine, and `workspace/branches.rs` merges findings. A finding that
+//!   each analysis says how its outcomes combine, and `workspace/branches.rs` merges findings. A finding that
 //!   the primary configuration lacks must be confirmed: the file is analysed again, with only the macros that activate
 //!   the finding's branch.
 //! - *Summaries cross files in dependency order.* An analysis such as `shapes` declares the files on which each file

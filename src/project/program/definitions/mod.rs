@@ -6,9 +6,9 @@
 //! - *relation*: the formulas of a variable, if all its changes agree on them and no operand can change without them
 //!   being evaluated again.
 //!
-//! `collect` lists the changes and calls of a file (`record`, `effects`). It describes a formula by a hash (`formula`)
-//! or as a linear sum (`sums`, `extents`). `search` follows names and calls from file to file. `value` and `bounds`
-//! derive the relations, and `order` decides whether an operand may change too late.
+//! `collect` lists the changes and calls of a file (`record`, `effects`). It describes a formula by a hash
+//! (`expressions`) or as a linear sum (`sums`, `extents`). `search` follows names and calls from file to file. `value`
+//! and `bounds` derive the relations, and `order` decides whether an operand may change too late.
 //!
 //! [`Definitions`] is lazy: it reads only the `files` that mention a name. `sizes` asks the same questions about all
 //! sizes and deferred arrays of a program whose files have all been collected.
