@@ -1,14 +1,14 @@
 //! Assignment (clause 10.2 of the standard), WHERE and FORALL.
 
 use super::classify::is_assignment;
-use super::expression::expression;
-use super::lexical::{Input, ParseContext, Parsed, fail, identifier, parenthesised, symbol};
+use super::expression::{expression, in_parentheses};
+use super::lexical::{
+    Input, ParseContext, Parsed, fail, identifier, optional_after, optional_at, optional_last, parenthesised, symbol,
+};
 use super::reference::{keyword_length, reference};
 use super::type_spec::{name_with_arguments, type_spec, type_spec_ahead};
 use crate::ast::control::{ConcurrentControl, ConcurrentHeader};
 use crate::ast::declaration::{TypeSpec, TypeSpecKind};
-use crate::ast::expression::Expression;
-use crate::ast::names::Identifier;
 use crate::ast::statement::{Statement, StatementKind};
 
 /// Parses an assignment (R1032) or a pointer assignment (R1033). A statement function (R1544) is parsed as an
@@ -39,7 +39,7 @@ fn governed_assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 
 /// Parses R1041 where-stmt, R1043 where-construct-stmt, after the keyword.
 pub(super) fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, mask) = parenthesised(cx, input, |input| expression(cx, input))?;
+    let (rest, mask) = in_parentheses(cx, input)?;
     if rest.is_empty() {
         return Ok((rest, StatementKind::WhereConstruct(mask)));
     }
@@ -49,24 +49,9 @@ pub(super) fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Pa
 
 /// Parses R1047 masked-elsewhere-stmt, R1048 elsewhere-stmt, after the keyword.
 pub(super) fn elsewhere<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, mask) = match input.first() {
-        Some(b'(') => {
-            let (rest, mask) = parenthesised(cx, input, |input| expression(cx, input))?;
-            (rest, Some(mask))
-        }
-        _ => (input, None),
-    };
-    let (rest, name) = optional_name(cx, rest)?;
+    let (rest, mask) = optional_at(cx, b'(', input, in_parentheses)?;
+    let (rest, name) = optional_last(cx, rest, identifier)?;
     Ok((rest, StatementKind::ElseWhere(mask, name)))
-}
-
-/// Parses a construct name at the end of a statement, if there is one.
-pub(super) fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
-    if input.is_empty() {
-        return Ok((input, None));
-    }
-    let (rest, name) = identifier(cx, input)?;
-    Ok((rest, Some(name)))
 }
 
 /// Parses R1055 forall-stmt, R1051 forall-construct-stmt, after the keyword.
@@ -126,21 +111,6 @@ fn concurrent_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     let (rest, lower) = expression(cx, rest)?;
     let (rest, ()) = symbol(":", rest)?;
     let (rest, upper) = expression(cx, rest)?;
-    let (rest, step) = optional_expression(cx, rest, b":")?;
+    let (rest, step) = optional_after(cx, ":", rest, expression)?;
     Ok((rest, ConcurrentControl { variable, lower, upper, step }))
-}
-
-/// Parses `separator` followed by an expression. Yields `None` and consumes nothing if the separator is absent.
-pub(super) fn optional_expression<'i>(
-    cx: &ParseContext<'_>,
-    input: Input<'i>,
-    separator: &[u8],
-) -> Parsed<'i, Option<Expression>> {
-    match input.strip_prefix(separator) {
-        Some(rest) => {
-            let (rest, value) = expression(cx, rest)?;
-            Ok((rest, Some(value)))
-        }
-        None => Ok((input, None)),
-    }
 }

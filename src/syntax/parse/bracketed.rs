@@ -3,10 +3,12 @@
 //!
 //! An implied DO is accepted wherever a parenthesis is. A later phase may reject it.
 
-use super::assignment::{optional_expression, optional_type_spec};
+use super::assignment::optional_type_spec;
 use super::classify::type_spec_ahead;
 use super::expression::expression;
-use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, parenthesised, symbol, word_length};
+use super::lexical::{
+    Input, ParseContext, Parsed, comma_list, fail, identifier, optional_after, parenthesised, symbol, word_length,
+};
 use crate::ast::expression::{Expression, ExpressionKind, ImpliedDo};
 
 /// Parses an expression that begins with `(` and is not an array constructor.
@@ -65,7 +67,7 @@ fn implied_do_control<'i>(
     let (rest, lower) = expression(cx, rest)?;
     let (rest, ()) = symbol(",", rest)?;
     let (rest, upper) = expression(cx, rest)?;
-    let (rest, step) = optional_expression(cx, rest, b",")?;
+    let (rest, step) = optional_after(cx, ",", rest, expression)?;
     let implied_do = ImpliedDo { items, variable, type_spec: type_spec.map(Box::new), lower, upper, step };
     Ok((rest, ExpressionKind::ImpliedDo(Box::new(implied_do))))
 }

@@ -3,24 +3,24 @@
 //!
 //! Each function parses the text after the keyword that the table in [`super::statement`] matched.
 
-use super::assignment::{optional_expression, optional_name};
 use super::cuda;
-use super::expression::expression;
+use super::expression::{expression, in_parentheses};
 use super::lexical::{
     Input, ParseContext, Parsed, comma_list, digits, end_of_statement, fail, identifier, keyword, label, optional,
-    parenthesised, symbol,
+    optional_after, optional_at, optional_last, parenthesised, skip_blank, symbol,
 };
-use super::reference::{argument_list, reference};
+use super::reference::{argument_list, image_selector, keyword_length, reference};
 use super::statement::action;
-use crate::ast::expression::ExpressionKind;
+use crate::ast::declaration::{Association, Coshape, DimensionSpec};
+use crate::ast::expression::{ArgumentValue, Expression, ExpressionKind, Section};
 use crate::ast::statement::StatementKind;
 
 /// Parses R1135 if-then-stmt, R1139 if-stmt, or Fortran 77's arithmetic IF.
 pub(super) fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, condition) = parenthesised(cx, input, |input| expression(cx, input))?;
+    let (rest, condition) = in_parentheses(cx, input)?;
     if let Some(after_then) = rest.strip_prefix(b"then") {
         // A label after THEN is an old mistake that compilers accept.
-        let after_label = digits(super::lexical::skip_blank(after_then)).map_or(after_then, |(rest, _)| rest);
+        let after_label = digits(skip_blank(after_then)).map_or(after_then, |(rest, _)| rest);
         if after_label.is_empty() {
             return Ok((after_label, StatementKind::IfThen(condition)));
         }
@@ -41,15 +41,15 @@ pub(super) fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
 
 /// Parses R1136 else-if-stmt.
 pub(super) fn else_if<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, condition) = parenthesised(cx, input, |input| expression(cx, input))?;
+    let (rest, condition) = in_parentheses(cx, input)?;
     let (rest, ()) = keyword(cx, "then", rest)?;
-    let (rest, name) = optional_name(cx, rest)?;
+    let (rest, name) = optional_last(cx, rest, identifier)?;
     Ok((rest, StatementKind::ElseIf(condition, name)))
 }
 
 /// Parses R1137 else-stmt.
 pub(super) fn else_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, name) = optional_name(cx, input)?;
+    let (rest, name) = optional_last(cx, input, identifier)?;
     Ok((rest, StatementKind::Else(name)))
 }
 
@@ -93,20 +93,20 @@ pub(super) fn continue_statement<'i>(_: &ParseContext<'_>, input: Input<'i>) -> 
 
 /// Parses R1133 cycle-stmt.
 pub(super) fn cycle<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, name) = optional_name(cx, input)?;
+    let (rest, name) = optional_last(cx, input, identifier)?;
     Ok((rest, StatementKind::Cycle(name)))
 }
 
 /// Parses R1156 exit-stmt.
 pub(super) fn exit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, name) = optional_name(cx, input)?;
+    let (rest, name) = optional_last(cx, input, identifier)?;
     Ok((rest, StatementKind::Exit(name)))
 }
 
 /// Parses R1542 return-stmt.
 pub(super) fn return_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, value) = expression_or_end(cx, input)?;
-    Ok((rest, StatementKind::Return(value)))
+    let (rest, value) = optional_last(cx, input, expression)?;
+    Ok((rest, StatementKind::Return(value.map(Box::new))))
 }
 
 /// Parses R1160 stop-stmt.
@@ -119,27 +119,16 @@ pub(super) fn error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<
     stop_or_error_stop(cx, input, true)
 }
 
-fn stop_or_error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>, error: bool) -> Parsed<'i, StatementKind> {
-    let (rest, code) = if input.first() == Some(&b',') { (input, None) } else { expression_or_end(cx, input)? };
-    let (rest, quiet) = optional_expression(cx, rest, b",quiet=")?;
-    Ok((rest, StatementKind::Stop { is_error_stop: error, code, quiet: quiet.map(Box::new) }))
+fn stop_or_error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>, is_error_stop: bool) -> Parsed<'i, StatementKind> {
+    let (rest, code) = if input.first() == Some(&b',') { (input, None) } else { optional_last(cx, input, expression)? };
+    let (rest, quiet) = optional_after(cx, ",quiet=", rest, expression)?;
+    Ok((rest, StatementKind::Stop { is_error_stop, code: code.map(Box::new), quiet: quiet.map(Box::new) }))
 }
 
 /// Parses the Fortran 77 statement PAUSE.
 pub(super) fn pause<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, value) = expression_or_end(cx, input)?;
-    Ok((rest, StatementKind::Pause(value)))
-}
-
-fn expression_or_end<'i>(
-    cx: &ParseContext<'_>,
-    input: Input<'i>,
-) -> Parsed<'i, Option<Box<crate::ast::expression::Expression>>> {
-    if input.is_empty() {
-        return Ok((input, None));
-    }
-    let (rest, value) = expression(cx, input)?;
-    Ok((rest, Some(Box::new(value))))
+    let (rest, value) = optional_last(cx, input, expression)?;
+    Ok((rest, StatementKind::Pause(value.map(Box::new))))
 }
 
 /// Parses R1521 call-stmt, or a kernel launch of CUDA Fortran.
@@ -149,12 +138,9 @@ pub(super) fn call<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
         Some(last) if rest.starts_with(b"<<<") && last.all_lists().next().is_none() => last,
         _ => return Ok((rest, StatementKind::Call { procedure, launch: None })),
     };
-    let (mut rest, launch) = cuda::launch(cx, rest)?;
-    if rest.starts_with(b"(") {
-        let (after_arguments, arguments) = argument_list(cx, rest)?;
-        kernel.lists.push(arguments);
-        rest = after_arguments;
-    }
+    let (rest, launch) = cuda::launch(cx, rest)?;
+    let (rest, arguments) = optional_at(cx, b'(', rest, argument_list)?;
+    kernel.lists.extend(arguments);
     Ok((rest, StatementKind::Call { procedure, launch: Some(launch) }))
 }
 
@@ -166,11 +152,8 @@ pub(super) fn block<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
 
 /// Parses R1117 critical-stmt.
 pub(super) fn critical<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    if input.is_empty() {
-        return Ok((input, StatementKind::Critical(None)));
-    }
-    let (rest, options) = argument_list(cx, input)?;
-    Ok((rest, StatementKind::Critical(Some(options))))
+    let (rest, options) = optional_last(cx, input, argument_list)?;
+    Ok((rest, StatementKind::Critical(options)))
 }
 
 /// Parses R1103 associate-stmt.
@@ -185,28 +168,20 @@ pub(super) fn associate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 }
 
 /// Parses R1104 association, R1113 coarray-association.
-fn association<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate::ast::declaration::Association> {
+fn association<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Association> {
     let (rest, name) = identifier(cx, input)?;
-    let (rest, coshape) = match rest.first() {
-        Some(b'[') => {
-            let (rest, coshape) = coshape(cx, rest)?;
-            (rest, Some(coshape))
-        }
-        _ => (rest, None),
-    };
+    let (rest, coshape) = optional_at(cx, b'[', rest, coshape)?;
     let (rest, ()) = symbol("=>", rest)?;
     let (rest, selector) = expression(cx, rest)?;
-    Ok((rest, crate::ast::declaration::Association { name, coshape, selector }))
+    Ok((rest, Association { name, coshape, selector }))
 }
 
 /// Parses R811 explicit-coshape-spec in CHANGE TEAM.
-fn coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate::ast::declaration::Coshape> {
-    use crate::ast::declaration::{Coshape, DimensionSpec};
-    let (rest, cosubscripts) = super::reference::image_selector(cx, input)?;
+fn coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Coshape> {
+    let (rest, cosubscripts) = image_selector(cx, input)?;
     let mut dimensions = Vec::with_capacity(cosubscripts.items.len());
     for cosubscript in cosubscripts.items {
-        use crate::ast::expression::{ArgumentValue, Section};
-        let is_star = |value: &crate::ast::expression::Expression| matches!(value.kind, ExpressionKind::Star);
+        let is_star = |value: &Expression| matches!(value.kind, ExpressionKind::Star);
         dimensions.push(match cosubscript.value {
             ArgumentValue::Expression(value) if is_star(&value) => DimensionSpec::Star(None),
             ArgumentValue::Expression(value) => DimensionSpec::Explicit(None, value),
@@ -226,7 +201,7 @@ pub(super) fn change_team<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
         let (mut rest, team) = expression(cx, input)?;
         let (mut associations, mut options) = (Vec::new(), Vec::new());
         while let Some(after_comma) = rest.strip_prefix(b",") {
-            rest = if let Some(length) = super::reference::keyword_length(after_comma) {
+            rest = if let Some(length) = keyword_length(after_comma) {
                 let (_, name) = identifier(cx, after_comma)?;
                 let (next, value) = expression(cx, &after_comma[length + 1..])?;
                 options.push((name, value));

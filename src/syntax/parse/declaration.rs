@@ -8,8 +8,7 @@ use thin_vec::ThinVec;
 
 use super::entity::{attribute, attributes_and_colons, entity, generic_spec, intent_spec, plain_entity};
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, end_of_statement, fail, identifier, keyword, optional, parenthesised,
-    symbol,
+    Input, ParseContext, Parsed, comma_list, end_of_statement, fail, keyword, optional, parenthesised, slashed_name,
 };
 use super::lookahead::{Lookahead, any, end, parenthesis, slash, type_definition};
 use super::macro_led::{declaration_of_named_type, macro_led, macro_led_by_keyword};
@@ -159,7 +158,7 @@ fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
     let mut rest = input;
     loop {
         let (next, type_spec) = if declarations.is_empty() { type_spec(cx, rest)? } else { record_type(cx, rest)? };
-        let (next, entities) = records(cx, next)?;
+        let (next, entities) = specification::entities_of_group(cx, next)?;
         declarations.push(TypeDeclaration { type_spec, attributes: Vec::new(), entities });
         rest = match next.strip_prefix(b",") {
             Some(after_comma) => after_comma,
@@ -170,18 +169,6 @@ fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
             None => return Ok((next, StatementKind::Records(declarations))),
         };
     }
-}
-
-/// Parses the variables of one structure in a RECORD statement: `x, y` in `record /a/ x, y, /b/ z`.
-fn records<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity>> {
-    let (mut rest, first) = plain_entity(cx, input)?;
-    let mut entities = vec![first];
-    while let Some(after_comma) = rest.strip_prefix(b",").filter(|rest| rest.first() != Some(&b'/')) {
-        let (next, entity) = plain_entity(cx, after_comma)?;
-        entities.push(entity);
-        rest = next;
-    }
-    Ok((rest, entities))
 }
 
 /// Parses R829 allocatable-stmt, R831 asynchronous-stmt, R836, R850, R853, R855, R856, R859, R861, R862, R1511, R1519:
@@ -264,9 +251,8 @@ fn block_or_entity<'i>(
     entities: &mut Vec<Entity>,
     blocks: &mut ThinVec<Identifier>,
 ) -> Parsed<'i, ()> {
-    if let Some(after_slash) = input.strip_prefix(b"/") {
-        let (rest, name) = identifier(cx, after_slash)?;
-        let (rest, ()) = symbol("/", rest)?;
+    if input.starts_with(b"/") {
+        let (rest, name) = slashed_name(cx, input)?;
         blocks.push(name);
         return Ok((rest, ()));
     }

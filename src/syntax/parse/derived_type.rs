@@ -5,7 +5,10 @@
 
 use super::entity::{attributes_and_colons, entity, generic_spec, plain_entity};
 use super::expression::expression;
-use super::lexical::{Input, ParseContext, Parsed, comma_list, identifier, keyword, optional, parenthesised, symbol};
+use super::lexical::{
+    Input, ParseContext, Parsed, comma_list, identifier, identifiers, keyword, optional, optional_after, optional_at,
+    parenthesised, slashed_name, symbol,
+};
 use super::type_spec::{type_spec, type_spec_ahead};
 use crate::ast::declaration::{Attribute, Binding};
 use crate::ast::expression::Expression;
@@ -18,7 +21,7 @@ pub(super) fn derived_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let (rest, name) = identifier(cx, rest)?;
     let (rest, parameters) = match rest.first() {
-        Some(b'(') => parenthesised(cx, rest, |input| comma_list(input, |input| identifier(cx, input)))?,
+        Some(b'(') => parenthesised(cx, rest, |input| identifiers(cx, input))?,
         _ => (rest, Vec::new()),
     };
     Ok((rest, StatementKind::DerivedType { attributes, name, parameters }))
@@ -53,14 +56,8 @@ pub(super) fn procedure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
         Some(TypeSpecOrName::Name(name)) if attributes.contains(&Attribute::Deferred) => Some(name),
         _ => {
             let (rest, entities) = comma_list(rest, |input| entity(cx, input))?;
-            return Ok((
-                rest,
-                StatementKind::ProcedureDeclaration {
-                    interface,
-                    attributes: attributes.into(),
-                    entities: entities.into(),
-                },
-            ));
+            let (attributes, entities) = (attributes.into(), entities.into());
+            return Ok((rest, StatementKind::ProcedureDeclaration { interface, attributes, entities }));
         }
     };
     let (rest, bindings) = comma_list(rest, |input| binding(cx, input))?;
@@ -80,9 +77,8 @@ fn procedure_interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 /// Parses R750 type-bound-proc-decl.
 fn binding<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Binding> {
     let (rest, name) = identifier(cx, input)?;
-    let Some(after_arrow) = rest.strip_prefix(b"=>") else { return Ok((rest, Binding { name, target: None })) };
-    let (rest, target) = identifier(cx, after_arrow)?;
-    Ok((rest, Binding { name, target: Some(target) }))
+    let (rest, target) = optional_after(cx, "=>", rest, identifier)?;
+    Ok((rest, Binding { name, target }))
 }
 
 /// Parses R751 type-bound-generic-stmt, R1510 generic-stmt.
@@ -91,7 +87,7 @@ pub(super) fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let (rest, spec) = generic_spec(cx, rest)?;
     let (rest, ()) = symbol("=>", rest)?;
-    let (rest, targets) = comma_list(rest, |input| identifier(cx, input))?;
+    let (rest, targets) = identifiers(cx, rest)?;
     Ok((rest, StatementKind::Generic { attributes, spec, targets }))
 }
 
@@ -99,7 +95,7 @@ pub(super) fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
 pub(super) fn finaliser<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "final", input)?;
     let (rest, _) = optional("::", rest);
-    let (rest, names) = comma_list(rest, |input| identifier(cx, input))?;
+    let (rest, names) = identifiers(cx, rest)?;
     Ok((rest, StatementKind::Final(names)))
 }
 
@@ -112,11 +108,7 @@ pub(super) fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
         attributes.push(attribute);
         rest = next;
     }
-    let (rest, has_name) = optional("::", rest);
-    let (rest, name) = match has_name {
-        true => identifier(cx, rest).map(|(rest, name)| (rest, Some(name)))?,
-        false => (rest, None),
-    };
+    let (rest, name) = optional_after(cx, "::", rest, identifier)?;
     Ok((rest, StatementKind::Enum { attributes, name }))
 }
 
@@ -131,9 +123,8 @@ pub(super) fn enumerator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<
 /// Parses R762 enumerator.
 fn enumerator_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Identifier, Option<Expression>)> {
     let (rest, name) = identifier(cx, input)?;
-    let Some(after_equals) = rest.strip_prefix(b"=") else { return Ok((rest, (name, None))) };
-    let (rest, value) = expression(cx, after_equals)?;
-    Ok((rest, (name, Some(value))))
+    let (rest, value) = optional_after(cx, "=", rest, expression)?;
+    Ok((rest, (name, value)))
 }
 
 /// Parses F2023 R767 enumeration-type-stmt.
@@ -148,14 +139,7 @@ pub(super) fn enumeration_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> P
 /// type.
 pub(super) fn structure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "structure", input)?;
-    let (rest, name) = match rest.strip_prefix(b"/") {
-        Some(after_slash) => {
-            let (rest, name) = identifier(cx, after_slash)?;
-            let (rest, ()) = symbol("/", rest)?;
-            (rest, Some(name))
-        }
-        None => (rest, None),
-    };
+    let (rest, name) = optional_at(cx, b'/', rest, slashed_name)?;
     let (rest, entities) = match rest.is_empty() {
         true => (rest, Vec::new()),
         false => comma_list(rest, |input| plain_entity(cx, input))?,

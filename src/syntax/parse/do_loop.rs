@@ -1,9 +1,9 @@
 //! The DO statement in all its forms (clause 11.1.7 of the standard).
 
-use super::assignment::{concurrent_header, optional_expression};
-use super::expression::expression;
+use super::assignment::concurrent_header;
+use super::expression::{expression, in_parentheses};
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, fail, identifier, label, optional, parenthesised, symbol,
+    Input, ParseContext, Parsed, fail, identifier, identifiers, label, optional, optional_after, parenthesised, symbol,
 };
 use super::reference::reference;
 use crate::ast::control::{DoControl, Locality};
@@ -11,13 +11,7 @@ use crate::ast::statement::StatementKind;
 
 /// Parses R1122 nonlabel-do-stmt, R1121 label-do-stmt, after the keyword.
 pub(super) fn do_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, label) = match input.first() {
-        Some(b'0'..=b'9') => {
-            let (rest, label) = label(input)?;
-            (rest, Some(label))
-        }
-        _ => (input, None),
-    };
+    let (rest, label) = label(input).map_or((input, None), |(rest, label)| (rest, Some(label)));
     let (rest, _) = optional(",", rest);
     let (rest, control) = loop_control(cx, rest)?;
     Ok((rest, StatementKind::Do { label, control }))
@@ -29,7 +23,7 @@ fn loop_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DoCon
         return Ok((input, DoControl::Forever));
     }
     if input.starts_with(b"while(") {
-        let (rest, condition) = parenthesised(cx, &input[b"while".len()..], |input| expression(cx, input))?;
+        let (rest, condition) = in_parentheses(cx, &input[b"while".len()..])?;
         return Ok((rest, DoControl::While(condition)));
     }
     if input.starts_with(b"concurrent(") {
@@ -43,7 +37,7 @@ fn loop_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DoCon
     let (rest, lower) = expression(cx, rest)?;
     let (rest, ()) = symbol(",", rest)?;
     let (rest, upper) = expression(cx, rest)?;
-    let (rest, step) = optional_expression(cx, rest, b",")?;
+    let (rest, step) = optional_after(cx, ",", rest, expression)?;
     let (lower, upper, step) = (Box::new(lower), Box::new(upper), step.map(Box::new));
     Ok((rest, DoControl::Counted { variable, lower, upper, step }))
 }
@@ -76,7 +70,7 @@ fn locality<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Locality>
         } else {
             (contents, None)
         };
-        let (rest, names) = comma_list(contents, |input| identifier(cx, input))?;
+        let (rest, names) = identifiers(cx, contents)?;
         Ok((rest, Locality { keyword, operation, names }))
     })
 }

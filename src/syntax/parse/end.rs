@@ -3,7 +3,7 @@
 //! Entry point: [`end_statement`]. For unparsed statements, [`end_ahead`] finds the kind of END without parsing it.
 
 use super::entity::generic_spec;
-use super::lexical::{Input, ParseContext, Parsed, fail, identifier, keyword, skip_blank};
+use super::lexical::{Input, ParseContext, Parsed, fail, identifier, keyword, optional_at, optional_last, skip_blank};
 use super::reference::argument_list;
 use crate::ast::declaration::GenericSpec;
 use crate::ast::names::Identifier;
@@ -48,15 +48,12 @@ pub(crate) fn end_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Pars
     };
     // R1114 end-change-team-stmt has a list before its name.
     let (rest, options) = match end_kind {
-        EndKind::Team if rest.first() == Some(&b'(') => {
-            argument_list(cx, rest).map(|(rest, options)| (rest, Some(options)))?
-        }
+        EndKind::Team => optional_at(cx, b'(', rest, argument_list)?,
         _ => (rest, None),
     };
     let (rest, name) = match end_kind {
-        _ if rest.is_empty() => (rest, None),
-        EndKind::Interface => end_of_interface(cx, rest)?,
-        _ => optional_name(cx, rest)?,
+        EndKind::Interface => optional_last(cx, rest, end_of_interface)?,
+        _ => optional_last(cx, rest, identifier)?,
     };
     Ok((rest, StatementKind::End { kind: Some(end_kind), options, name }))
 }
@@ -73,19 +70,12 @@ pub(crate) fn end_ahead<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(
         .find_map(|(keywords, end_kind)| keyword(cx, keywords, rest).ok().map(|(rest, ())| (rest, Some(*end_kind))))
 }
 
-fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
-    match input.is_empty() {
-        true => Ok((input, None)),
-        false => identifier(cx, input).map(|(rest, name)| (rest, Some(name))),
-    }
-}
-
 /// Parses the generic specification after END INTERFACE (R1504), and returns its text as a name.
-fn end_of_interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
+fn end_of_interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
     let (rest, spec) = generic_spec(cx, input)?;
     let name = match spec {
         GenericSpec::Name(name) => name,
         _ => Identifier { name: cx.intern_between(input, rest), span: cx.span(input, rest) },
     };
-    Ok((rest, Some(name)))
+    Ok((rest, name))
 }

@@ -4,14 +4,15 @@
 
 use camfort_source::{hollerith_length, is_name_byte};
 
-use super::expression::{expression, operand};
-use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, parenthesised, skip_blank, symbol};
+use super::expression::{expression, in_parentheses, operand};
+use super::lexical::{
+    Input, ParseContext, Parsed, comma_list, fail, identifier, optional, optional_after, optional_at, parenthesised,
+    skip_blank, symbol, word_length,
+};
 use super::reference::argument_list;
 use super::type_spec::char_length;
 use crate::ast::cuda::CudaMemory;
-use crate::ast::declaration::{
-    ArraySpec, Attribute, Coshape, DimensionSpec, Entity, GenericSpec, Initializer, Intent, Length,
-};
+use crate::ast::declaration::{ArraySpec, Attribute, Coshape, DimensionSpec, Entity, GenericSpec, Initializer, Intent};
 use crate::ast::expression::{Expression, ExpressionKind};
 use crate::ast::names::Identifier;
 
@@ -41,10 +42,10 @@ fn skip_initializer_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option
 /// compilers also allow the length before the shape (`name*8(3)`).
 pub(crate) fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, name) = entity_name(cx, input)?;
-    let (rest, leading_length) = optional_length(cx, rest)?;
-    let (rest, shape) = optional_shape(cx, rest)?;
-    let (rest, coshape) = optional_coshape(cx, rest)?;
-    let (rest, trailing_length) = optional_length(cx, rest)?;
+    let (rest, leading_length) = optional_after(cx, "*", rest, char_length)?;
+    let (rest, shape) = optional_at(cx, b'(', rest, array_spec)?;
+    let (rest, coshape) = optional_at(cx, b'[', rest, coarray_spec)?;
+    let (rest, trailing_length) = optional_after(cx, "*", rest, char_length)?;
     let (coshape, length) = (coshape.map(Box::new), trailing_length.or(leading_length));
     Ok((rest, Entity { name, shape, coshape, length, initial: None, span: cx.span(input, rest) }))
 }
@@ -56,17 +57,6 @@ fn entity_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identi
             Ok((skip_blank(rest), Identifier { name: cx.intern_between(input, rest), span: cx.span(input, rest) }))
         }
         None => identifier(cx, input),
-    }
-}
-
-/// Parses an optional `*length` after an entity's name (R723 char-length).
-fn optional_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Length>> {
-    match input.strip_prefix(b"*") {
-        Some(after_star) => {
-            let (rest, length) = char_length(cx, after_star)?;
-            Ok((rest, Some(length)))
-        }
-        None => Ok((input, None)),
     }
 }
 
@@ -104,36 +94,14 @@ fn data_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Express
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
 }
 
-fn optional_shape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<ArraySpec>> {
-    if input.first() != Some(&b'(') {
-        return Ok((input, None));
-    }
-    let (rest, shape) = array_spec(cx, input)?;
-    Ok((rest, Some(shape)))
-}
-
 /// Parses R815 array-spec with its parentheses.
 pub(crate) fn array_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArraySpec> {
-    let (rest, assumed_rank) = match input.strip_prefix(b"(..)") {
-        Some(rest) => (skip_blank(rest), true),
-        None => (input, false),
+    let (rest, is_assumed_rank) = optional("(..)", input);
+    let (rest, dimensions) = match is_assumed_rank {
+        true => (skip_blank(rest), Vec::new()),
+        false => parenthesised(cx, input, |input| comma_list(input, |input| dimension_spec(cx, input)))?,
     };
-    if assumed_rank {
-        return Ok((
-            rest,
-            ArraySpec { dimensions: Vec::new(), is_assumed_rank: assumed_rank, span: cx.span(input, rest) },
-        ));
-    }
-    let (rest, dimensions) = parenthesised(cx, input, |input| comma_list(input, |input| dimension_spec(cx, input)))?;
-    Ok((rest, ArraySpec { dimensions, is_assumed_rank: assumed_rank, span: cx.span(input, rest) }))
-}
-
-fn optional_coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Coshape>> {
-    if input.first() != Some(&b'[') {
-        return Ok((input, None));
-    }
-    let (rest, coshape) = coarray_spec(cx, input)?;
-    Ok((rest, Some(coshape)))
+    Ok((rest, ArraySpec { dimensions, is_assumed_rank, span: cx.span(input, rest) }))
 }
 
 /// Parses R809 coarray-spec with its square brackets.
@@ -167,7 +135,7 @@ fn dimension_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Dim
 /// unknown attribute is taken to be a macro.
 pub(crate) fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Attribute> {
     let (rest, name) = identifier(cx, input)?;
-    let keyword = &input[..input.iter().position(|byte| !is_name_byte(*byte)).unwrap_or(input.len())];
+    let keyword = &input[..word_length(input)];
     if let Some(attribute) = simple_attribute(keyword) {
         return Ok((rest, attribute));
     }
@@ -199,14 +167,13 @@ pub(crate) fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
         }
         (b"pass", _) => Ok((rest, Attribute::Pass(None))),
         (b"rank", Some(b'(')) => {
-            let (rest, rank) = parenthesised(cx, rest, |input| expression(cx, input))?;
+            let (rest, rank) = in_parentheses(cx, rest)?;
             Ok((rest, Attribute::Rank(Box::new(rank))))
         }
-        (_, Some(b'(')) => {
-            let (rest, arguments) = argument_list(cx, rest)?;
-            Ok((rest, Attribute::Macro(name, Some(arguments))))
+        _ => {
+            let (rest, arguments) = optional_at(cx, b'(', rest, argument_list)?;
+            Ok((rest, Attribute::Macro(name, arguments)))
         }
-        _ => Ok((rest, Attribute::Macro(name, None))),
     }
 }
 
@@ -245,11 +212,8 @@ fn simple_attribute(keyword: &[u8]) -> Option<Attribute> {
 pub(crate) fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
     let spellings: [(&[u8], Intent); 4] =
         [(b"(in)", Intent::In), (b"(out)", Intent::Out), (b"(inout)", Intent::InOut), (b"(in out)", Intent::InOut)];
-    match spellings
-        .into_iter()
-        .find_map(|(text, intent)| input.strip_prefix(text).map(|rest| (skip_blank(rest), intent)))
-    {
-        Some(parsed_intent) => Ok(parsed_intent),
+    match spellings.into_iter().find(|(text, _)| input.starts_with(text)) {
+        Some((text, intent)) => Ok((skip_blank(&input[text.len()..]), intent)),
         None => fail(input, "(in), (out) or (inout)"),
     }
 }

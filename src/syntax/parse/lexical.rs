@@ -18,6 +18,9 @@ pub type Input<'a> = &'a [u8];
 /// The result of a statement parser.
 pub type Parsed<'a, T> = IResult<Input<'a>, T, ParserError>;
 
+/// A parser that needs nothing but the context.
+pub type Parser<T> = for<'i> fn(&ParseContext<'_>, Input<'i>) -> Parsed<'i, T>;
+
 /// The maximum nesting depth of parentheses and other recursive forms. A deeper statement is not parsed.
 pub const MAX_NESTING: u32 = 200;
 
@@ -212,9 +215,9 @@ impl<'a> ParseContext<'a> {
         Ok(())
     }
 
-    /// Decreases the nesting depth by `levels`, undoing that many calls of [`ParseContext::descend`].
-    pub fn ascend(&self, levels: u32) {
-        self.depth.set(self.depth.get().saturating_sub(levels));
+    /// Decreases the nesting depth by one, undoing a call of [`ParseContext::descend`].
+    pub fn ascend(&self) {
+        self.depth.set(self.depth.get().saturating_sub(1));
     }
 }
 
@@ -284,6 +287,36 @@ pub fn optional<'i>(text: &'static str, input: Input<'i>) -> (Input<'i>, bool) {
     }
 }
 
+/// Parses an item if `separator` comes next, and consumes both.
+pub fn optional_after<'i, T>(
+    cx: &ParseContext<'_>,
+    separator: &str,
+    input: Input<'i>,
+    parser: Parser<T>,
+) -> Parsed<'i, Option<T>> {
+    let Some(rest) = input.strip_prefix(separator.as_bytes()) else { return Ok((input, None)) };
+    present(parser(cx, rest))
+}
+
+/// Parses an item that begins with `opener`, if that comes next.
+pub fn optional_at<'i, T>(
+    cx: &ParseContext<'_>,
+    opener: u8,
+    input: Input<'i>,
+    parser: Parser<T>,
+) -> Parsed<'i, Option<T>> {
+    if input.first() == Some(&opener) { present(parser(cx, input)) } else { Ok((input, None)) }
+}
+
+/// Parses an item unless the statement has ended.
+pub fn optional_last<'i, T>(cx: &ParseContext<'_>, input: Input<'i>, parser: Parser<T>) -> Parsed<'i, Option<T>> {
+    if input.is_empty() { Ok((input, None)) } else { present(parser(cx, input)) }
+}
+
+fn present<T>(result: Parsed<'_, T>) -> Parsed<'_, Option<T>> {
+    result.map(|(rest, item)| (rest, Some(item)))
+}
+
 /// Returns the length of the name or number at the start of the text.
 pub fn word_length(input: &[u8]) -> usize {
     input.iter().position(|&byte| !is_name_byte(byte)).unwrap_or(input.len())
@@ -304,6 +337,18 @@ pub fn identifier<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Ide
     let (text, rest) = input.split_at(length);
     let name = if length <= MAX_SHORT_NAME_LENGTH { cx.intern_short(number, text) } else { cx.intern(text) };
     Ok((skip_blank(rest), Identifier { name, span: cx.span(input, rest) }))
+}
+
+/// Parses one or more names with commas between them.
+pub fn identifiers<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Identifier>> {
+    comma_list(input, |input| identifier(cx, input))
+}
+
+/// Parses `/name/`.
+pub fn slashed_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
+    let (rest, ()) = symbol("/", input)?;
+    let (rest, name) = identifier(cx, rest)?;
+    Ok((symbol("/", rest)?.0, name))
 }
 
 /// Parses digits as a number, which saturates on overflow, and consumes a blank after them.

@@ -9,12 +9,12 @@
 
 use super::entity::{attributes_and_colons, entity, has_double_colon};
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, digits, end_of_statement, keyword, skip_blank, word_length,
+    Input, ParseContext, Parsed, comma_list, digits, end_of_statement, keyword, optional_after, skip_blank, word_length,
 };
 use super::macro_word::{gap_in_name, macro_word};
 use super::type_spec::{char_length, macro_type_spec};
 use super::unit;
-use crate::ast::declaration::{Length, TypeSpec, TypeSpecKind};
+use crate::ast::declaration::{TypeSpec, TypeSpecKind};
 use crate::ast::names::Identifier;
 use crate::ast::statement::{StatementKind, TypeDeclaration};
 
@@ -139,10 +139,7 @@ fn has_capitals(cx: &ParseContext<'_>, name: Identifier) -> bool {
 /// Parses a declaration whose type is the macro `name`, such as `KPP_REAL t, u(3)` or `MYREAL*8 q`.
 fn declaration<'i>(cx: &ParseContext<'_>, name: Identifier, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let type_spec = TypeSpec { kind: TypeSpecKind::Macro(name, None), span: name.span };
-    let (rest, length): (_, Option<Length>) = match input.strip_prefix(b"*") {
-        Some(length) => char_length(cx, length).map(|(rest, length)| (rest, Some(length)))?,
-        None => (input, None),
-    };
+    let (rest, length) = optional_after(cx, "*", input, char_length)?;
     let (rest, mut entities) = comma_list(rest, |input| entity(cx, input))?;
     let (rest, ()) = end_of_statement(rest)?;
     for entity in &mut entities {

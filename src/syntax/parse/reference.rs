@@ -1,6 +1,6 @@
 //! Designators, function references and their parenthesised lists (clauses 9 and 15.5).
 //!
-//! Entry points: [`reference()`], [`argument_list`], [`section`]. Name resolution later decides whether a name with a
+//! Entry points: [`reference()`], [`argument_list`]. Name resolution later decides whether a name with a
 //! list is an element, a call, a substring or a constructor.
 
 use camfort_source::is_name_byte;
@@ -8,7 +8,9 @@ use smallvec::{SmallVec, smallvec};
 use thin_vec::{ThinVec, thin_vec};
 
 use super::expression::{dotted_name, expression, intrinsic_operator};
-use super::lexical::{Input, ParseContext, Parsed, fail, identifier, label, skip_blank, symbol, word_length};
+use super::lexical::{
+    Input, ParseContext, Parsed, fail, identifier, label, optional_at, skip_blank, symbol, word_length,
+};
 use crate::ast::expression::{
     Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Part, Reference, Section,
 };
@@ -49,13 +51,8 @@ fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
         lists.push(list);
         rest = next;
     }
-    let mut image = None;
-    if rest.first() == Some(&b'[') {
-        let (next, cosubscripts) = image_selector(cx, rest)?;
-        image = Some(Box::new(cosubscripts));
-        rest = next;
-    }
-    Ok((skip_blank(rest), Part { name, lists, image }))
+    let (rest, image) = optional_at(cx, b'[', rest, image_selector)?;
+    Ok((skip_blank(rest), Part { name, lists, image: image.map(Box::new) }))
 }
 
 /// Skips the braces that instantiate a template procedure (F202Y), such as `{real, operator(+)}`, and returns the rest.
@@ -175,7 +172,7 @@ fn argument_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Arg
             Ok((rest, ArgumentValue::Expression(star)))
         }
         [b':', ..] => {
-            let (rest, section) = section(cx, input)?;
+            let (rest, section) = section(cx, input, None)?;
             Ok((rest, ArgumentValue::Section(section)))
         }
         [b'@', next, ..] if !matches!(next, b'@' | b',' | b')' | b']' | b'*') => {
@@ -187,7 +184,7 @@ fn argument_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Arg
             if rest.first() != Some(&b':') {
                 return Ok((rest, ArgumentValue::Expression(value)));
             }
-            let (rest, section) = section_after(cx, rest, Some(Box::new(value)))?;
+            let (rest, section) = section(cx, rest, Some(Box::new(value)))?;
             Ok((rest, ArgumentValue::Section(section)))
         }
     }
@@ -204,14 +201,8 @@ pub(crate) fn star<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Ex
     }
 }
 
-/// Parses R921 subscript-triplet or R910 substring-range. Everything except the first colon is optional.
-pub(crate) fn section<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Section> {
-    let (rest, lower) = bound(cx, input)?;
-    section_after(cx, rest, lower)
-}
-
-/// Parses the rest of a subscript triplet or substring range, starting at its first colon.
-fn section_after<'i>(cx: &ParseContext<'_>, input: Input<'i>, lower: Option<Box<Expression>>) -> Parsed<'i, Section> {
+/// Parses R921 subscript-triplet or R910 substring-range, starting at its first colon. All else is optional.
+fn section<'i>(cx: &ParseContext<'_>, input: Input<'i>, lower: Option<Box<Expression>>) -> Parsed<'i, Section> {
     let (rest, ()) = symbol(":", input)?;
     let (rest, upper) = bound(cx, rest)?;
     let (rest, stride) = match rest.strip_prefix(b":") {

@@ -1,10 +1,11 @@
 //! The opening and case statements of SELECT CASE, SELECT TYPE and SELECT RANK (clauses 11.1.9 to 11.1.11 of the
 //! standard).
 
-use super::assignment::{bare_type_spec, optional_name};
-use super::expression::expression;
+use super::assignment::bare_type_spec;
+use super::expression::{expression, in_parentheses};
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, identifier, keyword, parenthesised, symbol, word_length,
+    Input, ParseContext, Parsed, comma_list, identifier, keyword, optional_last, parenthesised, skip_blank, symbol,
+    word_length,
 };
 
 use crate::ast::control::{CaseRange, RankCase, TypeGuard};
@@ -12,7 +13,7 @@ use crate::ast::statement::{Selector, StatementKind};
 
 /// Parses R1141 select-case-stmt, after the keywords.
 pub(super) fn select_case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, selector) = parenthesised(cx, input, |input| expression(cx, input))?;
+    let (rest, selector) = in_parentheses(cx, input)?;
     Ok((rest, StatementKind::SelectCase(selector)))
 }
 
@@ -25,7 +26,7 @@ pub(super) fn case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
             (rest, Vec::new())
         }
     };
-    let (rest, name) = optional_name(cx, rest)?;
+    let (rest, name) = optional_last(cx, rest, identifier)?;
     Ok((rest, StatementKind::Case { ranges, name }))
 }
 
@@ -90,21 +91,21 @@ pub(super) fn class_default<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Pars
 }
 
 fn guarded<'i>(cx: &ParseContext<'_>, input: Input<'i>, guard: TypeGuard) -> Parsed<'i, StatementKind> {
-    let (rest, name) = optional_name(cx, input)?;
+    let (rest, name) = optional_last(cx, input, identifier)?;
     Ok((rest, StatementKind::TypeGuard(guard, name)))
 }
 
 /// Parses R1150 select-rank-case-stmt.
 pub(super) fn rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, case) = if input.starts_with(b"(*)") {
-        (super::lexical::skip_blank(&input[3..]), RankCase::Star)
+        (skip_blank(&input[3..]), RankCase::Star)
     } else if input.first() == Some(&b'(') {
-        let (rest, rank) = parenthesised(cx, input, |input| expression(cx, input))?;
+        let (rest, rank) = in_parentheses(cx, input)?;
         (rest, RankCase::Rank(rank))
     } else {
         let (rest, ()) = keyword(cx, "default", input)?;
         (rest, RankCase::Default)
     };
-    let (rest, name) = optional_name(cx, rest)?;
+    let (rest, name) = optional_last(cx, rest, identifier)?;
     Ok((rest, StatementKind::RankCase(case, name)))
 }

@@ -6,11 +6,12 @@
 use super::entity::{generic_spec, plain_entity, slashed_values};
 use super::expression::{expression, operand};
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, fail, identifier, keyword, optional, parenthesised, symbol,
+    Input, ParseContext, Parsed, comma_list, fail, identifier, identifiers, keyword, optional, optional_after,
+    optional_at, optional_last, parenthesised, slashed_name, symbol,
 };
 use super::reference::reference;
 use super::type_spec::implicit_type_spec;
-use crate::ast::declaration::{CrayPointer, DataSet, EquivalenceSet, GenericSpec, NamedGroup, TypeSpec, UseItem};
+use crate::ast::declaration::{CrayPointer, DataSet, Entity, EquivalenceSet, NamedGroup, TypeSpec, UseItem};
 use crate::ast::expression::Expression;
 use crate::ast::names::Identifier;
 use crate::ast::statement::{ImplicitRule, StatementKind};
@@ -74,19 +75,12 @@ fn named_groups<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<N
     let mut groups = Vec::new();
     let mut rest = input;
     loop {
-        let (next, name) = group_name(cx, rest)?;
-        let (next, first) = plain_entity(cx, next)?;
-        let mut entities = vec![first];
-        rest = next;
-        while let Some(after_comma) = rest.strip_prefix(b",") {
-            if after_comma.first() == Some(&b'/') {
-                rest = after_comma;
-                break;
-            }
-            let (next, entity) = plain_entity(cx, after_comma)?;
-            entities.push(entity);
-            rest = next;
-        }
+        let (next, name) = match rest.strip_prefix(b"//") {
+            Some(next) => (next, None),
+            None => optional_at(cx, b'/', rest, slashed_name)?,
+        };
+        let (next, mut entities) = entities_of_group(cx, next)?;
+        (rest, _) = optional(",", next);
         entities.shrink_to_fit();
         groups.push(NamedGroup { name, entities });
         if rest.first() != Some(&b'/') {
@@ -96,14 +90,16 @@ fn named_groups<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<N
     }
 }
 
-fn group_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
-    if let Some(rest) = input.strip_prefix(b"//") {
-        return Ok((rest, None));
+/// Parses the entities after a name between slashes. Stops before a comma that the next such name follows.
+pub(super) fn entities_of_group<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity>> {
+    let (mut rest, first) = plain_entity(cx, input)?;
+    let mut entities = vec![first];
+    while let Some(after_comma) = rest.strip_prefix(b",").filter(|rest| rest.first() != Some(&b'/')) {
+        let (next, entity) = plain_entity(cx, after_comma)?;
+        entities.push(entity);
+        rest = next;
     }
-    let Some(after_slash) = input.strip_prefix(b"/") else { return Ok((input, None)) };
-    let (rest, name) = identifier(cx, after_slash)?;
-    let (rest, ()) = symbol("/", rest)?;
-    Ok((rest, Some(name)))
+    Ok((rest, entities))
 }
 
 /// Parses R870 equivalence-stmt.
@@ -122,11 +118,7 @@ fn equivalence_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Eq
 pub(super) fn implicit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "implicit", input)?;
     if let Ok((rest, ())) = keyword(cx, "none", rest) {
-        let (rest, specifiers) = match rest {
-            [b'(', b')', ..] => (&rest[2..], Vec::new()),
-            [b'(', ..] => parenthesised(cx, rest, |input| comma_list(input, |input| identifier(cx, input)))?,
-            _ => (rest, Vec::new()),
-        };
+        let (rest, specifiers) = optional_name_list(cx, rest)?;
         return Ok((rest, StatementKind::Implicit(ImplicitRule::None(specifiers))));
     }
     if let Ok((rest, ())) = keyword(cx, "undefined", rest) {
@@ -135,6 +127,15 @@ pub(super) fn implicit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
     }
     let (rest, types) = comma_list(rest, |input| implicit_spec(cx, input))?;
     Ok((rest, StatementKind::Implicit(ImplicitRule::Types(types))))
+}
+
+/// Parses a parenthesised list of names, which may be empty or missing.
+pub(super) fn optional_name_list<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Identifier>> {
+    match input {
+        [b'(', b')', rest @ ..] => Ok((rest, Vec::new())),
+        [b'(', ..] => parenthesised(cx, input, |input| identifiers(cx, input)),
+        _ => Ok((input, Vec::new())),
+    }
 }
 
 /// Parses R864 implicit-spec.
@@ -185,28 +186,19 @@ pub(super) fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Pars
 /// Parses R1411 rename, R1412 only.
 fn use_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, UseItem> {
     let (rest, local) = generic_spec(cx, input)?;
-    let Some(after_arrow) = rest.strip_prefix(b"=>") else { return Ok((rest, UseItem { local, remote: None })) };
-    let (rest, remote): (_, GenericSpec) = generic_spec(cx, after_arrow)?;
-    Ok((rest, UseItem { local, remote: Some(remote) }))
+    let (rest, remote) = optional_after(cx, "=>", rest, generic_spec)?;
+    Ok((rest, UseItem { local, remote }))
 }
 
 /// Parses R867 import-stmt.
 pub(super) fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "import", input)?;
-    let Some(after_comma) = rest.strip_prefix(b",") else {
-        let (rest, _) = optional("::", rest);
-        let (rest, names) = match rest.is_empty() {
-            true => (rest, Vec::new()),
-            false => comma_list(rest, |input| identifier(cx, input))?,
-        };
-        return Ok((rest, StatementKind::Import { mode: None, names }));
+    let (rest, mode) = optional_after(cx, ",", rest, identifier)?;
+    let (rest, names) = match mode {
+        Some(_) => optional_after(cx, ":", rest, identifiers)?,
+        None => optional_last(cx, optional("::", rest).0, identifiers)?,
     };
-    let (rest, mode) = identifier(cx, after_comma)?;
-    let (rest, names) = match rest.strip_prefix(b":") {
-        Some(after_colon) => comma_list(after_colon, |input| identifier(cx, input))?,
-        None => (rest, Vec::new()),
-    };
-    Ok((rest, StatementKind::Import { mode: Some(mode), names }))
+    Ok((rest, StatementKind::Import { mode, names: names.unwrap_or_default() }))
 }
 
 /// Parses the pairs of a Cray POINTER statement, `pointer (p, x), (q, y(10))`, starting at the first parenthesis.

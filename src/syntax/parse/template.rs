@@ -4,10 +4,8 @@
 //!
 //! They are accepted only in free form, because in fixed form too many names begin with these words.
 
-use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, end_of_statement, identifier, keyword, optional, parenthesised,
-};
-use super::{derived_type, unit};
+use super::lexical::{Input, ParseContext, Parsed, identifier, keyword, optional};
+use super::{derived_type, specification, unit};
 use crate::ast::declaration::Attribute;
 use crate::ast::names::Name;
 use crate::ast::statement::StatementKind;
@@ -48,12 +46,7 @@ fn begins_name(rest: Input<'_>) -> bool {
 /// Parses `template name(parameters)` or `requirement name(parameters)`, after the keyword.
 fn template<'i>(cx: &ParseContext<'_>, input: Input<'i>, is_requirement: bool) -> Parsed<'i, StatementKind> {
     let (rest, name) = identifier(cx, input)?;
-    let (rest, parameters) = match rest {
-        [b'(', b')', ..] => (&rest[2..], Vec::new()),
-        [b'(', ..] => parenthesised(cx, rest, |input| comma_list(input, |input| identifier(cx, input)))?,
-        _ => (rest, Vec::new()),
-    };
-    let (rest, ()) = end_of_statement(rest)?;
+    let (rest, parameters) = specification::optional_name_list(cx, rest)?;
     Ok((rest, StatementKind::Template { is_requirement, name, parameters }))
 }
 

@@ -6,9 +6,10 @@
 use camfort_source::is_name_byte;
 
 use super::classify::after_parentheses;
-use super::expression::expression;
+use super::expression::{expression, in_parentheses};
 use super::lexical::{
-    Input, ParseContext, Parsed, digits, fail, identifier, keyword, parenthesised, skip_blank, symbol,
+    Input, ParseContext, Parsed, digits, fail, identifier, keyword, optional_at, parenthesised, skip_blank,
+    slashed_name,
 };
 use super::reference::argument_list;
 use crate::ast::declaration::{IntrinsicType, KindSelector, Length, TypeSpec, TypeSpecKind};
@@ -78,11 +79,8 @@ pub(crate) fn name_with_arguments<'i>(
     input: Input<'i>,
 ) -> Parsed<'i, (Identifier, Option<ArgumentList>)> {
     let (rest, name) = identifier(cx, input)?;
-    if rest.first() != Some(&b'(') {
-        return Ok((rest, (name, None)));
-    }
-    let (rest, arguments) = argument_list(cx, rest)?;
-    Ok((rest, (name, Some(arguments))))
+    let (rest, arguments) = optional_at(cx, b'(', rest, argument_list)?;
+    Ok((rest, (name, arguments)))
 }
 
 /// Returns whether the text begins with a type, and not merely with a name that starts with a type keyword. This
@@ -223,10 +221,10 @@ fn derived_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     } else if let Some(rest) = after_keyword("class", b'(') {
         parenthesised(cx, rest, |input| inside_class(cx, input))
     } else if let Some(rest) = after_keyword("typeof", b'(') {
-        let (rest, value) = parenthesised(cx, rest, |input| expression(cx, input))?;
+        let (rest, value) = in_parentheses(cx, rest)?;
         Ok((rest, TypeSpecKind::TypeOf(Box::new(value))))
     } else if let Some(rest) = after_keyword("classof", b'(') {
-        let (rest, value) = parenthesised(cx, rest, |input| expression(cx, input))?;
+        let (rest, value) = in_parentheses(cx, rest)?;
         Ok((rest, TypeSpecKind::ClassOf(Box::new(value))))
     } else if let Some(rest) = after_keyword("record", b'/') {
         let (rest, spec) = record_type(cx, rest)?;
@@ -238,9 +236,7 @@ fn derived_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 
 /// Parses the `/structure/` after the DEC keyword RECORD.
 pub(crate) fn record_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
-    let (rest, ()) = symbol("/", input)?;
-    let (rest, name) = identifier(cx, rest)?;
-    let (rest, ()) = symbol("/", rest)?;
+    let (rest, name) = slashed_name(cx, input)?;
     Ok((rest, TypeSpec { kind: TypeSpecKind::Record(name), span: cx.span(input, rest) }))
 }
 

@@ -9,13 +9,13 @@ use camfort_source::is_name_byte;
 use super::cuda;
 use super::entity::generic_spec;
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, fail, identifier, keyword, optional, parenthesised, skip_blank, symbol,
-    word_length,
+    Input, ParseContext, Parsed, comma_list, fail, identifier, identifiers, keyword, optional, optional_after,
+    optional_at, optional_last, parenthesised, skip_blank, symbol, word_length,
 };
 use super::macro_word::macro_word;
 use super::reference::argument_list;
 use super::type_spec::{char_length, name_with_arguments, type_spec};
-use crate::ast::declaration::{DummyArgument, Length, Prefix, TypeSpec};
+use crate::ast::declaration::{DummyArgument, Prefix, TypeSpec};
 use crate::ast::names::Identifier;
 use crate::ast::statement::{StatementKind, Subprogram, Suffix};
 
@@ -38,10 +38,7 @@ const CUDA_PREFIXES: [&[u8]; 3] = [b"attributes(", b"cluster_dims(", b"launch_bo
 pub(super) fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "program", input)?;
     let (rest, name) = identifier(cx, rest)?;
-    let rest = match rest.first() {
-        Some(b'(') => argument_list(cx, rest)?.0,
-        _ => rest,
-    };
+    let (rest, _) = optional_at(cx, b'(', rest, argument_list)?;
     Ok((rest, StatementKind::Program(name)))
 }
 
@@ -52,7 +49,7 @@ pub(super) fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     if let Ok((after_keyword, ())) = keyword(cx, "procedure", rest) {
         let (after_colons, _) = optional("::", after_keyword);
         if !after_colons.is_empty() {
-            let (rest, names) = comma_list(after_colons, |input| identifier(cx, input))?;
+            let (rest, names) = identifiers(cx, after_colons)?;
             return Ok((rest, StatementKind::ModuleProcedure { has_module_keyword: true, names }));
         }
     }
@@ -70,9 +67,8 @@ pub(super) fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
     let (rest, ()) = keyword(cx, "submodule", input)?;
     let (rest, (ancestor, parent)) = parenthesised(cx, rest, |input| {
         let (rest, ancestor) = identifier(cx, input)?;
-        let Some(after_colon) = rest.strip_prefix(b":") else { return Ok((rest, (ancestor, None))) };
-        let (rest, parent) = identifier(cx, after_colon)?;
-        Ok((rest, (ancestor, Some(parent))))
+        let (rest, parent) = optional_after(cx, ":", rest, identifier)?;
+        Ok((rest, (ancestor, parent)))
     })?;
     let (rest, name) = identifier(cx, rest)?;
     Ok((rest, StatementKind::Submodule { name, ancestor, parent }))
@@ -81,11 +77,8 @@ pub(super) fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 /// Parses R1421 block-data-stmt.
 pub(super) fn block_data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "block data", input)?;
-    if rest.is_empty() {
-        return Ok((rest, StatementKind::BlockData(None)));
-    }
-    let (rest, name) = identifier(cx, rest)?;
-    Ok((rest, StatementKind::BlockData(Some(name))))
+    let (rest, name) = optional_last(cx, rest, identifier)?;
+    Ok((rest, StatementKind::BlockData(name)))
 }
 
 /// Parses R1503 interface-stmt.
@@ -94,11 +87,8 @@ pub(super) fn interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
         return Ok((rest, StatementKind::Interface { is_abstract: true, generic: None }));
     }
     let (rest, ()) = keyword(cx, "interface", input)?;
-    if rest.is_empty() {
-        return Ok((rest, StatementKind::Interface { is_abstract: false, generic: None }));
-    }
-    let (rest, generic) = generic_spec(cx, rest)?;
-    Ok((rest, StatementKind::Interface { is_abstract: false, generic: Some(generic) }))
+    let (rest, generic) = optional_last(cx, rest, generic_spec)?;
+    Ok((rest, StatementKind::Interface { is_abstract: false, generic }))
 }
 
 /// Parses R1543 contains-stmt.
@@ -126,10 +116,7 @@ pub(super) fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     };
     let (rest, name) = identifier(cx, rest)?;
     let (rest, deferred_arguments) = deferred_arguments(cx, rest)?;
-    let (rest, length): (_, Option<Length>) = match rest.strip_prefix(b"*") {
-        Some(after_star) => char_length(cx, after_star).map(|(rest, length)| (rest, Some(length)))?,
-        None => (rest, None),
-    };
+    let (rest, length) = optional_after(cx, "*", rest, char_length)?;
     let (rest, dummies) = dummy_arguments(cx, rest)?;
     let (rest, suffix) = suffix(cx, rest)?;
     let subprogram = Box::new(Subprogram { prefixes, result_type, name, deferred_arguments, length, dummies, suffix });
@@ -141,7 +128,7 @@ pub(super) fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 /// any.
 fn deferred_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Identifier>> {
     let Some(contents) = input.strip_prefix(b"{") else { return Ok((input, Vec::new())) };
-    let (rest, names) = comma_list(contents, |input| identifier(cx, input))?;
+    let (rest, names) = identifiers(cx, contents)?;
     Ok((symbol("}", rest)?.0, names))
 }
 
@@ -167,10 +154,7 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
             rest = next;
         } else if let Some((name, next)) = macro_word(cx, rest) {
             prefixes.push(Prefix::Other(name, None));
-            rest = match next.strip_prefix(b"*") {
-                Some(length) => char_length(cx, length)?.0,
-                None => next,
-            };
+            rest = optional_after(cx, "*", next, char_length)?.0;
         } else {
             let (next, (name, arguments)) = name_with_arguments(cx, rest)?;
             prefixes.push(Prefix::Other(name, arguments));

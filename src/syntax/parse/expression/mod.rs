@@ -32,6 +32,11 @@ pub(crate) fn expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<
     climb(cx, input, DEFINED)
 }
 
+/// Parses `( expr )` where the parentheses belong to the statement, as in `if (x)`.
+pub(super) fn in_parentheses<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+    parenthesised(cx, input, |input| expression(cx, input))
+}
+
 /// Parses a primary (R1001) with an optional prefix operator. This is used for values between slashes (R845
 /// data-stmt-constant), where `/` and `*` are not operators.
 pub(crate) fn operand<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
@@ -144,7 +149,7 @@ fn reduce<'i>(
     while let Some(pending) = stack.pop() {
         match pending {
             PendingOperator::Unary { start, operator, min_precedence } if next_level < min_precedence => {
-                cx.ascend(1);
+                cx.ascend();
                 let kind = ExpressionKind::Unary(operator, Box::new(value));
                 value = Expression { kind, span: cx.span(start, rest) };
                 operand_start = start;
