@@ -6,8 +6,8 @@
 use super::cuda;
 use super::expression::{expression, in_parentheses};
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, digits, end_of_statement, fail, identifier, keyword, label, optional,
-    optional_after, optional_at, optional_last, parenthesised, skip_blank, symbol,
+    Input, ParseContext, Parsed, comma_list, digits, fail, identifier, keyword, label, optional, optional_after,
+    optional_at, optional_last, parenthesised, skip_blank, symbol,
 };
 use super::reference::{argument_list, image_selector, keyword_length, reference};
 use super::statement::action;
@@ -86,11 +86,6 @@ pub(super) fn assign<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     Ok((rest, StatementKind::Assign(target, variable)))
 }
 
-/// Parses R1159 continue-stmt.
-pub(super) fn continue_statement<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    Ok((input, StatementKind::Continue))
-}
-
 /// Parses R1133 cycle-stmt.
 pub(super) fn cycle<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, name) = optional_last(cx, input, identifier)?;
@@ -142,12 +137,6 @@ pub(super) fn call<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
     let (rest, arguments) = optional_at(cx, b'(', rest, argument_list)?;
     kernel.lists.extend(arguments);
     Ok((rest, StatementKind::Call { procedure, launch: Some(launch) }))
-}
-
-/// Parses R1108 block-stmt.
-pub(super) fn block<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = end_of_statement(input)?;
-    Ok((rest, StatementKind::Block))
 }
 
 /// Parses R1117 critical-stmt.

@@ -8,7 +8,7 @@ use thin_vec::ThinVec;
 
 use super::entity::{attribute, attributes_and_colons, entity, generic_spec, intent_spec, plain_entity};
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, end_of_statement, fail, keyword, optional, parenthesised, slashed_name,
+    Input, ParseContext, Parsed, comma_list, fail, keyword, optional, parenthesised, slashed_name, to_end,
 };
 use super::lookahead::{Lookahead, any, end, parenthesis, slash, type_definition};
 use super::macro_led::{declaration_of_named_type, macro_led, macro_led_by_keyword};
@@ -111,7 +111,7 @@ pub(super) fn specification_statement<'i>(
     input: Input<'i>,
 ) -> Option<Parsed<'i, StatementKind>> {
     if let Some(result) = template_statement(cx, input) {
-        return Some(result.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))));
+        return Some(to_end(result));
     }
     let first = *input.first()?;
     let keyword_entry = DECLARATION_KEYWORDS
@@ -124,7 +124,7 @@ pub(super) fn specification_statement<'i>(
         None if end::end_ahead(cx, input).is_some() => end::end_statement(cx, input),
         None => macro_led(cx, input, is_leading_keyword)?,
     };
-    Some(result.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))))
+    Some(to_end(result))
 }
 
 /// Parses a declaration whose type is a macro. Either the user has configured the macro as a type, or the source is in

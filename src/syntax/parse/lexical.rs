@@ -397,7 +397,8 @@ pub fn parenthesised<'i, T>(
     Ok((skip_blank(rest), value))
 }
 
-/// Requires the end of the statement.
-pub fn end_of_statement(input: Input<'_>) -> Parsed<'_, ()> {
-    if input.is_empty() { Ok((input, ())) } else { fail(input, "the end of the statement") }
+/// Returns the result of a parser if it has consumed the whole statement, and otherwise fails.
+pub fn to_end<T>(result: Parsed<'_, T>) -> Parsed<'_, T> {
+    let (rest, value) = result?;
+    if rest.is_empty() { Ok((rest, value)) } else { fail(rest, "the end of the statement") }
 }

@@ -9,7 +9,7 @@
 
 use super::entity::{attributes_and_colons, entity, has_double_colon};
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, digits, end_of_statement, keyword, optional_after, skip_blank, word_length,
+    Input, ParseContext, Parsed, comma_list, digits, keyword, optional_after, skip_blank, to_end, word_length,
 };
 use super::macro_word::{gap_in_name, macro_word};
 use super::type_spec::{char_length, macro_type_spec};
@@ -121,9 +121,8 @@ fn declaration_with_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Op
     if !is_macro || !rest.first().is_some_and(u8::is_ascii_alphabetic) {
         return None;
     }
-    let (rest, entities) = comma_list(rest, |input| entity(cx, input)).ok()?;
+    let (rest, entities) = to_end(comma_list(rest, |input| entity(cx, input))).ok()?;
     let declaration = TypeDeclaration { type_spec, attributes: Vec::new(), entities };
-    end_of_statement(rest).ok()?;
     Some(Ok((rest, StatementKind::TypeDeclaration(Box::new(declaration)))))
 }
 
@@ -140,8 +139,7 @@ fn has_capitals(cx: &ParseContext<'_>, name: Identifier) -> bool {
 fn declaration<'i>(cx: &ParseContext<'_>, name: Identifier, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let type_spec = TypeSpec { kind: TypeSpecKind::Macro(name, None), span: name.span };
     let (rest, length) = optional_after(cx, "*", input, char_length)?;
-    let (rest, mut entities) = comma_list(rest, |input| entity(cx, input))?;
-    let (rest, ()) = end_of_statement(rest)?;
+    let (rest, mut entities) = to_end(comma_list(rest, |input| entity(cx, input)))?;
     for entity in &mut entities {
         entity.length = entity.length.take().or_else(|| length.clone());
     }

@@ -11,7 +11,7 @@ use super::classify::is_assignment;
 use super::declaration::{declaration_by_macro, specification_statement};
 use super::end::{end_ahead, end_statement};
 use super::lexical::{
-    Input, ParseContext, Parsed, ParserError, end_of_statement, fail, identifier, skip_blank, word_length,
+    Input, ParseContext, Parsed, Parser, ParserError, fail, identifier, skip_blank, to_end, word_length,
 };
 use super::lookahead::{Lookahead, any, end, end_or_parenthesis, not_double, number, output_list, parenthesis};
 use super::reference::reference;
@@ -19,11 +19,8 @@ use super::{allocation, control, do_loop, format, image, io, select};
 use crate::ast::names::Identifier;
 use crate::ast::statement::{EndKind, Statement, StatementKind};
 
-/// A parser of the text after a keyword.
-type StatementParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Parsed<'i, StatementKind>;
-
 /// A table entry for a leading keyword: its words, a test of the following text, and the parser of that text.
-type StatementKeyword = (&'static str, Lookahead, StatementParser);
+type StatementKeyword = (&'static str, Lookahead, Parser<StatementKind>);
 
 /// Returns the keywords of the executable statements that begin with `first_letter`. If one keyword is a prefix of
 /// another, the longer comes first.
@@ -37,13 +34,13 @@ fn executable_keywords(first_letter: u8) -> &'static [StatementKeyword] {
         ],
         b'b' => &[
             ("backspace", any, io::backspace),
-            ("block", end, control::block),
+            ("block", end, |_, rest| Ok((rest, StatementKind::Block))),
             ("buffer in", parenthesis, io::buffer_in),
             ("buffer out", parenthesis, io::buffer_out),
         ],
         b'c' => &[
             ("call", any, control::call),
-            ("continue", end, control::continue_statement),
+            ("continue", end, |_, rest| Ok((rest, StatementKind::Continue))),
             ("case", any, select::case),
             ("cycle", any, control::cycle),
             ("close", parenthesis, io::close),
@@ -135,15 +132,11 @@ fn skip_statement(input: Input<'_>) -> Parsed<'_, StatementKind> {
 
 /// Parses the statement that a one-line IF governs (R515 action-stmt), to the end of the text.
 pub fn action<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement> {
-    let (rest, kind) = if is_assignment(input) {
-        assignment(cx, input)?
-    } else {
-        match keyword_statement(cx, input) {
-            Some(result) => result?,
-            None => macro_statement(cx, input)?,
-        }
+    let result = match is_assignment(input) {
+        true => assignment(cx, input),
+        false => keyword_statement(cx, input).unwrap_or_else(|| macro_statement(cx, input)),
     };
-    let (rest, ()) = end_of_statement(rest)?;
+    let (rest, kind) = to_end(result)?;
     Ok((rest, Statement { kind, span: cx.span(input, rest), label: None, construct_name: None }))
 }
 
@@ -173,9 +166,7 @@ fn statement_body<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sta
         if cx.skips_actions() {
             return skip_statement(input);
         }
-        let (rest, kind) = assignment(cx, input)?;
-        let (rest, ()) = end_of_statement(rest)?;
-        return Ok((rest, kind));
+        return to_end(assignment(cx, input));
     }
     let result = declaration_by_macro(cx, input)
         .or_else(|| keyword_statement(cx, input))
@@ -184,11 +175,8 @@ fn statement_body<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sta
             _ => Some(end_statement(cx, input)),
         })
         .or_else(|| specification_statement(cx, input));
-    let result = match result {
-        Some(result) => result.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))),
-        None => return macro_statement(cx, input),
-    };
-    match result {
+    let Some(result) = result else { return macro_statement(cx, input) };
+    match to_end(result) {
         // Without blanks a macro may begin like a keyword: `ALLOCATE_CHECKED(x)`.
         Err(error) if cx.is_fixed_form() && cx.is_preprocessed() && has_macro_name(input) => {
             macro_statement(cx, input).map_err(|_| error)
@@ -239,8 +227,8 @@ fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
     if input == UNKNOWN_STATEMENT {
         return reference(cx, input).map(|(rest, name)| (rest, StatementKind::MacroStatement(name)));
     }
-    let (rest, name) = match identifier(cx, input) {
-        Ok((rest, name)) if matches!(rest.first(), None | Some(b'(')) => (rest, name),
+    let name = match identifier(cx, input) {
+        Ok(([] | [b'(', ..], name)) => name,
         _ => return fail(input, "a statement"),
     };
     let spelling = cx.source.texts.bytes(name.span);
@@ -250,11 +238,7 @@ fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
     if !is_contiguous || !(cx.is_preprocessed() || is_uppercase || spelling.starts_with(b"__")) {
         return fail(input, "a statement");
     }
-    if rest.is_empty() {
-        return reference(cx, input).map(|(rest, name)| (rest, StatementKind::MacroStatement(name)));
-    }
-    let (rest, call) = reference(cx, input)?;
-    let (rest, ()) = end_of_statement(rest)?;
+    let (rest, call) = to_end(reference(cx, input))?;
     Ok((rest, StatementKind::MacroStatement(call)))
 }
 
