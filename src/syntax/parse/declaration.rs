@@ -6,9 +6,10 @@
 
 use thin_vec::ThinVec;
 
+use self::Form::{Gives, Rest, Whole};
 use super::entity::{attribute, attributes_and_colons, entity, generic_spec, intent_spec, plain_entity};
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, fail, keyword, optional, parenthesised, slashed_name, to_end,
+    Input, ParseContext, Parsed, Parser, comma_list, keyword, optional, parenthesised, slashed_name, to_end,
 };
 use super::lookahead::{Lookahead, any, end, parenthesis, slash, type_definition};
 use super::macro_led::{declaration_of_named_type, macro_led, macro_led_by_keyword};
@@ -16,90 +17,96 @@ use super::reference::argument_list;
 use super::template::template_statement;
 use super::type_spec::{record_type, type_spec};
 use super::{derived_type, end, specification, unit};
-use crate::ast::declaration::{ArraySpec, Attribute, Coshape, Entity, GenericSpec};
-use crate::ast::names::Identifier;
+use crate::ast::declaration::{ArraySpec, Attribute, Coshape, GenericSpec};
 use crate::ast::statement::{StatementKind, TypeDeclaration};
 
-/// A parser of a whole statement, including its leading keyword.
-type DeclarationParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Parsed<'i, StatementKind>;
+/// How the statement that begins with a keyword is parsed.
+enum Form {
+    /// The parser takes the whole statement, because the keyword is a type or a prefix, or may be one.
+    Whole(Parser<StatementKind>),
+    /// The parser takes the text after the keyword.
+    Rest(Parser<StatementKind>),
+    /// The statement is `keyword [::] list`, and gives this attribute to the items (R829 to R862, R1511, R1519).
+    Gives(Attribute),
+}
 
-/// A table entry for a leading keyword: its words, a test of the following text, and the parser of the whole statement.
-type DeclarationKeyword = (&'static str, Lookahead, DeclarationParser);
+/// A table entry for a leading keyword: its words, a test of the following text, and the form of the statement.
+type DeclarationKeyword = (&'static str, Lookahead, Form);
 
 /// The keywords that can begin a specification statement. If one keyword is a prefix of another, the longer comes
 /// first.
 const DECLARATION_KEYWORDS: &[DeclarationKeyword] = &[
-    ("abstract interface", end, unit::interface),
-    ("allocatable", any, |cx, input| attribute_statement(cx, input, "allocatable", Attribute::Allocatable)),
-    ("asynchronous", any, |cx, input| attribute_statement(cx, input, "asynchronous", Attribute::Asynchronous)),
-    ("attributes", parenthesis, cuda_attributes),
-    ("automatic", any, |cx, input| attribute_statement(cx, input, "automatic", Attribute::Automatic)),
-    ("bind", parenthesis, bind_statement),
-    ("block data", any, unit::block_data),
-    ("byte", any, type_declaration),
-    ("character", any, type_declaration),
-    ("class", parenthesis, type_declaration),
-    ("classof", parenthesis, type_declaration),
-    ("cluster_dims", parenthesis, unit::header),
-    ("codimension", any, |cx, input| shape_statement(cx, input, "codimension")),
-    ("common", any, specification::common),
-    ("complex", any, type_declaration),
-    ("contains", end, unit::contains),
-    ("contiguous", any, |cx, input| attribute_statement(cx, input, "contiguous", Attribute::Contiguous)),
-    ("data", any, specification::data),
-    ("dimension", any, |cx, input| shape_statement(cx, input, "dimension")),
-    ("double complex", any, type_declaration),
-    ("double precision", any, type_declaration),
-    ("elemental", any, unit::header),
-    ("entry", any, unit::entry),
-    ("enumeration type", any, derived_type::enumeration_type),
-    ("enumerator", any, derived_type::enumerator),
-    ("enum", any, derived_type::enumeration),
-    ("equivalence", parenthesis, specification::equivalence),
-    ("external", any, |cx, input| attribute_statement(cx, input, "external", Attribute::External)),
-    ("final", any, derived_type::finaliser),
-    ("function", any, unit::header),
-    ("generic", any, derived_type::generic),
-    ("implicit", any, specification::implicit),
-    ("import", any, specification::import),
-    ("impure", any, unit::header),
-    ("integer", any, type_declaration),
-    ("intent", parenthesis, intent_statement),
-    ("interface", any, unit::interface),
-    ("intrinsic", any, |cx, input| attribute_statement(cx, input, "intrinsic", Attribute::Intrinsic)),
-    ("launch_bounds", parenthesis, unit::header),
-    ("logical", any, type_declaration),
-    ("map", end, derived_type::map),
-    ("module", any, unit::module),
-    ("namelist", slash, specification::namelist),
-    ("non_recursive", any, unit::header),
-    ("optional", any, |cx, input| attribute_statement(cx, input, "optional", Attribute::Optional)),
-    ("parameter", any, specification::parameter),
-    ("pointer", any, pointer_statement),
-    ("private", any, |cx, input| access_statement(cx, input, "private", Attribute::Private)),
-    ("procedure", any, derived_type::procedure),
-    ("program", any, unit::program),
-    ("protected", any, |cx, input| attribute_statement(cx, input, "protected", Attribute::Protected)),
-    ("public", any, |cx, input| access_statement(cx, input, "public", Attribute::Public)),
-    ("pure", any, unit::header),
-    ("real", any, type_declaration),
-    ("record", slash, record),
-    ("recursive", any, unit::header),
-    ("save", any, |cx, input| attribute_statement(cx, input, "save", Attribute::Save)),
-    ("sequence", end, derived_type::sequence),
-    ("simple", any, unit::header),
-    ("static", any, |cx, input| attribute_statement(cx, input, "static", Attribute::Static)),
-    ("structure", any, derived_type::structure),
-    ("submodule", parenthesis, unit::submodule),
-    ("subroutine", any, unit::header),
-    ("target", any, |cx, input| attribute_statement(cx, input, "target", Attribute::Target)),
-    ("typeof", parenthesis, type_declaration),
-    ("type", parenthesis, type_declaration),
-    ("type", type_definition, derived_type::derived_type),
-    ("union", end, derived_type::union),
-    ("use", any, specification::use_statement),
-    ("value", any, |cx, input| attribute_statement(cx, input, "value", Attribute::Value)),
-    ("volatile", any, |cx, input| attribute_statement(cx, input, "volatile", Attribute::Volatile)),
+    ("abstract interface", end, Rest(unit::abstract_interface)),
+    ("allocatable", any, Gives(Attribute::Allocatable)),
+    ("asynchronous", any, Gives(Attribute::Asynchronous)),
+    ("attributes", parenthesis, Whole(cuda_attributes)),
+    ("automatic", any, Gives(Attribute::Automatic)),
+    ("bind", parenthesis, Rest(bind_statement)),
+    ("block data", any, Rest(unit::block_data)),
+    ("byte", any, Whole(type_declaration)),
+    ("character", any, Whole(type_declaration)),
+    ("class", parenthesis, Whole(type_declaration)),
+    ("classof", parenthesis, Whole(type_declaration)),
+    ("cluster_dims", parenthesis, Whole(unit::header)),
+    ("codimension", any, Rest(codimension_statement)),
+    ("common", any, Rest(specification::common)),
+    ("complex", any, Whole(type_declaration)),
+    ("contains", end, Rest(|_, rest| Ok((rest, StatementKind::Contains)))),
+    ("contiguous", any, Gives(Attribute::Contiguous)),
+    ("data", any, Rest(specification::data)),
+    ("dimension", any, Rest(dimension_statement)),
+    ("double complex", any, Whole(type_declaration)),
+    ("double precision", any, Whole(type_declaration)),
+    ("elemental", any, Whole(unit::header)),
+    ("entry", any, Rest(unit::entry)),
+    ("enumeration type", any, Rest(derived_type::enumeration_type)),
+    ("enumerator", any, Rest(derived_type::enumerator)),
+    ("enum", any, Rest(derived_type::enumeration)),
+    ("equivalence", parenthesis, Rest(specification::equivalence)),
+    ("external", any, Gives(Attribute::External)),
+    ("final", any, Rest(derived_type::finaliser)),
+    ("function", any, Whole(unit::header)),
+    ("generic", any, Rest(derived_type::generic)),
+    ("implicit", any, Rest(specification::implicit)),
+    ("import", any, Rest(specification::import)),
+    ("impure", any, Whole(unit::header)),
+    ("integer", any, Whole(type_declaration)),
+    ("intent", parenthesis, Rest(intent_statement)),
+    ("interface", any, Rest(unit::interface)),
+    ("intrinsic", any, Gives(Attribute::Intrinsic)),
+    ("launch_bounds", parenthesis, Whole(unit::header)),
+    ("logical", any, Whole(type_declaration)),
+    ("map", end, Rest(|_, rest| Ok((rest, StatementKind::Map)))),
+    ("module", any, Whole(unit::module)),
+    ("namelist", slash, Rest(specification::namelist)),
+    ("non_recursive", any, Whole(unit::header)),
+    ("optional", any, Gives(Attribute::Optional)),
+    ("parameter", any, Rest(specification::parameter)),
+    ("pointer", any, Rest(pointer_statement)),
+    ("private", any, Rest(|cx, rest| access_statement(cx, rest, Attribute::Private))),
+    ("procedure", any, Rest(derived_type::procedure)),
+    ("program", any, Rest(unit::program)),
+    ("protected", any, Gives(Attribute::Protected)),
+    ("public", any, Rest(|cx, rest| access_statement(cx, rest, Attribute::Public))),
+    ("pure", any, Whole(unit::header)),
+    ("real", any, Whole(type_declaration)),
+    ("record", slash, Whole(record)),
+    ("recursive", any, Whole(unit::header)),
+    ("save", any, Gives(Attribute::Save)),
+    ("sequence", end, Rest(|_, rest| Ok((rest, StatementKind::Sequence)))),
+    ("simple", any, Whole(unit::header)),
+    ("static", any, Gives(Attribute::Static)),
+    ("structure", any, Rest(derived_type::structure)),
+    ("submodule", parenthesis, Rest(unit::submodule)),
+    ("subroutine", any, Whole(unit::header)),
+    ("target", any, Gives(Attribute::Target)),
+    ("typeof", parenthesis, Whole(type_declaration)),
+    ("type", parenthesis, Whole(type_declaration)),
+    ("type", type_definition, Rest(derived_type::derived_type)),
+    ("union", end, Rest(|_, rest| Ok((rest, StatementKind::Union)))),
+    ("use", any, Rest(specification::use_statement)),
+    ("value", any, Gives(Attribute::Value)),
+    ("volatile", any, Gives(Attribute::Volatile)),
 ];
 
 /// Parses a specification statement, a program unit header or an END statement. Returns `None` for any other leading
@@ -114,12 +121,15 @@ pub(super) fn specification_statement<'i>(
         return Some(to_end(result));
     }
     let first = *input.first()?;
-    let keyword_entry = DECLARATION_KEYWORDS
-        .iter()
-        .filter(|(keywords, ..)| keywords.as_bytes()[0] == first)
-        .find(|(keywords, accepts_rest, _)| keyword(cx, keywords, input).is_ok_and(|(rest, ())| accepts_rest(rest)));
+    let mut candidates = DECLARATION_KEYWORDS.iter().filter(|(keywords, ..)| keywords.as_bytes()[0] == first);
+    let keyword_entry = candidates.find_map(|(keywords, accepts_rest, form)| {
+        let (rest, ()) = keyword(cx, keywords, input).ok()?;
+        accepts_rest(rest).then_some((form, rest))
+    });
     let result = match keyword_entry {
-        Some((_, _, parser)) => parser(cx, input),
+        Some((Whole(parser), _)) => parser(cx, input),
+        Some((Rest(parser), rest)) => parser(cx, rest),
+        Some((Gives(attribute), rest)) => entities_and_blocks(cx, rest, attribute.clone()),
         // END may be joined to the next keyword, so it is not a separate word in either form.
         None if end::end_ahead(cx, input).is_some() => end::end_statement(cx, input),
         None => macro_led(cx, input, is_leading_keyword)?,
@@ -171,29 +181,15 @@ fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
     }
 }
 
-/// Parses R829 allocatable-stmt, R831 asynchronous-stmt, R836, R850, R853, R855, R856, R859, R861, R862, R1511, R1519:
-/// statements of the form `keyword [::] list`, with `/block/` among the items of SAVE and similar statements.
-fn attribute_statement<'i>(
-    cx: &ParseContext<'_>,
-    input: Input<'i>,
-    keywords: &'static str,
-    attribute: Attribute,
-) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, keywords, input)?;
-    entities_and_blocks(cx, rest, attribute)
+/// Parses R848 dimension-stmt. Each shape is stored with its entity, and the attribute's own shape is empty.
+fn dimension_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+    let shape = ArraySpec { dimensions: Vec::new(), is_assumed_rank: false, span: cx.span(input, input) };
+    entities_and_blocks(cx, input, Attribute::Dimension(shape))
 }
 
-/// Parses a DIMENSION (R848) or CODIMENSION (R834) statement. Each shape is stored with its entity, and the attribute's
-/// own shape is empty.
-fn shape_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>, keywords: &'static str) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, keywords, input)?;
-    let empty_span = cx.span(rest, rest);
-    let attribute = if keywords == "dimension" {
-        Attribute::Dimension(ArraySpec { dimensions: Vec::new(), is_assumed_rank: false, span: empty_span })
-    } else {
-        Attribute::Codimension(Coshape { dimensions: Vec::new() })
-    };
-    entities_and_blocks(cx, rest, attribute)
+/// Parses R834 codimension-stmt, like [`dimension_statement`].
+fn codimension_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+    entities_and_blocks(cx, input, Attribute::Codimension(Coshape { dimensions: Vec::new() }))
 }
 
 /// Parses CUDA Fortran's `attributes(device) [::] a, b`, or the header of a subprogram that begins in the same way.
@@ -209,92 +205,60 @@ fn cuda_attributes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
 
 /// Parses R832 bind-stmt.
 fn bind_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "bind", input)?;
-    let (rest, arguments) = argument_list(cx, rest)?;
+    let (rest, arguments) = argument_list(cx, input)?;
     entities_and_blocks(cx, rest, Attribute::Bind(arguments))
 }
 
 /// Parses R849 intent-stmt.
 fn intent_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "intent", input)?;
-    let (rest, intent) = intent_spec(rest)?;
+    let (rest, intent) = intent_spec(input)?;
     entities_and_blocks(cx, rest, Attribute::Intent(intent))
 }
 
 /// Parses R853 pointer-stmt, or the Cray form `pointer (p, x)`.
 fn pointer_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "pointer", input)?;
-    if rest.first() == Some(&b'(') {
-        return specification::cray_pointers(cx, rest);
+    if input.first() == Some(&b'(') {
+        return specification::cray_pointers(cx, input);
     }
-    entities_and_blocks(cx, rest, Attribute::Pointer)
+    entities_and_blocks(cx, input, Attribute::Pointer)
 }
 
-/// Parses the text after the keyword of an attribute statement. For SAVE, the text may be empty.
+/// Parses the text after the keyword of an attribute statement: entities and `/block/` (R857 saved-entity, R833
+/// bind-entity). For SAVE, the text may be empty.
 fn entities_and_blocks<'i>(cx: &ParseContext<'_>, input: Input<'i>, attribute: Attribute) -> Parsed<'i, StatementKind> {
     let (mut rest, has_colons) = optional("::", input);
     let (mut entities, mut blocks) = (Vec::new(), ThinVec::new());
     let may_be_empty = matches!(attribute, Attribute::Save | Attribute::Static | Attribute::Automatic) && !has_colons;
     if !(may_be_empty && rest.is_empty()) {
-        (rest, ()) = block_or_entity(cx, rest, &mut entities, &mut blocks)?;
-        while let Some(after_comma) = rest.strip_prefix(b",") {
-            (rest, ()) = block_or_entity(cx, after_comma, &mut entities, &mut blocks)?;
-        }
+        (rest, _) = comma_list(rest, |input| {
+            if input.starts_with(b"/") {
+                let (rest, name) = slashed_name(cx, input)?;
+                blocks.push(name);
+                return Ok((rest, ()));
+            }
+            let (rest, entity) = entity(cx, input)?;
+            entities.push(entity);
+            Ok((rest, ()))
+        })?;
     }
     Ok((rest, StatementKind::AttributeStatement { attribute, entities, blocks, generics: ThinVec::new() }))
 }
 
-/// Parses R857 saved-entity, R833 bind-entity: `/block/` or an entity.
-fn block_or_entity<'i>(
-    cx: &ParseContext<'_>,
-    input: Input<'i>,
-    entities: &mut Vec<Entity>,
-    blocks: &mut ThinVec<Identifier>,
-) -> Parsed<'i, ()> {
-    if input.starts_with(b"/") {
-        let (rest, name) = slashed_name(cx, input)?;
-        blocks.push(name);
-        return Ok((rest, ()));
-    }
-    let (rest, value) = entity(cx, input)?;
-    entities.push(value);
-    Ok((rest, ()))
-}
-
-/// Parses R827 access-stmt.
-fn access_statement<'i>(
-    cx: &ParseContext<'_>,
-    input: Input<'i>,
-    keywords: &'static str,
-    attribute: Attribute,
-) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, keywords, input)?;
-    let (mut rest, has_colons) = optional("::", rest);
+/// Parses R827 access-stmt. The plain names among its items become entities.
+fn access_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>, attribute: Attribute) -> Parsed<'i, StatementKind> {
+    let (mut rest, has_colons) = optional("::", input);
     let (mut entities, mut generics) = (Vec::new(), ThinVec::new());
     if has_colons || !rest.is_empty() {
-        let (next, specs) = comma_list(rest, |input| access_item(cx, input))?;
-        rest = next;
-        for (spec, entity) in specs {
-            match entity {
-                Some(entity) => entities.push(entity),
-                None => generics.push(spec),
+        (rest, _) = comma_list(rest, |input| {
+            let (rest, spec) = generic_spec(cx, input)?;
+            if !matches!(spec, GenericSpec::Name(_)) {
+                generics.push(spec);
+                return Ok((rest, ()));
             }
-        }
+            let (rest, entity) = plain_entity(cx, input)?;
+            entities.push(entity);
+            Ok((rest, ()))
+        })?;
     }
     Ok((rest, StatementKind::AttributeStatement { attribute, entities, blocks: ThinVec::new(), generics }))
-}
-
-/// Parses an item of a PUBLIC or PRIVATE statement (R828 access-id). The item is returned as a generic specification
-/// and, if it is a plain name, also as an entity.
-fn access_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (GenericSpec, Option<Entity>)> {
-    let (rest, spec) = generic_spec(cx, input)?;
-    let parsed_entity = match spec {
-        GenericSpec::Name(_) => Some(plain_entity(cx, input)?),
-        _ => None,
-    };
-    match parsed_entity {
-        Some((rest, entity)) => Ok((rest, (spec, Some(entity)))),
-        None if rest.len() < input.len() => Ok((rest, (spec, None))),
-        None => fail(input, "a name or an operator"),
-    }
 }

@@ -1,12 +1,12 @@
 //! Type definitions and their contents (clauses 7.5 and 7.6, DEC structures): derived types, type-bound and declared
-//! procedures, generics, enumerations, STRUCTURE, UNION and MAP.
+//! procedures, generics, enumerations and STRUCTURE.
 //!
-//! Each parser starts at its keyword and returns the unconsumed text.
+//! Each parser starts after its keyword and returns the unconsumed text.
 
 use super::entity::{attributes_and_colons, entity, generic_spec, plain_entity};
 use super::expression::expression;
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, identifier, identifiers, keyword, optional, optional_after, optional_at,
+    Input, ParseContext, Parsed, comma_list, identifier, identifiers, optional, optional_after, optional_at,
     parenthesised, slashed_name, symbol,
 };
 use super::type_spec::{type_spec, type_spec_ahead};
@@ -17,20 +17,13 @@ use crate::ast::statement::{StatementKind, TypeSpecOrName};
 
 /// Parses R727 derived-type-stmt.
 pub(super) fn derived_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "type", input)?;
-    let (rest, attributes) = attributes_and_colons(cx, rest)?;
+    let (rest, attributes) = attributes_and_colons(cx, input)?;
     let (rest, name) = identifier(cx, rest)?;
     let (rest, parameters) = match rest.first() {
         Some(b'(') => parenthesised(cx, rest, |input| identifiers(cx, input))?,
         _ => (rest, Vec::new()),
     };
     Ok((rest, StatementKind::DerivedType { attributes, name, parameters }))
-}
-
-/// Parses R731 sequence-stmt.
-pub(super) fn sequence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "sequence", input)?;
-    Ok((rest, StatementKind::Sequence))
 }
 
 /// Parses a statement that begins with PROCEDURE: R749 type-bound-procedure-stmt, R1512 procedure-declaration-stmt or
@@ -40,15 +33,14 @@ pub(super) fn sequence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 /// `procedure [::] names` in an interface block (R1506) is parsed as a binding here. The block builder knows the
 /// context, and turns it into a [`StatementKind::ModuleProcedure`].
 pub(super) fn procedure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "procedure", input)?;
-    let is_parenthesised = rest.first() == Some(&b'(');
-    let (rest, interface) = match rest {
-        [b'(', b')', ..] => (&rest[2..], None),
+    let is_parenthesised = input.first() == Some(&b'(');
+    let (rest, interface) = match input {
+        [b'(', b')', ..] => (&input[2..], None),
         [b'(', ..] => {
-            let (rest, interface) = parenthesised(cx, rest, |input| procedure_interface(cx, input))?;
+            let (rest, interface) = parenthesised(cx, input, |input| procedure_interface(cx, input))?;
             (rest, Some(interface))
         }
-        _ => (rest, None),
+        _ => (input, None),
     };
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let binding_interface = match interface {
@@ -83,8 +75,7 @@ fn binding<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Binding> {
 
 /// Parses R751 type-bound-generic-stmt, R1510 generic-stmt.
 pub(super) fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "generic", input)?;
-    let (rest, attributes) = attributes_and_colons(cx, rest)?;
+    let (rest, attributes) = attributes_and_colons(cx, input)?;
     let (rest, spec) = generic_spec(cx, rest)?;
     let (rest, ()) = symbol("=>", rest)?;
     let (rest, targets) = identifiers(cx, rest)?;
@@ -93,16 +84,14 @@ pub(super) fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
 
 /// Parses R753 final-procedure-stmt.
 pub(super) fn finaliser<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "final", input)?;
-    let (rest, _) = optional("::", rest);
+    let (rest, _) = optional("::", input);
     let (rest, names) = identifiers(cx, rest)?;
     Ok((rest, StatementKind::Final(names)))
 }
 
 /// Parses R760 enum-def-stmt.
 pub(super) fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "enum", input)?;
-    let (mut rest, mut attributes) = (rest, Vec::new());
+    let (mut rest, mut attributes) = (input, Vec::new());
     while let Some(after_comma) = rest.strip_prefix(b",") {
         let (next, attribute) = super::entity::attribute(cx, after_comma)?;
         attributes.push(attribute);
@@ -114,8 +103,7 @@ pub(super) fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
 
 /// Parses R761 enumerator-def-stmt, F2023 R768 enumeration-enumerator-stmt.
 pub(super) fn enumerator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "enumerator", input)?;
-    let (rest, _) = optional("::", rest);
+    let (rest, _) = optional("::", input);
     let (rest, enumerators) = comma_list(rest, |input| enumerator_value(cx, input))?;
     Ok((rest, StatementKind::Enumerator(enumerators)))
 }
@@ -129,8 +117,7 @@ fn enumerator_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (
 
 /// Parses F2023 R767 enumeration-type-stmt.
 pub(super) fn enumeration_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "enumeration type", input)?;
-    let (rest, attributes) = attributes_and_colons(cx, rest)?;
+    let (rest, attributes) = attributes_and_colons(cx, input)?;
     let (rest, name) = identifier(cx, rest)?;
     Ok((rest, StatementKind::EnumerationType { attributes, name }))
 }
@@ -138,23 +125,10 @@ pub(super) fn enumeration_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> P
 /// Parses the DEC STRUCTURE statement: a name between slashes and, if the structure is nested, the fields that have its
 /// type.
 pub(super) fn structure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "structure", input)?;
-    let (rest, name) = optional_at(cx, b'/', rest, slashed_name)?;
+    let (rest, name) = optional_at(cx, b'/', input, slashed_name)?;
     let (rest, entities) = match rest.is_empty() {
         true => (rest, Vec::new()),
         false => comma_list(rest, |input| plain_entity(cx, input))?,
     };
     Ok((rest, StatementKind::Structure { name, entities }))
-}
-
-/// Parses the DEC statement UNION.
-pub(super) fn union<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "union", input)?;
-    Ok((rest, StatementKind::Union))
-}
-
-/// Parses the DEC statement MAP.
-pub(super) fn map<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "map", input)?;
-    Ok((rest, StatementKind::Map))
 }

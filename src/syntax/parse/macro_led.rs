@@ -36,8 +36,10 @@ pub(super) fn macro_led<'i>(
     if is_keyword(cx.names.borrow().text(name.name).as_bytes()) {
         return None;
     }
-    if is_written_as_macro(cx, name) && keyword(cx, "interface", after_name).is_ok_and(|(rest, ())| rest.is_empty()) {
-        return Some(unit::interface(cx, after_name));
+    if is_written_as_macro(cx, name)
+        && let Ok((rest @ [], ())) = keyword(cx, "interface", after_name)
+    {
+        return Some(unit::interface(cx, rest));
     }
     if unit::header_after_prefix(cx, after_length(after_name)) {
         return Some(unit::header(cx, input));

@@ -1,7 +1,7 @@
 //! Specification statements that refer to names declared elsewhere (clauses 8.5 to 8.10 and 14.2): PARAMETER, DATA,
 //! COMMON, EQUIVALENCE, NAMELIST, IMPLICIT, USE, IMPORT and Cray pointers.
 //!
-//! Each parser starts at its keyword and returns the unconsumed text.
+//! Each parser starts after its keyword and returns the unconsumed text.
 
 use super::entity::{generic_spec, plain_entity, slashed_values};
 use super::expression::{expression, operand};
@@ -18,11 +18,10 @@ use crate::ast::statement::{ImplicitRule, StatementKind};
 
 /// Parses R851 parameter-stmt, or the DEC form without parentheses.
 pub(super) fn parameter<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "parameter", input)?;
     let constant_list = |input| comma_list(input, |input| named_constant(cx, input));
-    let (rest, constants) = match rest.first() {
-        Some(b'(') => parenthesised(cx, rest, constant_list)?,
-        _ => constant_list(rest)?,
+    let (rest, constants) = match input.first() {
+        Some(b'(') => parenthesised(cx, input, constant_list)?,
+        _ => constant_list(input)?,
     };
     Ok((rest, StatementKind::Parameter(constants)))
 }
@@ -37,7 +36,7 @@ fn named_constant<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Id
 
 /// Parses R837 data-stmt.
 pub(super) fn data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (mut rest, ()) = keyword(cx, "data", input)?;
+    let mut rest = input;
     let mut sets = Vec::new();
     loop {
         let (next, set) = data_set(cx, rest)?;
@@ -58,15 +57,13 @@ fn data_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DataSet> 
 
 /// Parses R873 common-stmt.
 pub(super) fn common<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "common", input)?;
-    let (rest, groups) = named_groups(cx, rest)?;
+    let (rest, groups) = named_groups(cx, input)?;
     Ok((rest, StatementKind::Common(groups)))
 }
 
 /// Parses R868 namelist-stmt.
 pub(super) fn namelist<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "namelist", input)?;
-    let (rest, groups) = named_groups(cx, rest)?;
+    let (rest, groups) = named_groups(cx, input)?;
     Ok((rest, StatementKind::Namelist(groups)))
 }
 
@@ -104,8 +101,7 @@ pub(super) fn entities_of_group<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> 
 
 /// Parses R870 equivalence-stmt.
 pub(super) fn equivalence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "equivalence", input)?;
-    let (rest, sets) = comma_list(rest, |input| equivalence_set(cx, input))?;
+    let (rest, sets) = comma_list(input, |input| equivalence_set(cx, input))?;
     Ok((rest, StatementKind::Equivalence(sets)))
 }
 
@@ -116,16 +112,15 @@ fn equivalence_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Eq
 
 /// Parses R863 implicit-stmt. The older `implicit undefined (a-z)` means the same as IMPLICIT NONE.
 pub(super) fn implicit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "implicit", input)?;
-    if let Ok((rest, ())) = keyword(cx, "none", rest) {
+    if let Ok((rest, ())) = keyword(cx, "none", input) {
         let (rest, specifiers) = optional_name_list(cx, rest)?;
         return Ok((rest, StatementKind::Implicit(ImplicitRule::None(specifiers))));
     }
-    if let Ok((rest, ())) = keyword(cx, "undefined", rest) {
+    if let Ok((rest, ())) = keyword(cx, "undefined", input) {
         let (rest, _) = letter_ranges(cx, rest)?;
         return Ok((rest, StatementKind::Implicit(ImplicitRule::None(Vec::new()))));
     }
-    let (rest, types) = comma_list(rest, |input| implicit_spec(cx, input))?;
+    let (rest, types) = comma_list(input, |input| implicit_spec(cx, input))?;
     Ok((rest, StatementKind::Implicit(ImplicitRule::Types(types))))
 }
 
@@ -161,14 +156,13 @@ fn letter_range(input: Input<'_>) -> Parsed<'_, (u8, u8)> {
 
 /// Parses R1409 use-stmt.
 pub(super) fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "use", input)?;
-    let (rest, nature) = match rest.strip_prefix(b",") {
+    let (rest, nature) = match input.strip_prefix(b",") {
         Some(after_comma) => {
             let (rest, nature) = identifier(cx, after_comma)?;
             let (rest, ()) = symbol("::", rest)?;
             (rest, Some(nature))
         }
-        None => (optional("::", rest).0, None),
+        None => (optional("::", input).0, None),
     };
     let (rest, module) = identifier(cx, rest)?;
     let (mut rest, has_comma) = optional(",", rest);
@@ -192,8 +186,7 @@ fn use_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, UseItem> 
 
 /// Parses R867 import-stmt.
 pub(super) fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "import", input)?;
-    let (rest, mode) = optional_after(cx, ",", rest, identifier)?;
+    let (rest, mode) = optional_after(cx, ",", input, identifier)?;
     let (rest, names) = match mode {
         Some(_) => optional_after(cx, ":", rest, identifiers)?,
         None => optional_last(cx, optional("::", rest).0, identifiers)?,

@@ -61,7 +61,7 @@ fn verbatim_statement<'i>(
 
 /// Returns whether the statement is `type, deferred :: t`, which does not define a type and has no END.
 fn is_deferred_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
-    let result = derived_type::derived_type(cx, input);
+    let result = derived_type::derived_type(cx, &input[b"type".len()..]);
     let attributes = match &result {
         Ok((_, StatementKind::DerivedType { attributes, .. })) => attributes.as_slice(),
         _ => return memchr::memmem::find(input, b"deferred::").is_some(),

@@ -1,8 +1,9 @@
 //! The headers of program units and their parts (clauses 14 and 15): PROGRAM, MODULE, SUBMODULE, BLOCK DATA,
-//! SUBROUTINE, FUNCTION, ENTRY, INTERFACE and CONTAINS.
+//! SUBROUTINE, FUNCTION, ENTRY and INTERFACE.
 //!
-//! Each parser starts at its keyword and returns the unconsumed text. [`header_after_prefix`] distinguishes a FUNCTION
-//! statement from a declaration of variables whose names begin with a keyword.
+//! [`module`] and [`header`] parse a whole statement, and the others the text after the keyword.
+//! [`header_after_prefix`] distinguishes a FUNCTION statement from a declaration of variables whose names begin with a
+//! keyword.
 
 use camfort_source::is_name_byte;
 
@@ -36,8 +37,7 @@ const CUDA_PREFIXES: [&[u8]; 3] = [b"attributes(", b"cluster_dims(", b"launch_bo
 
 /// Parses R1402 program-stmt. A list of files after the name (a CDC extension) is ignored.
 pub(super) fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "program", input)?;
-    let (rest, name) = identifier(cx, rest)?;
+    let (rest, name) = identifier(cx, input)?;
     let (rest, _) = optional_at(cx, b'(', rest, argument_list)?;
     Ok((rest, StatementKind::Program(name)))
 }
@@ -64,8 +64,7 @@ pub(super) fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 
 /// Parses R1417 submodule-stmt.
 pub(super) fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "submodule", input)?;
-    let (rest, (ancestor, parent)) = parenthesised(cx, rest, |input| {
+    let (rest, (ancestor, parent)) = parenthesised(cx, input, |input| {
         let (rest, ancestor) = identifier(cx, input)?;
         let (rest, parent) = optional_after(cx, ":", rest, identifier)?;
         Ok((rest, (ancestor, parent)))
@@ -76,31 +75,24 @@ pub(super) fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 
 /// Parses R1421 block-data-stmt.
 pub(super) fn block_data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "block data", input)?;
-    let (rest, name) = optional_last(cx, rest, identifier)?;
+    let (rest, name) = optional_last(cx, input, identifier)?;
     Ok((rest, StatementKind::BlockData(name)))
 }
 
 /// Parses R1503 interface-stmt.
 pub(super) fn interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    if let Ok((rest, ())) = keyword(cx, "abstract interface", input) {
-        return Ok((rest, StatementKind::Interface { is_abstract: true, generic: None }));
-    }
-    let (rest, ()) = keyword(cx, "interface", input)?;
-    let (rest, generic) = optional_last(cx, rest, generic_spec)?;
+    let (rest, generic) = optional_last(cx, input, generic_spec)?;
     Ok((rest, StatementKind::Interface { is_abstract: false, generic }))
 }
 
-/// Parses R1543 contains-stmt.
-pub(super) fn contains<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "contains", input)?;
-    Ok((rest, StatementKind::Contains))
+/// Parses R1503 interface-stmt for an abstract interface, which has nothing after its keywords.
+pub(super) fn abstract_interface<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+    Ok((input, StatementKind::Interface { is_abstract: true, generic: None }))
 }
 
 /// Parses R1541 entry-stmt.
 pub(super) fn entry<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, "entry", input)?;
-    let (rest, name) = identifier(cx, rest)?;
+    let (rest, name) = identifier(cx, input)?;
     let (rest, dummies) = dummy_arguments(cx, rest)?;
     let (rest, suffix) = suffix(cx, rest)?;
     Ok((rest, StatementKind::Entry { name, dummies, suffix }))
