@@ -13,60 +13,20 @@ use crate::ast::input_output::{DEFINED_FILE_ITEMS, InputOutput, IoControl, IoOpe
 use crate::ast::names::Identifier;
 use crate::ast::statement::StatementKind;
 
-/// Defines the parsers of I/O statements. Each entry names the function, the operation, and the parser of the text
-/// after the keyword.
-macro_rules! input_output {
-    ($($(#[$doc:meta])* $name:ident = $operation:ident, $form:ident;)*) => {
-        $($(#[$doc])*
-        pub(crate) fn $name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-            $form(cx, input, IoOperation::$operation)
-        })*
-    };
-}
-
-input_output! {
-    /// Parses R1210 read-stmt, after the keyword.
-    read = Read, list_or_format;
-    /// Parses R1211 write-stmt.
-    write = Write, list_with_items;
-    /// Parses R1212 print-stmt.
-    print = Print, format_with_items;
-    /// Parses the DEC statement TYPE, which works like PRINT.
-    type_output = Type, format_with_items;
-    /// Parses the DEC statement ACCEPT, which reads from the terminal.
-    accept = Accept, list_or_format;
-    /// Parses R1204 open-stmt.
-    open = Open, list_only;
-    /// Parses R1208 close-stmt.
-    close = Close, list_only;
-    /// Parses R1230 inquire-stmt; `inquire (iolength=n)` also has an item list.
-    inquire = Inquire, list_with_items;
-    /// Parses R1226 rewind-stmt.
-    rewind = Rewind, list_or_unit;
-    /// Parses R1224 backspace-stmt.
-    backspace = Backspace, list_or_unit;
-    /// Parses R1225 endfile-stmt.
-    endfile = EndFile, list_or_unit;
-    /// Parses R1228 flush-stmt.
-    flush = Flush, list_or_unit;
-    /// Parses R1222 wait-stmt.
-    wait = Wait, list_only;
-    /// Parses the DEC statement ENCODE: `encode (length, format, buffer) items`.
-    encode = Encode, list_with_items;
-    /// Parses the DEC statement DECODE.
-    decode = Decode, list_with_items;
-    /// Parses the DEC statement REWRITE.
-    rewrite = Rewrite, list_with_items;
-    /// Parses the DEC statement DELETE.
-    delete = Delete, list_only;
-    /// Parses the DEC statement FIND.
-    find = Find, list_only;
-    /// Parses the Cray statement BUFFER IN: `buffer in (unit, mode) (first, last)`.
-    buffer_in = BufferIn, list_with_range;
-    /// Parses the Cray statement BUFFER OUT.
-    buffer_out = BufferOut, list_with_range;
-    /// Parses the DEC statement UNLOCK, which applies to an I/O unit.
-    unlock_file = UnlockFile, list_or_unit;
+/// Parses an I/O statement after its keyword: R1204 open-stmt, R1208, R1210 to R1212, R1222, R1224 to R1226, R1228,
+/// R1230, and the DEC and Cray statements.
+pub(super) fn parse<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
+    use IoOperation::*;
+    match operation {
+        Open | Close | Wait | Delete | Find => list_only(cx, input, operation),
+        // `inquire (iolength=n) items`, `encode (length, format, buffer) items`.
+        Write | Inquire | Encode | Decode | Rewrite => list_with_items(cx, input, operation),
+        Read | Accept => list_or_format(cx, input, operation),
+        Print | Type => format_with_items(cx, input, operation),
+        Rewind | Backspace | EndFile | Flush | UnlockFile => list_or_unit(cx, input, operation),
+        BufferIn | BufferOut => list_with_range(cx, input, operation),
+        DefineFile => define_file(cx, input),
+    }
 }
 
 /// Builds an I/O statement whose control list is in parentheses.
@@ -159,17 +119,10 @@ fn star_or_expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
 
 /// Parses a parenthesised list of specifiers: R1213 io-control-spec, or the equivalent for OPEN and other statements.
 fn control_list<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, Vec<IoControl>> {
-    parenthesised(cx, input, |input| {
-        let mut controls = Vec::new();
-        let mut rest = input;
-        loop {
-            rest = control(cx, rest, operation, &mut controls)?.0;
-            match rest.strip_prefix(b",") {
-                Some(after_comma) => rest = after_comma,
-                None => return Ok((rest, controls)),
-            }
-        }
-    })
+    let mut controls = Vec::new();
+    let (rest, _) =
+        parenthesised(cx, input, |input| comma_list(input, |input| control(cx, input, operation, &mut controls)))?;
+    Ok((rest, controls))
 }
 
 /// Parses one item of a control list. The DEC form `unit'record` gives two items.
@@ -216,7 +169,7 @@ fn is_lone_name(input: Input<'_>) -> bool {
 
 /// DEC `define file unit(records, length, u, variable), …`. The units form the control list, and the parenthesised
 /// values form the items.
-pub(crate) fn define_file<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+fn define_file<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let mut control = Vec::new();
     let mut items = Vec::new();
     let (rest, _) = comma_list(input, |unit_input| {
