@@ -21,16 +21,12 @@ impl Writer<'_> {
 
     pub(super) fn with_value(&mut self, keyword: &str, value: Option<&Expression>) {
         self.put(keyword);
-        if let Some(value) = value {
-            self.put(" ");
-            self.expression(value);
-        }
+        self.optional_after(" ", value, Self::expression);
     }
 
     /// Prints a keyword followed by an expression in parentheses, as in `if (x)`.
     pub(super) fn condition(&mut self, keyword: &str, condition: &Expression) {
-        self.put(keyword);
-        self.parenthesised_list([condition], Self::expression);
+        self.keyword_and_item(keyword, condition, Self::expression);
     }
 
     /// Prints a statement that consists of a macro use. The name is in capitals, so that it is parsed as a macro again.
@@ -48,10 +44,7 @@ impl Writer<'_> {
     /// Prints R1160 stop-stmt, R1161 error-stop-stmt.
     pub(super) fn stop(&mut self, error: bool, code: Option<&Expression>, quiet: Option<&Expression>) {
         self.with_value(if error { "error stop" } else { "stop" }, code);
-        if let Some(quiet) = quiet {
-            self.put(", quiet=");
-            self.expression(quiet);
-        }
+        self.optional_after(", quiet=", quiet, Self::expression);
     }
 
     /// Prints R1158 computed-goto-stmt.
@@ -99,10 +92,7 @@ impl Writer<'_> {
     ) {
         self.put(keyword);
         self.put(" (");
-        if let Some(type_spec) = type_spec {
-            self.bare_type_spec(type_spec);
-            self.put(" :: ");
-        }
+        self.optional_before(" :: ", type_spec, Self::bare_type_spec);
         self.separated(objects, Self::reference);
         self.options(options);
         self.put(")");
@@ -161,14 +151,8 @@ impl Writer<'_> {
     /// Prints R1154 type-guard-stmt.
     pub(super) fn type_guard(&mut self, guard: &TypeGuard, name: &Option<Identifier>) {
         match guard {
-            TypeGuard::TypeIs(spec) => {
-                self.put("type is ");
-                self.parenthesised_list([spec], Self::bare_type_spec);
-            }
-            TypeGuard::ClassIs(spec) => {
-                self.put("class is ");
-                self.parenthesised_list([spec], Self::bare_type_spec);
-            }
+            TypeGuard::TypeIs(spec) => self.keyword_and_item("type is ", spec, Self::bare_type_spec),
+            TypeGuard::ClassIs(spec) => self.keyword_and_item("class is ", spec, Self::bare_type_spec),
             TypeGuard::Default => self.put("class default"),
         }
         self.trailing_name(name);
@@ -187,10 +171,7 @@ impl Writer<'_> {
     pub(super) fn selector(&mut self, keyword: &str, selector: &Selector) {
         self.put(keyword);
         self.put("(");
-        if let Some(name) = &selector.name {
-            self.identifier(name);
-            self.put(" => ");
-        }
+        self.optional_before(" => ", selector.name.as_ref(), Self::identifier);
         self.expression(&selector.selector);
         self.put(")");
     }
@@ -235,25 +216,16 @@ impl Writer<'_> {
     /// Prints R1125 concurrent-header.
     pub(super) fn concurrent_header(&mut self, header: &ConcurrentHeader) {
         self.put("(");
-        if let Some(type_spec) = &header.type_spec {
-            self.type_spec(type_spec);
-            self.put(" :: ");
-        }
+        self.optional_before(" :: ", header.type_spec.as_ref(), Self::type_spec);
         self.separated(&header.controls, |writer, control| {
             writer.identifier(&control.variable);
             writer.put(" = ");
             writer.expression(&control.lower);
             writer.put(":");
             writer.expression(&control.upper);
-            if let Some(step) = &control.step {
-                writer.put(":");
-                writer.expression(step);
-            }
+            writer.optional_after(":", control.step.as_ref(), Self::expression);
         });
-        if let Some(mask) = &header.mask {
-            self.put(", ");
-            self.expression(mask);
-        }
+        self.optional_after(", ", header.mask.as_ref(), Self::expression);
         self.put(")");
     }
 

@@ -46,10 +46,7 @@ impl Writer<'_> {
                     self.shape(shape);
                 }
             }
-            Attribute::Extends(parent) => {
-                self.put("extends");
-                self.parenthesised_list([parent], Self::identifier);
-            }
+            Attribute::Extends(parent) => self.keyword_and_item("extends", parent, Self::identifier),
             Attribute::External => self.put("external"),
             Attribute::Intent(Intent::In) => self.put("intent(in)"),
             Attribute::Intent(Intent::Out) => self.put("intent(out)"),
@@ -71,10 +68,7 @@ impl Writer<'_> {
             Attribute::Private => self.put("private"),
             Attribute::Protected => self.put("protected"),
             Attribute::Public => self.put("public"),
-            Attribute::Rank(rank) => {
-                self.put("rank");
-                self.parenthesised_list([&**rank], Self::expression);
-            }
+            Attribute::Rank(rank) => self.condition("rank", rank),
             Attribute::Save => self.put("save"),
             Attribute::Sequence => self.put("sequence"),
             Attribute::Static => self.put("static"),
@@ -102,23 +96,17 @@ impl Writer<'_> {
     }
 
     fn dimension(&mut self, dimension: &DimensionSpec) {
-        let mut lower = |lower: &Option<Expression>, separator| {
-            if let Some(lower) = lower {
-                self.expression(lower);
-                self.put(separator);
-            }
-        };
         match dimension {
             DimensionSpec::Explicit(first, last) => {
-                lower(first, ":");
+                self.optional_before(":", first.as_ref(), Self::expression);
                 self.expression(last);
             }
             DimensionSpec::Colon(first) => {
-                lower(first, "");
+                first.iter().for_each(|first| self.expression(first));
                 self.put(":");
             }
             DimensionSpec::Star(first) => {
-                lower(first, ":");
+                self.optional_before(":", first.as_ref(), Self::expression);
                 self.put("*");
             }
         }
@@ -172,10 +160,7 @@ impl Writer<'_> {
     pub(super) fn generic_spec(&mut self, spec: &GenericSpec) {
         match spec {
             GenericSpec::Name(name) | GenericSpec::DefinedIo(name) => self.identifier(name),
-            GenericSpec::Operator(operator) => {
-                self.put("operator");
-                self.parenthesised_list([operator], Self::identifier);
-            }
+            GenericSpec::Operator(operator) => self.keyword_and_item("operator", operator, Self::identifier),
             GenericSpec::Assignment(_) => self.put("assignment(=)"),
         }
     }

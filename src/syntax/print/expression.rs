@@ -38,10 +38,7 @@ impl Writer<'_> {
             }),
             ExpressionKind::ArrayConstructor { type_spec, values } => {
                 self.put("[");
-                if let Some(type_spec) = type_spec {
-                    self.bare_type_spec(type_spec);
-                    self.put(" :: ");
-                }
+                self.optional_before(" :: ", type_spec.as_deref(), Self::bare_type_spec);
                 self.expressions(values);
                 self.put("]");
             }
@@ -136,10 +133,7 @@ impl Writer<'_> {
         self.put("(");
         self.expressions(&implied_do.items);
         self.put(", ");
-        if let Some(type_spec) = &implied_do.type_spec {
-            self.bare_type_spec(type_spec);
-            self.put(" :: ");
-        }
+        self.optional_before(" :: ", implied_do.type_spec.as_deref(), Self::bare_type_spec);
         self.identifier(&implied_do.variable);
         self.put(" = ");
         self.separated([&implied_do.lower, &implied_do.upper].into_iter().chain(&implied_do.step), Self::expression);
@@ -192,10 +186,7 @@ impl Writer<'_> {
 
     /// Prints R1523 actual-arg-spec, R919 section-subscript.
     fn argument(&mut self, argument: &Argument) {
-        if let Some(keyword) = &argument.keyword {
-            self.identifier(keyword);
-            self.put("=");
-        }
+        self.optional_before("=", argument.keyword.as_ref(), Self::identifier);
         self.argument_value(&argument.value);
     }
 
@@ -220,9 +211,6 @@ impl Writer<'_> {
         section.lower.iter().for_each(|lower| self.expression(lower));
         self.put(":");
         section.upper.iter().for_each(|upper| self.expression(upper));
-        if let Some(stride) = &section.stride {
-            self.put(":");
-            self.expression(stride);
-        }
+        self.optional_after(":", section.stride.as_deref(), Self::expression);
     }
 }

@@ -237,6 +237,28 @@ impl<'a> Writer<'a> {
         self.put(")");
     }
 
+    /// Prints a keyword and one item in parentheses.
+    fn keyword_and_item<T>(&mut self, keyword: &str, item: &T, write: fn(&mut Self, &T)) {
+        self.put(keyword);
+        self.parenthesised_list([item], write);
+    }
+
+    /// Prints `separator` and then the item, or nothing if the item is absent.
+    fn optional_after<T>(&mut self, separator: &str, item: Option<&T>, write: fn(&mut Self, &T)) {
+        if let Some(item) = item {
+            self.put(separator);
+            write(self, item);
+        }
+    }
+
+    /// Prints the item and then `separator`, or nothing if the item is absent.
+    fn optional_before<T>(&mut self, separator: &str, item: Option<&T>, write: fn(&mut Self, &T)) {
+        if let Some(item) = item {
+            write(self, item);
+            self.put(separator);
+        }
+    }
+
     fn identifiers(&mut self, names: &[Identifier]) {
         self.separated(names, Self::identifier);
     }
@@ -257,10 +279,7 @@ impl<'a> Writer<'a> {
 
     /// Prints a blank followed by the name, or nothing if the name is absent.
     fn trailing_name(&mut self, name: &Option<Identifier>) {
-        if let Some(name) = name {
-            self.put(" ");
-            self.identifier(name);
-        }
+        self.optional_after(" ", name.as_ref(), Self::identifier);
     }
 
     /// Prints a label to which a statement jumps.
@@ -285,9 +304,6 @@ impl<'a> Writer<'a> {
     }
 
     fn construct_name(&mut self, statement: &Statement) {
-        if let Some(name) = &statement.construct_name {
-            self.identifier(name);
-            self.put(": ");
-        }
+        self.optional_before(": ", statement.construct_name.as_ref(), Self::identifier);
     }
 }

@@ -36,8 +36,7 @@ impl Writer<'_> {
         generics: &[GenericSpec],
     ) {
         if matches!(attribute, Attribute::Cuda(_) | Attribute::Macro(..)) {
-            self.put("attributes");
-            self.parenthesised_list([attribute], Self::attribute);
+            self.keyword_and_item("attributes", attribute, Self::attribute);
         } else {
             self.attribute(attribute);
         }
@@ -106,20 +105,14 @@ impl Writer<'_> {
         });
         self.separated(items, |writer, item| {
             writer.generic_spec(&item.local);
-            if let Some(remote) = &item.remote {
-                writer.put(" => ");
-                writer.generic_spec(remote);
-            }
+            writer.optional_after(" => ", item.remote.as_ref(), Self::generic_spec);
         });
     }
 
     /// Prints R867 import-stmt.
     pub(super) fn import(&mut self, mode: &Option<Identifier>, names: &[Identifier]) {
         self.put("import");
-        if let Some(mode) = mode {
-            self.put(", ");
-            self.identifier(mode);
-        }
+        self.optional_after(", ", mode.as_ref(), Self::identifier);
         self.put(match (mode, names.is_empty()) {
             (_, true) => "",
             (Some(_), false) => ": ",

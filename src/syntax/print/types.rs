@@ -16,17 +16,10 @@ impl Writer<'_> {
             TypeSpecKind::ClassStar => self.put("class(*)"),
             TypeSpecKind::TypeStar => self.put("type(*)"),
             TypeSpecKind::TypeOfIntrinsic(intrinsic_type) => {
-                self.put("type");
-                self.parenthesised_list([&**intrinsic_type], Self::type_spec);
+                self.keyword_and_item("type", &**intrinsic_type, Self::type_spec)
             }
-            TypeSpecKind::TypeOf(value) => {
-                self.put("typeof");
-                self.parenthesised_list([&**value], Self::expression);
-            }
-            TypeSpecKind::ClassOf(value) => {
-                self.put("classof");
-                self.parenthesised_list([&**value], Self::expression);
-            }
+            TypeSpecKind::TypeOf(value) => self.condition("typeof", value),
+            TypeSpecKind::ClassOf(value) => self.condition("classof", value),
             TypeSpecKind::Generic(text) => self.name(*text),
             TypeSpecKind::Record(_) => {
                 self.put("record ");
@@ -91,10 +84,7 @@ impl Writer<'_> {
             }
             (length, kind) => {
                 self.put("(");
-                if let Some(length) = length {
-                    self.put("len=");
-                    self.length(length);
-                }
+                self.optional_after("len=", length, Self::length);
                 if let Some(KindSelector::Kind(kind)) = kind {
                     self.put(if length.is_some() { ", kind=" } else { "kind=" });
                     self.expression(kind);
@@ -179,10 +169,7 @@ impl Writer<'_> {
     /// Prints the DEC statement STRUCTURE.
     pub(super) fn structure(&mut self, name: &Option<Identifier>, entities: &[Entity]) {
         self.put("structure");
-        if let Some(name) = name {
-            self.put(" ");
-            self.slashed_name(name);
-        }
+        self.optional_after(" ", name.as_ref(), Self::slashed_name);
         if !entities.is_empty() {
             self.put(" ");
             self.entities(entities);
@@ -191,17 +178,11 @@ impl Writer<'_> {
 
     fn binding(&mut self, binding: &Binding) {
         self.identifier(&binding.name);
-        if let Some(target) = &binding.target {
-            self.put(" => ");
-            self.identifier(target);
-        }
+        self.optional_after(" => ", binding.target.as_ref(), Self::identifier);
     }
 
     pub(super) fn enumerator(&mut self, (name, value): &(Identifier, Option<Expression>)) {
         self.identifier(name);
-        if let Some(value) = value {
-            self.put(" = ");
-            self.expression(value);
-        }
+        self.optional_after(" = ", value.as_ref(), Self::expression);
     }
 }

@@ -12,20 +12,14 @@ impl Writer<'_> {
     pub(super) fn submodule(&mut self, name: &Identifier, ancestor: &Identifier, parent: &Option<Identifier>) {
         self.put("submodule (");
         self.identifier(ancestor);
-        if let Some(parent) = parent {
-            self.put(":");
-            self.identifier(parent);
-        }
+        self.optional_after(":", parent.as_ref(), Self::identifier);
         self.keyword_and_name(")", name);
     }
 
     /// Prints R1503 interface-stmt.
     pub(super) fn interface(&mut self, is_abstract: bool, generic: &Option<GenericSpec>) {
         self.put(if is_abstract { "abstract interface" } else { "interface" });
-        if let Some(generic) = generic {
-            self.put(" ");
-            self.generic_spec(generic);
-        }
+        self.optional_after(" ", generic.as_ref(), Self::generic_spec);
     }
 
     /// Prints R1541 entry-stmt.
@@ -50,10 +44,7 @@ impl Writer<'_> {
             self.prefix(prefix);
             self.put(" ");
         }
-        if let Some(spec) = &subprogram.result_type {
-            self.type_spec(spec);
-            self.put(" ");
-        }
+        self.optional_before(" ", subprogram.result_type.as_ref(), Self::type_spec);
         self.keyword_and_name(keyword, &subprogram.name);
         if !subprogram.deferred_arguments.is_empty() {
             self.put("{");
@@ -99,12 +90,8 @@ impl Writer<'_> {
     /// Prints R1532 suffix.
     fn suffix(&mut self, suffix: &Suffix) {
         if let Some(result) = &suffix.result {
-            self.put(" result");
-            self.parenthesised_list([result], Self::identifier);
+            self.keyword_and_item(" result", result, Self::identifier);
         }
-        if let Some(binding) = &suffix.bind {
-            self.put(" bind");
-            self.argument_list(binding);
-        }
+        self.optional_after(" bind", suffix.bind.as_ref(), Self::argument_list);
     }
 }
