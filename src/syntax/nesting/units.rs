@@ -65,16 +65,13 @@ impl TreeBuilder {
         let id = self.tree.units.next_idx();
         let parent = self.open_units.last().map(|unit| unit.id);
         self.tree.units.push(Unit { kind, opening, first, last: first, contains: None, parent });
-        let outer_count = self.open_constructs.len();
-        let construct_counts = [0; CONSTRUCT_KIND_COUNT];
-        let (label_counts, names) = (FxHashMap::default(), FxHashMap::default());
         self.open_units.push(OpenUnit {
             id,
-            outer_construct_count: outer_count,
+            outer_construct_count: self.open_constructs.len(),
             has_executable: false,
-            construct_counts,
-            label_counts,
-            name_counts: names,
+            construct_counts: [0; CONSTRUCT_KIND_COUNT],
+            label_counts: FxHashMap::default(),
+            name_counts: FxHashMap::default(),
         });
         id
     }
@@ -116,9 +113,7 @@ impl TreeBuilder {
 
     /// Opens a TEMPLATE or REQUIREMENT, which is a unit inside the specification part of another unit.
     pub(super) fn open_template(&mut self, id: StatementId) {
-        while self.innermost_construct().is_some() {
-            self.close_unended(id);
-        }
+        self.close_constructs(id);
         self.open_unit(UnitKind::Template, Some(id), id);
         self.assign_to_innermost(id);
     }
@@ -169,9 +164,7 @@ impl TreeBuilder {
             headers.push(id);
             return self.assign_to_innermost(id);
         }
-        while self.innermost_construct().is_some() {
-            self.close_unended(id);
-        }
+        self.close_constructs(id);
         self.tree.units[unit].contains.get_or_insert(id);
         self.assign_to_innermost(id);
     }
@@ -209,9 +202,7 @@ impl TreeBuilder {
             self.report_surplus_end(id, end_kind);
             return self.assign_to_innermost(id);
         }
-        while self.innermost_construct().is_some() {
-            self.close_unended(id);
-        }
+        self.close_constructs(id);
         self.assign_to_innermost(id);
         self.close_unit(id);
     }
@@ -234,10 +225,7 @@ impl TreeBuilder {
     fn ended_unit(&self, id: StatementId, end_kind: EndKind) -> Option<usize> {
         let name = end_name(&self.tree.statements[id]);
         let has_same_kind = |unit: &OpenUnit| self.unit_end_kind(unit.id) == end_kind;
-        let has_same_name = |unit: &OpenUnit| {
-            let unit_name = self.tree.unit_name(unit.id);
-            name.is_none() || unit_name.is_none() || unit_name == name
-        };
+        let has_same_name = |unit: &OpenUnit| self.may_be_named(unit.id, name);
         let is_procedure = |end_kind| matches!(end_kind, EndKind::Subroutine | EndKind::Function | EndKind::Procedure);
         let same_sort = |unit: &OpenUnit| is_procedure(end_kind) && is_procedure(self.unit_end_kind(unit.id));
         let innermost = self.open_units.last()?;
@@ -253,15 +241,18 @@ impl TreeBuilder {
     fn check_unit_end(&mut self, id: StatementId, end_kind: Option<EndKind>) {
         let (Some(end_kind), Some(unit)) = (end_kind, self.open_units.last()) else { return };
         let (unit, name) = (unit.id, end_name(&self.tree.statements[id]));
-        let unit_name = self.tree.unit_name(unit);
-        let same_name = name.is_none() || unit_name.is_none() || unit_name == name;
-        if self.unit_end_kind(unit) != end_kind || !same_name {
+        if self.unit_end_kind(unit) != end_kind || !self.may_be_named(unit, name) {
             let quoted_name = name.map_or(String::new(), |name| format!(" '{}'", self.tree.names.text(name)));
             self.report_unbalanced(
                 id,
                 format!("{}{quoted_name} ends {}", end_text(end_kind), unit_text(&self.tree, unit)),
             );
         }
+    }
+
+    /// Returns whether the name in an END statement fits a unit. A missing name on either side fits.
+    fn may_be_named(&self, unit: UnitId, name: Option<Name>) -> bool {
+        name.is_none() || self.tree.unit_name(unit).is_none_or(|unit_name| Some(unit_name) == name)
     }
 
     /// Returns the kind of END that a unit needs.
@@ -281,6 +272,13 @@ impl TreeBuilder {
         }
     }
 
+    /// Closes the open constructs of the innermost unit before `next_statement`, and reports their missing ends.
+    fn close_constructs(&mut self, next_statement: StatementId) {
+        while self.innermost_construct().is_some() {
+            self.close_unended(next_statement);
+        }
+    }
+
     fn close_unit(&mut self, last: StatementId) {
         if let Some(unit) = self.open_units.pop() {
             let unit = &mut self.tree.units[unit.id];
@@ -293,9 +291,7 @@ impl TreeBuilder {
     /// A missing END is not reported for a main program without PROGRAM. Statements with neither a header nor an END
     /// are assumed to be a fragment that other files include.
     fn close_unit_unended(&mut self, next_statement: StatementId) {
-        while self.innermost_construct().is_some() {
-            self.close_unended(next_statement);
-        }
+        self.close_constructs(next_statement);
         let Some(unit) = self.open_units.last().map(|unit| unit.id) else { return };
         if let Some(opening) = self.tree.units[unit].opening {
             let text = format!("{} has no {}", unit_text(&self.tree, unit), end_text(self.unit_end_kind(unit)));
