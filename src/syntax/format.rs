@@ -71,9 +71,7 @@ impl FormatSpecification {
             return None;
         }
         let mut parser = FormatParser { text: text.as_bytes(), position: start + 1 };
-        let items = parser.group(0)?;
-        (!items.is_empty() || parser.text.get(parser.position - 1) == Some(&b')'))
-            .then_some(FormatSpecification { items })
+        Some(FormatSpecification { items: parser.group(0)? })
     }
 }
 
@@ -130,60 +128,50 @@ impl FormatParser<'_> {
             self.accept(b'+');
         }
         let count = self.number();
-        let single_item = |descriptor| Some(FormatItem { repeat: Some(1), edit: descriptor });
         let letter = self.peek()?;
         if letter == b'(' {
             return self.nested(Some(count.unwrap_or(1)), depth);
         }
         self.position += 1;
-        let repeated_item = |descriptor| Some(FormatItem { repeat: Some(count.unwrap_or(1)), edit: descriptor });
-        match letter {
+        let edit = match letter {
             b'p' => {
                 let scale = i32::try_from(count?).ok()?;
-                single_item(EditDescriptor::Scale(if is_negative { -scale } else { scale }))
+                EditDescriptor::Scale(if is_negative { -scale } else { scale })
             }
-            b'x' => single_item(EditDescriptor::Right(count.unwrap_or(1))),
-            b'/' => repeated_item(EditDescriptor::NextRecord),
-            b':' => single_item(EditDescriptor::Colon),
-            b'\'' | b'"' => self.text(letter),
+            b'x' => EditDescriptor::Right(count.unwrap_or(1)),
+            b'/' => EditDescriptor::NextRecord,
+            b':' => EditDescriptor::Colon,
+            b'\'' | b'"' => EditDescriptor::Text(self.text(letter)?),
             b'h' => {
                 let text = self.text.get(self.position..self.position + count? as usize)?;
                 self.position += text.len();
-                single_item(EditDescriptor::Text(text.to_vec()))
+                EditDescriptor::Text(text.to_vec())
             }
-            b't' => match self.peek() {
-                Some(b'l') => self.column(EditDescriptor::Left),
-                Some(b'r') => self.column(EditDescriptor::Right),
-                _ => {
-                    self.position -= 1;
-                    self.column(EditDescriptor::Tab)
-                }
-            },
+            b't' if self.accept(b'l') => EditDescriptor::Left(self.number()?),
+            b't' if self.accept(b'r') => EditDescriptor::Right(self.number()?),
+            b't' => EditDescriptor::Tab(self.number()?),
             b's' => {
                 let _ = self.accept(b'p') || self.accept(b's') || self.accept(b'u');
-                single_item(EditDescriptor::Ignored)
+                EditDescriptor::Ignored
             }
             b'r' => {
                 self.peek()?;
                 self.position += 1;
-                single_item(EditDescriptor::Ignored)
+                EditDescriptor::Ignored
             }
-            b'$' | b'\\' => single_item(EditDescriptor::Ignored),
-            b'b' if matches!(self.peek(), Some(b'n' | b'z')) => {
-                let is_zero = self.peek() == Some(b'z');
-                self.position += 1;
-                single_item(EditDescriptor::BlankZero(is_zero))
-            }
-            b'd' if matches!(self.peek(), Some(b'c' | b'p')) => {
-                let is_comma = self.peek() == Some(b'c');
-                self.position += 1;
-                single_item(EditDescriptor::DecimalComma(is_comma))
-            }
+            b'$' | b'\\' => EditDescriptor::Ignored,
+            b'b' if self.accept(b'n') => EditDescriptor::BlankZero(false),
+            b'b' if self.accept(b'z') => EditDescriptor::BlankZero(true),
+            b'd' if self.accept(b'c') => EditDescriptor::DecimalComma(true),
+            b'd' if self.accept(b'p') => EditDescriptor::DecimalComma(false),
             b'i' | b'b' | b'o' | b'z' | b'f' | b'e' | b'd' | b'g' | b'l' | b'a' => {
-                repeated_item(EditDescriptor::Data(self.data(letter)?))
+                EditDescriptor::Data(self.data(letter)?)
             }
-            _ => None,
-        }
+            _ => return None,
+        };
+        // Before any other descriptor, the number is not a repeat count.
+        let is_repeatable = matches!(edit, EditDescriptor::NextRecord | EditDescriptor::Data(_));
+        Some(FormatItem { repeat: Some(if is_repeatable { count.unwrap_or(1) } else { 1 }), edit })
     }
 
     fn nested(&mut self, repeat: Option<u32>, depth: usize) -> Option<FormatItem> {
@@ -193,21 +181,14 @@ impl FormatParser<'_> {
         Some(FormatItem { repeat, edit: EditDescriptor::Group(self.group(depth + 1)?) })
     }
 
-    /// Parses the number after `T`, `TL` or `TR`, starting at the descriptor's last letter.
-    fn column(&mut self, constructor: fn(u32) -> EditDescriptor) -> Option<FormatItem> {
-        self.position += 1;
-        let descriptor = constructor(self.number()?);
-        Some(FormatItem { repeat: Some(1), edit: descriptor })
-    }
-
-    fn text(&mut self, quote: u8) -> Option<FormatItem> {
+    fn text(&mut self, quote: u8) -> Option<Vec<u8>> {
         let mut text = Vec::new();
         loop {
             let end = self.text[self.position..].iter().position(|&byte| byte == quote)?;
             text.extend(&self.text[self.position..][..end]);
             self.position += end + 1;
             if self.text.get(self.position) != Some(&quote) {
-                return Some(FormatItem { repeat: Some(1), edit: EditDescriptor::Text(text) });
+                return Some(text);
             }
             text.push(quote);
             self.position += 1;
