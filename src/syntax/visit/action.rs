@@ -31,20 +31,9 @@ pub(super) fn walk_options<'t, V: StatementVisitor<'t> + ?Sized>(
 /// Visits a parenthesised option list: R1165 sync-stat-list of CRITICAL and END TEAM.
 pub(super) fn walk_option_list<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, options: &'t ArgumentList) {
     for option in &options.items {
-        match (&option.value, option.keyword) {
-            (ArgumentValue::Expression(value), Some(keyword)) => {
-                let access = status_access(visitor.names().text(keyword.name));
-                visitor.expression(value, access);
-            }
-            (ArgumentValue::Expression(value), None) => visitor.expression(value, Access::Read),
-            (
-                ArgumentValue::Section(_)
-                | ArgumentValue::AlternateReturn(_)
-                | ArgumentValue::Omitted
-                | ArgumentValue::Multiple(_),
-                _,
-            ) => {}
-        }
+        let Some(value) = option.expression() else { continue };
+        let access = option.keyword.map_or(Access::Read, |keyword| status_access(visitor.names().text(keyword.name)));
+        visitor.expression(value, access);
     }
 }
 
