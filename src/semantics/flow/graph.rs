@@ -1,8 +1,7 @@
 //! The control-flow graph of a unit: basic blocks and their edges.
 
 use camfort_syntax::{
-    Construct, ConstructId, ConstructKind, DoControl, Statement, StatementId, StatementKind, Tree, construct_part,
-    declarative,
+    Construct, ConstructId, ConstructKind, DoControl, StatementId, StatementKind, Tree, construct_part, declarative,
 };
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexSlice, IndexVec, define_index_type, index_vec};
@@ -134,7 +133,9 @@ pub(super) fn control_flow(
     loops: &LoopNest,
 ) -> ControlFlow {
     let jumps = Jumps::new(tree, statements.as_raw_slice());
-    let successors = Successors { tree, resolved, statements, jumps: &jumps }.all();
+    let finder = Successors { tree, resolved, statements, jumps: &jumps };
+    let successors: IndexVec<FlowPosition, _> =
+        statements.indices().map(|position| finder.next_positions(position)).collect();
     let count = statements.len();
     let mut is_leader: IndexVec<FlowPosition, bool> = index_vec![false; count];
     if let Some(first) = is_leader.first_mut() {
@@ -192,10 +193,6 @@ struct Successors<'t> {
 }
 
 impl Successors<'_> {
-    fn all(&self) -> IndexVec<FlowPosition, NextPositions> {
-        self.statements.indices().map(|position| self.next_positions(position)).collect()
-    }
-
     /// Returns the position of a statement in the unit. If the statement is not one of the unit's own, returns the
     /// position of the next statement that is.
     fn position(&self, id: StatementId) -> FlowPosition {
@@ -203,9 +200,7 @@ impl Successors<'_> {
     }
 
     fn next_positions(&self, position: FlowPosition) -> NextPositions {
-        let id = self.statements[position];
-        let statement = &self.tree.statements[id];
-        let mut targets = self.targets(position, id, statement);
+        let mut targets = self.targets(position);
         targets.retain(|target| *target < self.statements.len());
         if targets.len() > 1 {
             targets.sort_unstable();
@@ -214,83 +209,52 @@ impl Successors<'_> {
         targets
     }
 
-    fn targets(&self, position: FlowPosition, id: StatementId, statement: &Statement) -> NextPositions {
+    fn targets(&self, position: FlowPosition) -> NextPositions {
+        let id = self.statements[position];
+        let kind = &self.tree.statements[id].kind;
         if let Some(construct) = self.tree.construct_of[id] {
             let shape = &self.tree.constructs[construct];
-            if is_header(shape, id) && shape.headers.first() != Some(&id) && !is_sequential(shape.kind) {
-                return self.header_successors(id, shape);
+            if is_header(shape, id) && !is_sequential(shape.kind) {
+                return self.header_successors(position, id, shape);
             }
             if shape.headers.first() == Some(&id) {
-                return self.opening_successors(id, statement, construct, shape);
+                let is_infinite = matches!(kind, StatementKind::Do { control: DoControl::Forever, .. });
+                let mut targets: NextPositions = smallvec![position + 1];
+                if shape.kind == ConstructKind::Do && !is_infinite {
+                    targets.extend(self.after_construct(construct));
+                }
+                return targets;
             }
             if shape.kind == ConstructKind::Do && shape.end == Some(id) {
                 return self.next_iteration(construct);
             }
         }
-        self.action_successors(position, id, &statement.kind)
-    }
-
-    /// Returns the successors of the opening statement of a construct.
-    fn opening_successors(
-        &self,
-        id: StatementId,
-        statement: &Statement,
-        construct: ConstructId,
-        shape: &Construct,
-    ) -> NextPositions {
-        if !is_sequential(shape.kind) {
-            return self.header_successors(id, shape);
-        }
-        let is_infinite = matches!(&statement.kind, StatementKind::Do { control: DoControl::Forever, .. });
-        let mut targets = smallvec![self.position(id) + 1];
-        if shape.kind == ConstructKind::Do && !is_infinite {
-            targets.extend(self.after_construct(construct));
-        }
-        targets
+        self.action_successors(position, id, kind)
     }
 
     /// Returns the successors of a header of a branching construct: its own body, and the next header or the end of the
     /// construct. SELECT leads to every CASE, and one CASE header does not lead to the next.
-    fn header_successors(&self, id: StatementId, shape: &Construct) -> NextPositions {
+    fn header_successors(&self, position: FlowPosition, id: StatementId, shape: &Construct) -> NextPositions {
         let end = self.position(shape.end.unwrap_or(shape.last + 1));
         let index = shape.headers.binary_search(&id).unwrap_or(0);
+        // Control must not fall from an empty body into the next header of the construct, such as ELSE.
+        let is_empty = self.statements.get(position + 1).is_some_and(|&next| is_header(shape, next));
+        let body = if is_empty { end } else { position + 1 };
         if shape.kind == ConstructKind::If {
-            let mut targets = smallvec![self.position(id) + 1];
-            let is_else = matches!(self.tree.statements[id].kind, StatementKind::Else(_));
-            match shape.headers.get(index + 1) {
-                Some(&next) => targets.push(self.position(next)),
-                None if !is_else => targets.push(end),
-                None => {}
-            }
-            return self.skip_empty_body(targets, shape, end);
+            return match shape.headers.get(index + 1) {
+                Some(&next) => smallvec![body, self.position(next)],
+                None if matches!(self.tree.statements[id].kind, StatementKind::Else(_)) => smallvec![body],
+                None => smallvec![body, end],
+            };
         }
         if index > 0 {
-            return self.skip_empty_body(smallvec![self.position(id) + 1], shape, end);
+            return smallvec![body];
         }
         let mut targets: NextPositions = shape.headers[1..].iter().map(|&header| self.position(header)).collect();
-        let has_default = shape.headers[1..].iter().any(|&header| self.is_default(header));
-        if !has_default {
+        if !shape.headers[1..].iter().any(|&header| self.tree.statements[header].kind.is_default_branch()) {
             targets.push(end);
         }
         targets
-    }
-
-    /// Returns `targets` with the branch body replaced by `end` if that body is empty. Control would otherwise fall
-    /// into the next header of the construct, such as ELSE.
-    fn skip_empty_body(&self, targets: NextPositions, shape: &Construct, end: FlowPosition) -> NextPositions {
-        let body = targets.first().copied();
-        let skip = |target: FlowPosition| {
-            let id = self.statements.get(target).copied();
-            let is_header = id.is_some_and(|id| is_header(shape, id));
-            if Some(target) == body && is_header { end } else { target }
-        };
-        let mut successors: NextPositions = targets.iter().skip(1).copied().collect();
-        successors.extend(body.map(skip));
-        successors
-    }
-
-    fn is_default(&self, header: StatementId) -> bool {
-        self.tree.statements[header].kind.is_default_branch()
     }
 
     fn action_successors(&self, position: FlowPosition, id: StatementId, kind: &StatementKind) -> NextPositions {
