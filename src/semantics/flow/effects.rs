@@ -193,9 +193,8 @@ impl Effects {
     pub fn sort(&mut self) {
         self.definitions.sort_by_key(|definition| definition.position);
         self.sort_changes();
-        // Flowing uses sort first, so that they survive deduplication.
-        self.uses.sort_unstable_by_key(|usage| (usage.position, usage.variable, !usage.is_data_flow));
-        self.uses.dedup_by_key(|usage| (usage.position, usage.variable));
+        self.uses.sort_by_key(|usage| usage.position);
+        self.deduplicate_uses();
     }
 
     /// Sorts `changes` by symbol and then by position.
@@ -205,20 +204,13 @@ impl Effects {
             .sort_unstable_by_key(|(symbol, position)| u64::from(symbol.raw()) << 32 | u64::from(position.raw()));
     }
 
-    /// Removes duplicate uses of a variable by the statement at `position`. No later statement may have uses recorded
-    /// yet.
-    pub fn deduplicate_uses(&mut self, position: FlowPosition) {
-        let first = self.uses.iter().rposition(|usage| usage.position != position).map_or(0, |index| index + 1);
-        // Flowing uses sort first, so that they survive deduplication.
-        self.uses[first..].sort_unstable_by_key(|usage| (usage.variable, !usage.is_data_flow));
-        let mut new_length = first;
-        for index in first..self.uses.len() {
-            if new_length == first || self.uses[new_length - 1].variable != self.uses[index].variable {
-                self.uses[new_length] = self.uses[index];
-                new_length += 1;
-            }
+    /// Removes duplicate uses of a variable by one statement. The uses must be in statement order.
+    pub fn deduplicate_uses(&mut self) {
+        for uses in self.uses.chunk_by_mut(|usage, next| usage.position == next.position) {
+            // Flowing uses sort first, so that they survive deduplication.
+            uses.sort_unstable_by_key(|usage| (usage.variable, !usage.is_data_flow));
         }
-        self.uses.truncate(new_length);
+        self.uses.dedup_by_key(|usage| (usage.position, usage.variable));
     }
 
     /// Adds the implied definitions: defining `d` defines `d%x`, and defining `d%x` defines a part of `d`.
@@ -239,11 +231,8 @@ impl Effects {
                 let other_path = &self.variables.keys[variable].1;
                 let is_part = other_path.starts_with(path);
                 if is_part || path.starts_with(other_path) {
-                    implied_definitions.push(Definition {
-                        variable,
-                        kills: definition.kills && is_part,
-                        ..*definition
-                    });
+                    let kills = definition.kills && is_part;
+                    implied_definitions.push(Definition { variable, kills, ..*definition });
                 }
             }
         }

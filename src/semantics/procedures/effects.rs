@@ -51,9 +51,9 @@ pub fn effects_with_known_callees(
         if position + 1 == statements.len() {
             collector.record_result_uses();
         }
-        collector.effects.deduplicate_uses(position);
     }
     let mut effects = collector.effects;
+    effects.deduplicate_uses();
     effects.add_implied_definitions();
     effects.sort_changes();
     effects
