@@ -41,7 +41,8 @@ pub fn trip_count(context: ExpressionContext<'_>, implied_do: &ImpliedDo) -> Opt
     if implied_do.step.is_some() {
         return None;
     }
-    extent(context.integer_constant(&implied_do.lower), context.integer_constant(&implied_do.upper))
+    let [lower, upper] = [&implied_do.lower, &implied_do.upper].map(|bound| context.integer_constant(bound));
+    Bounds { lower, upper }.extent()
 }
 
 /// Returns the size of the first operand that may be an array. The other operands conform with it.
@@ -63,10 +64,11 @@ fn designator_size(context: ExpressionContext<'_>, reference: &Reference) -> Opt
         for dimension in 0..usize::from(shape?.rank) {
             let Bounds { lower, upper } = shape?.bounds.get(dimension).copied().unwrap_or_default();
             let selected_count = match part.lists.first().and_then(|list| Some(&list.items.get(dimension)?.value)) {
-                None => extent(lower, upper)?,
+                None => Bounds { lower, upper }.extent()?,
                 Some(ArgumentValue::Expression(subscript)) => element_count(context, subscript)?,
                 Some(ArgumentValue::Section(section)) if section.stride.is_none() => {
-                    extent(bound(section.lower.as_deref(), lower), bound(section.upper.as_deref(), upper))?
+                    let lower = bound(section.lower.as_deref(), lower);
+                    Bounds { lower, upper: bound(section.upper.as_deref(), upper) }.extent()?
                 }
                 Some(_) => return None,
             };
@@ -74,8 +76,4 @@ fn designator_size(context: ExpressionContext<'_>, reference: &Reference) -> Opt
         }
     }
     Some(count)
-}
-
-fn extent(lower: Option<i64>, upper: Option<i64>) -> Option<i64> {
-    Some(upper?.checked_sub(lower?)?.checked_add(1)?.max(0))
 }

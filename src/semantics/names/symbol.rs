@@ -298,7 +298,7 @@ impl BaseType {
 }
 
 /// Rank and bounds of an array.
-#[derive(Clone, PartialEq, Eq, Debug, Hash)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Hash)]
 pub struct Shape {
     /// The rank, 0 when it is assumed (`..`).
     pub rank: u8,
@@ -319,14 +319,7 @@ pub struct Shape {
 impl Shape {
     /// Creates a shape with unknown bounds.
     pub fn with_rank(rank: usize) -> Self {
-        Shape {
-            rank: rank.min(usize::from(u8::MAX)) as u8,
-            bounds: Vec::new(),
-            is_explicit: false,
-            has_named_bounds: false,
-            has_zero_capacity: false,
-            has_placeholder_bound: false,
-        }
+        Shape { rank: rank.min(usize::from(u8::MAX)) as u8, ..Shape::default() }
     }
 }
 
