@@ -1,46 +1,34 @@
 //! Helpers for the tests of the statement parsers, which treat hand-written cooked text as a whole file.
 
-use camfort_source::{LogicalStatement, Prescanned, SourceForm, SourceTexts, Span};
+use camfort_source::{LogicalStatement, PrescanOptions, Prescanned, SourceForm, SourceTexts, Span, prescan};
 
 use super::ast::expression::Expression;
-use super::ast::names::{Identifier, NameTable};
+use super::ast::names::NameTable;
 use super::ast::statement::StatementKind;
 use super::parse::lexical::{ParseContext, ParsedStatements};
-use super::visit::{Access, StatementVisitor, Visitor, walk_statement};
+use super::visit::walk_expressions;
 
 /// Builds a prescanned file of one statement whose cooked text is its source text.
 pub(crate) fn cooked(form: SourceForm, text: &str) -> Prescanned {
     let length = text.len() as u32;
+    let statement = LogicalStatement {
+        start: 0,
+        end: length,
+        form,
+        label: None,
+        span: Span::new(0, length),
+        position_on_line: 0,
+        shares_line: false,
+        from_macro: false,
+        is_fypp_generated: false,
+    };
     Prescanned {
         texts: SourceTexts::new("test.f90", text.as_bytes().to_vec()),
         form,
-        is_preprocessed: false,
-        is_fypp: false,
-        columns: None,
-        type_macros: Vec::new(),
         cooked: text.as_bytes().to_vec(),
         origins: (0..length).collect(),
-        statements: vec![LogicalStatement {
-            start: 0,
-            end: length,
-            form,
-            label: None,
-            span: Span::new(0, length),
-            position_on_line: 0,
-            shares_line: false,
-            from_macro: false,
-            is_fypp_generated: false,
-        }],
-        comments: Vec::new(),
-        directives: Vec::new(),
-        inactive_spans: Vec::new(),
-        template_directives: Vec::new(),
-        conditionals: Vec::new(),
-        missing_includes: Vec::new(),
-        defaulted_macros: Vec::new(),
-        macro_uses: Vec::new(),
-        defined_macros: Vec::new(),
-        notes: Vec::new(),
+        statements: vec![statement],
+        ..prescan("test.f90", Vec::new(), &PrescanOptions::default())
     }
 }
 
@@ -59,26 +47,11 @@ pub(crate) fn top_level_expressions<'t>(
     kind: &'t StatementKind,
     visit: &mut dyn FnMut(&'t Expression),
 ) {
-    walk_statement(&mut TopLevelVisitor { names, visit }, kind);
-}
-
-struct TopLevelVisitor<'v, 't> {
-    names: &'t NameTable,
-    visit: &'v mut dyn FnMut(&'t Expression),
-}
-
-impl<'t> Visitor<'t> for TopLevelVisitor<'_, 't> {
-    fn name(&mut self, _: Identifier, _: Access) {}
-
-    fn expression(&mut self, expression: &'t Expression, _: Access) {
-        (self.visit)(expression);
-    }
-}
-
-impl<'t> StatementVisitor<'t> for TopLevelVisitor<'_, 't> {
-    fn names(&self) -> &'t NameTable {
-        self.names
-    }
-
-    fn unparsed_statement(&mut self) {}
+    let mut outer: Option<Span> = None;
+    walk_expressions(names, kind, &mut |expression| {
+        if !outer.is_some_and(|outer| outer.encloses(expression.span)) {
+            outer = Some(expression.span);
+            visit(expression);
+        }
+    });
 }

@@ -6,11 +6,9 @@ mod typing;
 mod unseen;
 
 use camfort_source::{PrescanOptions, prescan};
-use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_reference, walk_statement};
-use camfort_syntax::{
-    Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, StatementKind, nesting,
-};
+use camfort_syntax::{Expression, Statement, StatementId, StatementKind, nesting};
 
+use crate::flow::names_in_text;
 use crate::names::*;
 
 /// Parses free-form source.
@@ -352,55 +350,49 @@ fn function_results_and_entries() {
 
 #[test]
 fn constants_fold_without_overflow() {
-    let case = case("program p
+    let declarations = "program p
         integer, parameter :: a = 7, b = -2, big = 9223372036854775807, off(0:2) = (/ 1, 2, 3 /)
         integer, parameter :: wp = kind(1.d0), self = self + 1
         real, parameter :: half = 1/2
         real(wp) r
         character(*), parameter :: text = 'it''s'
         parameter (late = a*2)
-        enum, bind(c); enumerator :: red = 5, green; end enum
-        k01 = 1 + 2*3 - 4; k02 = -a/2; k03 = 2**3**2; k04 = mod(-7, 3); k05 = modulo(-7, 3); k06 = max(1, a, b)
-        k07 = abs(b) + (+a); k08 = big + 1; k09 = 1/0; k10 = 2**100; k11 = (-2)**3; k12 = late; k13 = green
-        k14 = off(1); k15 = off(3); k16 = wp; k17 = kind(r); k18 = self; k19 = half; k20 = i + 1; k21 = int(a) - nint(2*b)
-        k22 = abs(-big - 1); k23 = mod(-big - 1, -1); k24 = 2**(-1); k25 = len('a''b'); k26 = 3_8; k27 = (-big - 1)/(-1)
-        k28 = selected_real_kind(r=307, p=15); k29 = mod(p=4, a=a); k30 = selected_real_kind(r=30); k31 = size(dim=1, array=off)
-        end");
+        enum, bind(c); enumerator :: red = 5, green; end enum";
     let expected = [
-        ("k01", Some(3)),
-        ("k02", Some(-3)),
-        ("k03", Some(512)),
-        ("k04", Some(-1)),
-        ("k05", Some(2)),
-        ("k06", Some(7)),
-        ("k07", Some(9)),
-        ("k08", None),
-        ("k09", None),
-        ("k10", None),
-        ("k11", Some(-8)),
-        ("k12", Some(14)),
-        ("k13", Some(6)),
-        ("k14", Some(2)),
-        ("k15", None),
-        ("k16", Some(8)),
-        ("k17", Some(8)),
-        ("k18", None),
-        ("k19", None),
-        ("k20", None),
-        ("k21", Some(11)),
-        ("k22", None),
-        ("k23", None),
-        ("k24", Some(0)),
-        ("k25", Some(3)),
-        ("k26", Some(3)),
-        ("k27", None),
-        ("k28", Some(8)),
-        ("k29", Some(3)),
-        ("k30", None),
-        ("k31", Some(3)),
+        ("1 + 2*3 - 4", Some(3)),
+        ("-a/2", Some(-3)),
+        ("2**3**2", Some(512)),
+        ("mod(-7, 3)", Some(-1)),
+        ("modulo(-7, 3)", Some(2)),
+        ("max(1, a, b)", Some(7)),
+        ("abs(b) + (+a)", Some(9)),
+        ("big + 1", None),
+        ("1/0", None),
+        ("2**100", None),
+        ("(-2)**3", Some(-8)),
+        ("late", Some(14)),
+        ("green", Some(6)),
+        ("off(1)", Some(2)),
+        ("off(3)", None),
+        ("wp", Some(8)),
+        ("kind(r)", Some(8)),
+        ("self", None),
+        ("half", None),
+        ("i + 1", None),
+        ("int(a) - nint(2*b)", Some(11)),
+        ("abs(-big - 1)", None),
+        ("mod(-big - 1, -1)", None),
+        ("2**(-1)", Some(0)),
+        ("len('a''b')", Some(3)),
+        ("3_8", Some(3)),
+        ("(-big - 1)/(-1)", None),
+        ("selected_real_kind(r=307, p=15)", Some(8)),
+        ("mod(p=4, a=a)", Some(3)),
+        ("selected_real_kind(r=30)", None),
+        ("size(dim=1, array=off)", Some(3)),
     ];
-    for (name, value) in expected {
-        assert_eq!(case.value(&format!("{name} = ")), value, "{name}");
+    for (expression, value) in expected {
+        assert_eq!(case(&format!("{declarations}\nk = {expression}\nend")).value("k = "), value, "{expression}");
     }
 }
 
@@ -418,9 +410,8 @@ fn every_name_has_a_symbol_and_the_dump_is_stable() {
      10 end";
     let case = case(text);
     for (id, statement) in case.tree.statements.iter_enumerated() {
-        for (name, access) in accesses(&case.tree.names, &statement.kind) {
-            let is_known = case.resolved.symbol_at(id, name).is_some();
-            assert!(is_known || !access.is_object_access(), "{}", case.tree.names.text(name));
+        for name in names_in_text(&case.tree, statement) {
+            assert!(case.resolved.symbol_at(id, name).is_some(), "{}", case.tree.names.text(name));
         }
     }
     let dump = case.resolved.dump(&case.tree);
@@ -429,37 +420,4 @@ fn every_name_has_a_symbol_and_the_dump_is_stable() {
         "Subroutine s\n  a: variable real (1:?) dummy\n  i: variable integer\n  j: variable integer\n  k: variable integer\n  \
          label: variable integer\n  n: variable integer dummy\n  s: subroutine\n"
     );
-}
-
-/// Returns the names in a statement in source order, each with its access mode. Component names are omitted.
-fn accesses(names: &NameTable, kind: &StatementKind) -> Vec<(Name, Access)> {
-    let mut collector = Accesses { names, found: Vec::new() };
-    walk_statement(&mut collector, kind);
-    collector.found
-}
-
-struct Accesses<'t> {
-    names: &'t NameTable,
-    found: Vec<(Name, Access)>,
-}
-
-impl<'t> Visitor<'t> for Accesses<'t> {
-    fn name(&mut self, name: Identifier, access: Access) {
-        self.found.push((name.name, access));
-    }
-
-    fn reference(&mut self, reference: &'t Reference, access: Access) {
-        self.found.extend(reference.parts.first().map(|part| (part.name.name, access)));
-        walk_reference(self, reference, access);
-    }
-}
-
-impl<'t> StatementVisitor<'t> for Accesses<'t> {
-    fn names(&self) -> &'t NameTable {
-        self.names
-    }
-
-    fn unparsed_statement(&mut self) {
-        panic!("a statement that was not understood");
-    }
 }

@@ -1,6 +1,6 @@
 //! Tests the classification of whole statements, and the handling of invalid ones.
 
-use camfort_source::{Prescanned, SourceForm, SourceTexts, Span, is_preprocessed};
+use camfort_source::{PrescanOptions, Prescanned, SourceForm, prescan};
 
 use crate::parse::lexical::ParsedStatements;
 use crate::parse::statement::*;
@@ -105,52 +105,42 @@ fn a_parse_failure_has_a_location() {
     assert!(outline_of(&cooked(SourceForm::Free, &nested_text)).starts_with("Expected at most 200"));
 }
 
-/// Builds a prescanned file with the single statement `source`. The cooked text is `source` in lower case, without
-/// blanks in fixed form.
-fn single_statement_file(path: &str, form: SourceForm, source: &str) -> Prescanned {
-    let retained_offsets: Vec<usize> =
-        (0..source.len()).filter(|&offset| form == SourceForm::Free || source.as_bytes()[offset] != b' ').collect();
-    let text: String =
-        retained_offsets.iter().map(|&offset| char::from(source.as_bytes()[offset]).to_ascii_lowercase()).collect();
-    let mut prescanned = cooked(form, &text);
-    prescanned.is_preprocessed = is_preprocessed(path.as_ref(), source.as_bytes());
-    prescanned.texts = SourceTexts::new(path, source.as_bytes().to_vec());
-    prescanned.origins = retained_offsets.iter().map(|&offset| offset as u32).collect();
-    prescanned.statements[0].span = Span::new(0, source.len() as u32);
-    prescanned
+/// Prescans a file with the single statement `source`. The extension of `path` decides the source form.
+fn single_statement_file(path: &str, source: &str) -> Prescanned {
+    prescan(path, format!("      {source}").into_bytes(), &PrescanOptions::default())
 }
 
 #[test]
 fn macros_stand_for_statements_in_preprocessed_files() {
-    for (path, form, source, expected) in [
-        ("a.F90", SourceForm::Free, "check(x)", "MacroStatement [x]"),
-        ("a.f90", SourceForm::Free, "check(x)", "Expected a statement at 'check(x)'"),
-        ("a.f90", SourceForm::Free, "CHECK(x)", "MacroStatement [x]"),
-        ("a.f90", SourceForm::Free, "__Iam__('x')", "MacroStatement ['x']"),
-        ("a.F90", SourceForm::Free, "cal foo(x)", "Expected a statement at 'cal foo(x)'"),
-        ("a.F", SourceForm::Fixed, "CALL_CHECKED(X)+", "Expected the end of the statement at '+'"),
-        ("a.F", SourceForm::Fixed, "OPEN_CHECKED(X)", "MacroStatement [x]"),
-        ("a.f", SourceForm::Fixed, "CHECK(X)", "Expected a statement at 'check(x)'"),
-        ("a.F", SourceForm::Fixed, "CAL FOO(X)", "Expected a statement at 'calfoo(x)'"),
-        ("a.F", SourceForm::Fixed, "INTGR4 N, M(3)", "TypeDeclaration [3]"),
-        ("a.F", SourceForm::Fixed, "NON_RECURSIVE", "Expected a name at the end of the statement"),
-        ("a.F", SourceForm::Fixed, "RECORD P A, B", "Expected a statement at 'recordpa,b'"),
-        ("a.F90", SourceForm::Free, "TYPE P=E", "Expected a statement at 'type p=e'"),
-        ("a.F90", SourceForm::Free, "type m::r=d", "Expected a statement at 'type m::r=d'"),
-        ("a.F90", SourceForm::Free, "type r,", "Expected a statement at 'type r,'"),
-        ("a.F90", SourceForm::Free, "if(a)check(x)", "If [a; x]"),
-        ("a.F90", SourceForm::Free, "CALL0CHECK(x)", "MacroStatement [x]"),
-        ("a.F90", SourceForm::Free, "READ5,x", "InputOutput [5; x]"),
-        ("a.F90", SourceForm::Free, "if(a)", "Expected a statement at the end of the statement"),
+    for (path, source, expected) in [
+        ("a.F90", "check(x)", "MacroStatement [x]"),
+        ("a.f90", "check(x)", "Expected a statement at 'check(x)'"),
+        ("a.f90", "CHECK(x)", "MacroStatement [x]"),
+        ("a.f90", "__Iam__('x')", "MacroStatement ['x']"),
+        ("a.F90", "cal foo(x)", "Expected a statement at 'cal foo(x)'"),
+        ("a.F", "CALL_CHECKED(X)+", "Expected the end of the statement at '+'"),
+        ("a.F", "OPEN_CHECKED(X)", "MacroStatement [x]"),
+        ("a.f", "CHECK(X)", "Expected a statement at 'check(x)'"),
+        ("a.F", "CAL FOO(X)", "Expected a statement at 'calfoo(x)'"),
+        ("a.F", "INTGR4 N, M(3)", "TypeDeclaration [3]"),
+        ("a.F", "NON_RECURSIVE", "Expected a name at the end of the statement"),
+        ("a.F", "RECORD P A, B", "Expected a statement at 'recordpa,b'"),
+        ("a.F90", "TYPE P=E", "Expected a statement at 'type p=e'"),
+        ("a.F90", "type m::r=d", "Expected a statement at 'type m::r=d'"),
+        ("a.F90", "type r,", "Expected a statement at 'type r,'"),
+        ("a.F90", "if(a)check(x)", "If [a; x]"),
+        ("a.F90", "CALL0CHECK(x)", "MacroStatement [x]"),
+        ("a.F90", "READ5,x", "InputOutput [5; x]"),
+        ("a.F90", "if(a)", "Expected a statement at the end of the statement"),
     ] {
-        assert_eq!(outline_of(&single_statement_file(path, form, source)), expected, "{source}");
+        assert_eq!(outline_of(&single_statement_file(path, source)), expected, "{source}");
     }
 }
 
 #[test]
 fn parameters_without_parentheses_are_recognised_by_the_blank() {
-    assert_eq!(outline_of(&single_statement_file("a.f", SourceForm::Fixed, "PARAMETER PI = 3")), "Parameter [3]");
-    assert_eq!(outline_of(&single_statement_file("a.f", SourceForm::Fixed, "PARAMETERPI = 3")), "Assignment [3]");
+    assert_eq!(outline_of(&single_statement_file("a.f", "PARAMETER PI = 3")), "Parameter [3]");
+    assert_eq!(outline_of(&single_statement_file("a.f", "PARAMETERPI = 3")), "Assignment [3]");
 }
 
 #[test]
