@@ -15,7 +15,7 @@ use camfort_syntax::*;
 use super::meaning::Meanings;
 use super::normaliser::Normaliser;
 use super::signature::{Fate, Signature};
-use crate::term::{Key, Operator, Term, fingerprint};
+use crate::term::{Operator, Term, fingerprint};
 
 /// Returns the subscript that stands for all elements that a dimension had in the old version.
 fn whole_dimension() -> Term {
@@ -181,7 +181,7 @@ impl<'m> Normaliser<'_, 'm> {
                 .map(|(_, hash)| hash),
         );
         let mark = self.unmatched(unpaired_steps.map(|position| steps[position].name()));
-        let key = Key(fingerprint((name, variable, moved, components, mark)));
+        let key = fingerprint((name, variable, moved, components, mark));
         let type_ = self.reference_type(&Reference { parts: parts.iter().cloned().collect() });
         let term = self.with_subscripts(Term::leaf(Operator::Variable(key), type_), parts, steps, &layouts);
         Some(self.with_components(term, entity, reference, steps.len()))

@@ -16,7 +16,7 @@ use rustc_hash::FxBuildHasher;
 
 use super::callees::Callee;
 use super::meaning::Meanings;
-use crate::term::{Key, Operator, Term, fingerprint};
+use crate::term::{Operator, Term, fingerprint};
 
 /// The intrinsic functions whose specific names may also choose the kind of the result.
 const KIND_CHOOSERS: [&str; 5] = ["cmplx", "dble", "int", "nint", "real"];
@@ -255,7 +255,7 @@ impl<'m> Normaliser<'_, 'm> {
         let mark = self.unmatched(entity.is_global().then(|| entity.name()));
         let overloads =
             matches!(entity.symbol().kind, SymbolKind::Generic { .. }).then(|| self.overloads(entity, reference));
-        let key = Key(fingerprint((entity.name(), self.entity(entity, true), overloads, mark)));
+        let key = fingerprint((entity.name(), self.entity(entity, true), overloads, mark));
         let type_ = if reference.parts.len() == 1 { self.reference_type(reference) } else { None };
         let variable = Term::leaf(Operator::Variable(key), type_);
         let term = self.with_lists(variable, first, self.file.names.classify_first_part(id, first));

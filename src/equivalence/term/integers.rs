@@ -23,9 +23,9 @@ struct Linear {
 
 impl Linear {
     /// Returns `None` unless the operands are pure integers of one known kind, and no factor overflows.
-    fn new(constant: i64, factors: &[i64], operands: &[Term]) -> Option<Linear> {
+    fn new(factors: &[i64], operands: &[Term]) -> Option<Linear> {
         let type_ = operands.first()?.complete_type().filter(|type_| type_.category == TypeCategory::Integer)?;
-        let mut sum = Linear { constant, terms: BTreeMap::new(), type_ };
+        let mut sum = Linear { constant: 0, terms: BTreeMap::new(), type_ };
         for (&factor, operand) in factors.iter().zip(operands) {
             sum.add(factor, operand)?;
         }
@@ -81,9 +81,9 @@ fn value(term: &Term) -> Option<i64> {
     if let Operator::Integer(value) = *term.operator() { Some(value) } else { None }
 }
 
-/// Returns the normal form of a constant plus multiples of the operands.
-pub(super) fn sum(constant: i64, factors: &[i64], operands: &[Term]) -> Option<Term> {
-    Linear::new(constant, factors, operands)?.into_term()
+/// Returns the normal form of a sum of multiples of the operands.
+pub(super) fn sum(factors: &[i64], operands: &[Term]) -> Option<Term> {
+    Linear::new(factors, operands)?.into_term()
 }
 
 /// Rewrites an operation on pure operands.
@@ -94,16 +94,16 @@ pub(super) fn binary(operator: BinaryOperator, left: &Term, right: &Term) -> Opt
     }
     let operands = [left.clone(), right.clone()];
     match (operator, value(left), value(right)) {
-        (Add, ..) => sum(0, &[1, 1], &operands),
-        (Subtract, ..) => sum(0, &[1, -1], &operands),
-        (Multiply, Some(factor), _) => sum(0, &[factor], &operands[1..]),
-        (Multiply, _, Some(factor)) => sum(0, &[factor], &operands[..1]),
+        (Add, ..) => sum(&[1, 1], &operands),
+        (Subtract, ..) => sum(&[1, -1], &operands),
+        (Multiply, Some(factor), _) => sum(&[factor], &operands[1..]),
+        (Multiply, _, Some(factor)) => sum(&[factor], &operands[..1]),
         (Divide, Some(left), Some(right)) => constant(left.checked_div(right)?, type_),
         (Power, Some(left), Some(right)) => constant(left.checked_pow(u32::try_from(right).ok()?)?, type_),
-        (Equal, ..) => is_zero(&sum(0, &[1, -1], &operands)?),
+        (Equal, ..) => is_zero(&sum(&[1, -1], &operands)?),
         (LessEqual, ..) => Term::binary(Less, right, left).as_ref().map(not),
         (Less, Some(left), Some(right)) => Some(Term::logical(left < right)),
-        (Less, ..) => less(Linear::new(0, &[1], &operands[..1])?, Linear::new(0, &[1], &operands[1..])?),
+        (Less, ..) => less(Linear::new(&[1], &operands[..1])?, Linear::new(&[1], &operands[1..])?),
         _ => None,
     }
 }
@@ -129,12 +129,12 @@ fn less(mut left: Linear, mut right: Linear) -> Option<Term> {
 }
 
 /// Returns the normal form of `difference == 0`.
-pub(super) fn is_zero(difference: &Term) -> Option<Term> {
+fn is_zero(difference: &Term) -> Option<Term> {
     if let Some(value) = value(difference) {
         return Some(Term::logical(value == 0));
     }
     // Of `d` and `-d`, the one with a positive first factor is used.
     let sign = if matches!(difference.operator(), Operator::Sum { factors, .. } if factors[0] < 0) { -1 } else { 1 };
-    let difference = sum(0, &[sign], std::slice::from_ref(difference))?;
+    let difference = sum(&[sign], std::slice::from_ref(difference))?;
     Some(Term::verbatim(Operator::IsZero, vec![difference], Some(LOGICAL)))
 }

@@ -27,10 +27,6 @@ pub(crate) fn fingerprint(value: impl Hash) -> u64 {
     hasher.finish()
 }
 
-/// The identity of a variable or of another named entity: a hash of its name and its declaration.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(crate) struct Key(pub(crate) u64);
-
 /// The root of a term. A `u64` is the hash of all that matters apart from the operands.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Operator {
@@ -41,8 +37,8 @@ pub(crate) enum Operator {
     /// A value on which no rule computes: a string, a table, or a literal of an unknown kind.
     Literal(u64),
 
-    /// A variable, a procedure, or a named constant that is not replaced by its value.
-    Variable(Key),
+    /// A variable, a procedure, or a named constant that is not replaced by its value, by its name and its declaration.
+    Variable(u64),
     /// A component of the operand.
     Component(u64),
     /// An element, a section or a substring of the first operand.
@@ -90,36 +86,22 @@ struct Node {
     type_: Option<ExpressionType>,
     hash: u64,
     is_pure: bool,
-    has_variables: bool,
-    truth: Option<bool>,
-}
-
-impl Node {
-    fn new(operator: Operator, operands: Vec<Term>, type_: Option<ExpressionType>) -> Node {
-        // The type of any other term follows from its operands and declarations.
-        let needs_type =
-            matches!(operator, Operator::Integer(_) | Operator::Real(_) | Operator::Logical(_) | Operator::Convert);
-        Node {
-            hash: fingerprint((&operator, &operands, if needs_type { type_ } else { None })),
-            is_pure: !matches!(operator, Operator::Call(_)) && operands.iter().all(Term::is_pure),
-            has_variables: matches!(operator, Operator::Variable(_)) || operands.iter().any(Term::has_variables),
-            truth: rules::truth(&operator, &operands),
-            operator,
-            operands,
-            type_,
-        }
-    }
 }
 
 impl Term {
-    /// Returns the normal form of an operation on normal terms.
+    /// Returns the normal form of an operation on normal terms. A binary operation needs [`Term::binary`].
     pub(crate) fn new(operator: Operator, operands: Vec<Term>, type_: Option<ExpressionType>) -> Term {
         rules::rewrite(&operator, &operands, type_).unwrap_or_else(|| Term::verbatim(operator, operands, type_))
     }
 
     /// Returns a term that is known to be normal.
     fn verbatim(operator: Operator, operands: Vec<Term>, type_: Option<ExpressionType>) -> Term {
-        Term(Rc::new(Node::new(operator, operands, type_)))
+        // The type of any other term follows from its operands and declarations.
+        let needs_type =
+            matches!(operator, Operator::Integer(_) | Operator::Real(_) | Operator::Logical(_) | Operator::Convert);
+        let hash = fingerprint((&operator, &operands, if needs_type { type_ } else { None }));
+        let is_pure = !matches!(operator, Operator::Call(_)) && operands.iter().all(Term::is_pure);
+        Term(Rc::new(Node { operator, operands, type_, hash, is_pure }))
     }
 
     pub(crate) fn leaf(operator: Operator, type_: Option<ExpressionType>) -> Term {
@@ -186,29 +168,12 @@ impl Term {
         self.0.is_pure
     }
 
-    pub(crate) fn has_variables(&self) -> bool {
-        self.0.has_variables
-    }
-
-    /// Returns the object of which this term is an element or a component.
-    pub(crate) fn parent(&self) -> Option<&Term> {
-        matches!(self.operator(), Operator::Component(_) | Operator::Index).then(|| &self.operands()[0])
-    }
-
-    /// Returns the `a` of `a(i)%b`, and any other term unchanged.
-    pub(crate) fn root(&self) -> &Term {
-        self.parent().map_or(self, Term::root)
-    }
-
-    /// Returns whether the term denotes storage, and not just a value.
-    pub(crate) fn is_designator(&self) -> bool {
-        matches!(self.root().operator(), Operator::Variable(_))
-    }
-
-    /// Returns the value of a scalar condition, if its constants decide it. This is not a rewrite rule, because
-    /// `.false. .and. mask` has the shape of the mask.
-    pub(crate) fn truth(&self) -> Option<bool> {
-        self.0.truth
+    /// Returns whether the term denotes storage, as `a(i)%b` does, and not just a value.
+    fn is_designator(&self) -> bool {
+        match self.operator() {
+            Operator::Component(_) | Operator::Index => self.operands()[0].is_designator(),
+            operator => matches!(operator, Operator::Variable(_)),
+        }
     }
 }
 

@@ -14,9 +14,6 @@ const MAX_REGROUPED: usize = 16;
 /// Returns the normal form of an operation on normal operands, unless the operation is normal as it is.
 pub(super) fn rewrite(operator: &Operator, operands: &[Term], type_: Option<ExpressionType>) -> Option<Term> {
     match (operator, operands) {
-        (&Operator::Binary(operator), [left, right]) => binary(operator, left, right),
-        (Operator::Sum { constant, factors }, _) => integers::sum(*constant, factors, operands),
-        (Operator::IsZero, [operand]) => integers::is_zero(operand),
         (Operator::Negate, [operand]) => Some(negate(operand)),
         (Operator::Not, [operand]) => Some(not(operand)),
         (Operator::Convert, [operand]) => convert(operand, type_?),
@@ -24,10 +21,6 @@ pub(super) fn rewrite(operator: &Operator, operands: &[Term], type_: Option<Expr
         (Operator::Assignment { .. }, [target, value]) => {
             let value = value.converted(target.complete_type()?);
             Some(Term::verbatim(operator.clone(), vec![target.clone(), value], target.type_()))
-        }
-        // An associate name may lack the kind that is known once its selector has replaced it.
-        (Operator::Index, [array, ..]) => {
-            Some(Term::verbatim(Operator::Index, operands.to_vec(), Some(array.complete_type()?)))
         }
         _ => None,
     }
@@ -124,7 +117,7 @@ pub(super) fn not(operand: &Term) -> Term {
 }
 
 fn negate(operand: &Term) -> Term {
-    let folded = integers::sum(0, &[-1], std::slice::from_ref(operand)).or_else(|| reals::negate(operand));
+    let folded = integers::sum(&[-1], std::slice::from_ref(operand)).or_else(|| reals::negate(operand));
     folded.unwrap_or_else(|| Term::verbatim(Operator::Negate, vec![operand.clone()], operand.type_()))
 }
 
@@ -161,19 +154,4 @@ fn elemental(operator: &Operator, name: &str, arguments: &[Term]) -> Option<Term
         arguments.sort_by_key(Term::fingerprint);
     }
     Some(Term::verbatim(operator.clone(), arguments, Some(type_)))
-}
-
-/// See [`Term::truth`].
-pub(super) fn truth(operator: &Operator, operands: &[Term]) -> Option<bool> {
-    match (operator, operands) {
-        (&Operator::Logical(value), _) => Some(value),
-        (Operator::Not, [operand]) => operand.truth().map(|value| !value),
-        (Operator::Binary(And), [left, right]) if left.is_pure() && right.is_pure() => {
-            match (left.truth(), right.truth()) {
-                (Some(false), _) | (_, Some(false)) => Some(false),
-                (left, right) => left.and(right),
-            }
-        }
-        _ => None,
-    }
 }
