@@ -46,5 +46,7 @@ pub mod whole_program;
 
 pub use execution::{Execution, Fault, Halt, HaltKind};
 pub use label::Label;
-pub use trial::{Axis, DummyRole, Environment, Excerpt, Extent, Layout, Margins, Move, Trial, run_procedure};
+pub use trial::{
+    Axis, DummyRole, Environment, Excerpt, Extent, KnownChanges, Layout, Margins, Move, Trial, run_procedure,
+};
 pub use whole_program::{Holder, initial_values, run_program};

@@ -71,9 +71,8 @@ fn holders<'p>(program: &'p Program<'p>, files: &[&'p File]) -> FxHashMap<Entity
 /// The moves of variables that concern the runs of one version of a procedure.
 #[derive(Default)]
 pub(crate) struct Moves {
-    /// The moves by their paths.
     pub(crate) moves: FxHashMap<EntityPath, Move>,
-    /// For the hash of each storage that exchanges variables with others, the hash that stands for them all.
+    /// See [`camfort_interpreter::KnownChanges::storages`].
     pub(crate) storages: FxHashMap<u64, u64>,
 }
 

@@ -301,8 +301,8 @@ impl Witness<'_> {
         });
 
         let (mut listed, reals): (Vec<&Input>, Vec<&Input>) = inputs.into_iter().partition(|input| input.id.is_some());
-        let is_edited =
-            |input: &Input| self.runner.environments[New].one_sided_words.contains(input.element.variable.last_name());
+        let one_sided_words = &self.runner.environments[New].changes.one_sided_words;
+        let is_edited = |input: &Input| one_sided_words.contains(input.element.variable.last_name());
         let is_switch = |input: &Input| input.id.is_some_and(|id| self.runner.inputs.is_switch(id));
         listed.sort_by_key(|input| (!input.element.subscripts.is_empty(), !is_edited(input), !is_switch(input)));
         let is_forced = self.runs.iter().any(|run| run.is_forced);

@@ -4,9 +4,9 @@ use std::cell::RefCell;
 use std::ops::RangeInclusive;
 
 use camfort_interpreter::program::{Component, Entity, File, Program, ProgramUnit, Site, UnitKey};
-use camfort_interpreter::{DummyRole, Environment, Layout, Move};
+use camfort_interpreter::{Environment, KnownChanges, Layout};
 use camfort_project::workspace::Side::{self, New, Old};
-use camfort_semantics::identity::{EntityId, EntityPath, UnitPath};
+use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::SymbolKind;
 use camfort_source::contains_word;
 use camfort_syntax::print::{Style, expression_text, statement_text};
@@ -48,14 +48,9 @@ pub(crate) struct OtherVersion<'p> {
     recounted_callees: FxHashSet<String>,
     /// The names that a changed statement calls. Only the callee's results can show whether the edit matters.
     edited_calls: FxHashSet<&'p str>,
-    /// The words that the changed statements of only one version have.
-    pub(crate) one_sided_words: FxHashSet<String>,
+    pub(crate) changes: KnownChanges<'p>,
     copied_integers: CopiedIntegers<'p>,
-    appended_length: u32,
-    rounded_literals: Vec<f64>,
     pub(crate) shortcuts: Shortcuts,
-    roles: Vec<DummyRole<'p>>,
-    moves: Moves,
     /// The unchanged callees that the interpreter could not execute, by their paths, each with a clause that says why.
     pub(crate) opaque: FxHashMap<UnitPath, String>,
     /// The decision for each callee that a run has reached.
@@ -92,18 +87,25 @@ impl<'p> OtherVersion<'p> {
         let static_callees =
             |id| callees_at(file, id).into_iter().filter(move |name| !file.may_call_overrider(id, name));
         let edited_calls = variant.changed_ids(New).flat_map(static_callees).collect();
+        let roles = signature.roles(side);
+        let Moves { moves, storages } =
+            Moves::new(&variant.pair.surroundings.correspondence, &signature, side, variant.units[side]);
+        let changes = KnownChanges {
+            one_sided_words: &old_words ^ &new_words,
+            appended_length: appended_length(variant.units[Old]).max(appended_length(variant.units[New])),
+            rounded_literals: one_sided_literals(&variant),
+            roles,
+            moves,
+            storages,
+        };
         OtherVersion {
             variant,
             side,
             edited_calls,
-            roles: signature.roles(side),
-            moves: Moves::new(&variant.pair.surroundings.correspondence, &signature, side, variant.units[side]),
             one_sided_callees: &old_callees ^ &new_callees,
             recounted_callees: surplus.into_iter().filter_map(|(name, count)| (count != 0).then_some(name)).collect(),
-            one_sided_words: &old_words ^ &new_words,
+            changes,
             copied_integers: CopiedIntegers::new(&variant),
-            appended_length: appended_length(variant.units[Old]).max(appended_length(variant.units[New])),
-            rounded_literals: one_sided_literals(&variant),
             shortcuts: Shortcuts::default(),
             skippable: RefCell::default(),
             opaque: FxHashMap::default(),
@@ -178,7 +180,7 @@ impl<'p> OtherVersion<'p> {
     /// Returns whether the other version has a variable that can get the same input, and be compared as an output.
     fn has_counterpart(&self, variable: Entity<'_>) -> Option<bool> {
         let name = variable.identity();
-        if self.find_move(&name.clone().into()).is_some_and(|found| found.identity.is_some()) {
+        if self.changes.moves.get(&name.clone().into()).is_some_and(|found| found.identity.is_some()) {
             return Some(true);
         } else if variable.symbol().in_common {
             return Some(!self.variant.pair.surroundings.correspondence.is_unshared_member(self.side, &name));
@@ -291,32 +293,8 @@ impl Environment for OtherVersion<'_> {
         *self.shared_variables.borrow_mut().entry(name).or_insert_with(look_up)
     }
 
-    fn is_one_sided(&self, name: &str) -> bool {
-        self.one_sided_words.contains(name)
-    }
-
-    fn appended_length(&self) -> u32 {
-        self.appended_length
-    }
-
-    fn rounded_literals(&self) -> &[f64] {
-        &self.rounded_literals
-    }
-
     fn other_program(&self) -> &Program<'_> {
         &self.variant.pair.programs[self.side.other()]
-    }
-
-    fn dummy_role(&self, position: usize) -> Option<&DummyRole<'_>> {
-        self.roles.get(position)
-    }
-
-    fn find_move(&self, path: &EntityPath) -> Option<&Move> {
-        self.moves.moves.get(path)
-    }
-
-    fn shared_storage(&self, storage: u64) -> u64 {
-        self.moves.storages.get(&storage).copied().unwrap_or(storage)
     }
 
     fn shared_name(&self, procedure: ProgramUnit<'_>) -> String {

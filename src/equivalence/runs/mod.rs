@@ -197,6 +197,7 @@ impl<'p> Runner<'p> {
         let rest = self.budget.steps.saturating_sub(self.steps);
         let trial = Trial {
             environment: &self.environments[side],
+            changes: &self.environments[side].changes,
             excerpt: self.excerpt.as_ref().map(|excerpt| &excerpt[side]),
             inputs: &mut self.inputs,
             assumptions: self.assumptions,

@@ -163,7 +163,7 @@ impl Search<'_> {
         }
 
         for (size, with_true_size) in true_sizes {
-            let is_named = self.runner.environments[New].one_sided_words.contains(&*self.constants[&size]);
+            let is_named = self.runner.environments[New].changes.one_sided_words.contains(&*self.constants[&size]);
             let agrees = self.try_agreement(Scenario { reals: scenario.reals, ..with_true_size });
             // If the true size is too large to run, the edit may still rely on the value of a constant that it names.
             if agrees.unwrap_or(is_named) {

@@ -155,7 +155,7 @@ impl<'p> Machine<'p> {
     fn role(&self, entity: Entity<'p>) -> Option<&'p DummyRole<'p>> {
         let dummies = self.program.signature(self.world.entry).dummies();
         let position = dummies.iter().position(|dummy| dummy.is_some_and(|dummy| dummy.key() == entity.key()))?;
-        self.world.environment.dummy_role(position)
+        self.world.changes.roles.get(position)
     }
 
     fn old_dummy(&self, entity: Entity<'p>) -> Option<Entity<'p>> {

@@ -1,11 +1,38 @@
 //! The ways in which a variable, its elements and its components correspond to those of the other version.
 
 use camfort_semantics::identity::EntityPath;
+use camfort_semantics::names::Storage;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::execution::Surplus;
 use crate::hash::mix;
 use crate::machine::memory::{Dimension, View};
-use crate::program::Entity;
+use crate::program::{Entity, storage_key};
+
+/// The differences from the other version that are known before any run. By default, there are none.
+#[derive(Debug, Default)]
+pub struct KnownChanges<'e> {
+    /// The lower-case words that the changed statements of only one version have.
+    pub one_sided_words: FxHashSet<String>,
+    /// The number of characters that either version may append to a string. Invented strings leave that room.
+    pub appended_length: u32,
+    /// The positive literals that one version has where the other may compute a constant, such as π.
+    pub rounded_literals: Vec<f64>,
+    /// The role of each dummy argument of the tested procedure.
+    pub roles: Vec<DummyRole<'e>>,
+    /// The variables and components that have moved.
+    pub moves: FxHashMap<EntityPath, Move>,
+    /// For the hash of each storage that exchanges variables with others, the hash that stands for them all.
+    pub storages: FxHashMap<u64, u64>,
+}
+
+impl KnownChanges<'_> {
+    /// Returns the hash that stands for a storage in both versions.
+    pub(super) fn shared_storage(&self, storage: &Storage) -> u64 {
+        let key = storage_key(storage);
+        self.storages.get(&key).copied().unwrap_or(key)
+    }
+}
 
 /// One dimension that both versions of an array have.
 #[derive(Clone, Copy, Debug)]
@@ -142,7 +169,7 @@ pub struct DummyRole<'e> {
 /// The path from a variable or an object to a component, as long as it may lead to a [`Move`].
 #[derive(Clone, Debug)]
 pub(super) struct Trail {
-    /// The path as [`Environment::find_move`](super::Environment::find_move) takes it.
+    /// The path as a key of [`KnownChanges::moves`].
     pub(super) path: EntityPath,
     /// The two hashes of the object at which the path starts, or 0 if it starts at a variable.
     pub(super) start: [u64; 2],

@@ -12,7 +12,7 @@ use super::counterparts::Trail;
 use super::observe::Root;
 use super::relations::Shared;
 use super::source::Source;
-use super::{Arguments, Counterpart, Layout, Machine, Result};
+use super::{Arguments, Counterpart, Invention, Layout, Machine, Result};
 use crate::execution::{Element, Input, Origin, Surplus};
 use crate::hash::{hash_entity, hash_text, mix};
 use crate::inputs::{InputId, InputKind, Stress};
@@ -82,7 +82,7 @@ impl<'p> Machine<'p> {
     /// Invents a module variable or a saved variable.
     pub(super) fn invent_static(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
         let is_shared = self.world.environment.shares_variable(entity);
-        let moved = self.world.environment.find_move(&entity.identity().into());
+        let moved = self.world.changes.moves.get(&entity.identity().into());
         let is_local = !entity.symbol().use_associated && !moved.is_some_and(|moved| moved.is_input);
         // A variable such as `real :: g = 9.81` keeps its initial value if nothing can change it.
         let is_constant = declaration.is_initialised()
@@ -133,12 +133,12 @@ impl<'p> Machine<'p> {
     /// Gives a variable the name under which the other version has it, if it has moved.
     pub(super) fn follow_move(&self, entity: Entity<'p>, source: &mut Source) {
         let rank = entity.rank().map_or(0, usize::from);
-        source.follow(Trail::new(entity.identity().into(), [0; 2], None), rank, self.world.environment);
+        source.follow(Trail::new(entity.identity().into(), [0; 2], None), rank, self.world.changes);
     }
 
     /// Invents a module, COMMON or saved variable, and registers it as an output.
     fn invent_root(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>, mut source: Source) -> Result<SlotId> {
-        let storage = self.world.environment.shared_storage(storage_key(&entity.storage()));
+        let storage = self.world.changes.shared_storage(&entity.storage());
         source.origin = Origin::Shared;
         source.layout = self.layout_of(entity);
         self.follow_move(entity, &mut source);
@@ -194,17 +194,14 @@ impl<'p> Machine<'p> {
     /// Returns the name of a component of the object with the name `parent`.
     pub(super) fn component_source(&self, parent: &Source, type_: &RecordType<'p>, position: usize) -> Source {
         let component = &type_.components[position];
-        let environment = self.world.environment;
+        let Invention { environment, changes, .. } = self.world;
         let path = || EntityPath::from(component.identity());
         let mut counterparts = self.world.counterparts.borrow_mut();
         let Counterpart { is_shared, has_moved, layout } =
             counterparts.entry((type_.ancestry[0].key(), position)).or_insert_with(|| {
                 let layout = environment.layout(component.owner.file, &component.identity()).map(Rc::new);
-                Counterpart {
-                    is_shared: environment.shares_component(component),
-                    has_moved: environment.find_move(&path()).is_some(),
-                    layout,
-                }
+                let is_shared = environment.shares_component(component);
+                Counterpart { is_shared, has_moved: changes.moves.contains_key(&path()), layout }
             });
         let mut source = parent.component(component.name, *is_shared, layout.clone());
 
@@ -214,11 +211,11 @@ impl<'p> Machine<'p> {
             .as_ref()
             .map(|trail| Trail { path: trail.path.with_component(component.name), ..Trail::clone(trail) });
         let trail = match longer {
-            Some(trail) if environment.find_move(&trail.path).is_some() => trail,
+            Some(trail) if changes.moves.contains_key(&trail.path) => trail,
             _ if *has_moved => Trail::new(path(), [parent.variable, parent.key], parent.unshared),
             _ => return source,
         };
-        source.follow(trail, component.declaration.shape.map_or(0, |shape| shape.dimensions.len()), environment);
+        source.follow(trail, component.declaration.shape.map_or(0, |shape| shape.dimensions.len()), changes);
         source
     }
 
@@ -310,7 +307,7 @@ impl<'p> Machine<'p> {
 
         let type_ = if slot.declared_type == Type::Character(UNKNOWN_LENGTH) {
             let is_long = self.world.inputs.scenario.stress == Some(Stress::LargeValues);
-            let usual_length = STRING_LENGTH.saturating_add(self.world.environment.appended_length());
+            let usual_length = STRING_LENGTH.saturating_add(self.world.changes.appended_length);
             Type::Character(if is_long { LONG_STRING_LENGTH } else { usual_length.min(LONG_STRING_LENGTH) })
         } else {
             slot.declared_type

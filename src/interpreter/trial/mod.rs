@@ -34,12 +34,12 @@ use std::cell::RefCell;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use camfort_semantics::identity::{EntityId, EntityPath};
+use camfort_semantics::identity::EntityId;
 use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
 use self::call_log::CallLog;
-pub use self::counterparts::{Axis, DummyRole, Extent, Layout, Margins, Move};
+pub use self::counterparts::{Axis, DummyRole, Extent, KnownChanges, Layout, Margins, Move};
 pub use self::excerpt::Excerpt;
 use self::invent::Region;
 use self::observe::Root;
@@ -68,23 +68,8 @@ pub trait Environment {
     fn is_safe_from_calls(&self, variable: Entity<'_>) -> bool;
     /// Returns whether the other version has this component too.
     fn shares_component(&self, component: &Component<'_>) -> bool;
-    /// Returns whether the changed statements of only one version have a lower-case name.
-    fn is_one_sided(&self, name: &str) -> bool;
-    /// Returns the number of characters that either version may append to a string. Invented strings leave that room.
-    fn appended_length(&self) -> u32;
-    /// Returns the positive literals that one version has where the other may compute a constant, such as π.
-    fn rounded_literals(&self) -> &[f64];
     /// Returns the other version.
     fn other_program(&self) -> &Program<'_>;
-    /// Returns the role of the tested procedure's dummy argument at a position.
-    fn dummy_role(&self, position: usize) -> Option<&DummyRole<'_>>;
-
-    /// Returns how a variable or component has moved.
-    fn find_move(&self, path: &EntityPath) -> Option<&Move>;
-
-    /// Returns the hash that stands for a [storage](camfort_semantics::names::Storage) in both versions, given the hash
-    /// of its name. Storages between which variables have moved count as one.
-    fn shared_storage(&self, storage: u64) -> u64;
 
     /// Returns the name by which both versions know a procedure.
     fn shared_name(&self, procedure: ProgramUnit<'_>) -> String;
@@ -109,6 +94,8 @@ pub trait Environment {
 pub struct Trial<'r> {
     /// The facts about the other version.
     pub environment: &'r dyn Environment,
+    /// The differences from the other version.
+    pub changes: &'r KnownChanges<'r>,
     /// The statements to run, if they are not the whole procedure.
     pub excerpt: Option<&'r Excerpt>,
     /// The inputs, with their values [chosen](Inputs::choose).
@@ -128,12 +115,13 @@ pub struct Trial<'r> {
 /// A run depends only on the code and on the trial. So if the earlier calls come from the same code and inputs, the
 /// two runs are the same.
 pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, trial: Trial<'p>) -> Execution {
-    let Trial { environment, excerpt, inputs, assumptions, earlier_calls, probes, budget } = trial;
+    let Trial { environment, changes, excerpt, inputs, assumptions, earlier_calls, probes, budget } = trial;
     let call_count = 1 + u64::from(inputs.scenario.is_called_twice);
     let world = Invention {
         entry: procedure,
         excerpt,
         environment,
+        changes,
         inputs,
         assumptions,
         probes: Some(probes),
@@ -174,6 +162,7 @@ struct Invention<'p> {
     entry: ProgramUnit<'p>,
     excerpt: Option<&'p Excerpt>,
     environment: &'p dyn Environment,
+    changes: &'p KnownChanges<'p>,
     inputs: &'p mut Inputs,
     assumptions: &'p [Assumption],
     /// The probes, unless an operand is being evaluated only to check it.

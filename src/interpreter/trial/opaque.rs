@@ -21,7 +21,7 @@ use crate::label::{Label, LabelPart};
 use crate::machine::calls::{Actual, Callee, Dummy};
 use crate::machine::memory::{Slot, SlotId, Status, Storage, View};
 use crate::machine::references::{Referent, whole_parts};
-use crate::program::{Entity, always_aborts, storage_key};
+use crate::program::{Entity, always_aborts};
 use crate::trace::{Step, Trace};
 use crate::value::{Data, Fingerprint, Integer, RecordId, Type};
 
@@ -192,7 +192,7 @@ impl<'p> Machine<'p> {
 
     fn shared_storages(&self, storages: Option<&FxHashSet<names::Storage>>) -> FxHashSet<u64> {
         let globals = storages.into_iter().flatten().filter(|storage| storage.is_global());
-        globals.map(|storage| self.world.environment.shared_storage(storage_key(storage))).collect()
+        globals.map(|storage| self.world.changes.shared_storage(storage)).collect()
     }
 
     /// Changes the variables that a callee may change. Unless `is_known`, one kind of run changes all the others too.

@@ -55,7 +55,7 @@ impl<'p> Machine<'p> {
     }
 
     fn is_one_sided(&self, shared: &Shared) -> bool {
-        self.world.environment.is_one_sided(shared.variable.name())
+        self.world.changes.one_sided_words.contains(shared.variable.name())
     }
 
     /// Returns the relation in an answer. Otherwise notes the obstacle, if the change may rely on a relation.

@@ -11,7 +11,7 @@ const MAX_DISTANCE: f64 = 5.0;
 const MAX_DENOMINATOR: u8 = 100;
 
 impl Machine<'_> {
-    /// Replaces the exact value of a real that is close to one of the environment's rounded literals.
+    /// Replaces the exact value of a real that is close to one of the known rounded literals.
     pub(super) fn identify_with_literal(&self, operand: &mut Operand) {
         let Operand::Scalar(Value { data: Data::Real(number, kind), trace }) = operand else { return };
         let epsilon = match kind {
@@ -22,7 +22,7 @@ impl Machine<'_> {
         };
         let tolerance = MAX_DISTANCE * epsilon;
         let is_close = |&&literal: &&f64| (number.float.abs() - literal).abs() <= tolerance * literal;
-        if let Some(literal) = self.world.environment.rounded_literals().iter().find(is_close) {
+        if let Some(literal) = self.world.changes.rounded_literals.iter().find(is_close) {
             number.exact = intended_value(literal.copysign(number.float), tolerance);
         }
     }

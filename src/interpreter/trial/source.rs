@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use super::counterparts::Trail;
-use super::{Axis, Environment, Layout, Margins};
+use super::{Axis, KnownChanges, Layout, Margins};
 use crate::execution::{Element, Origin};
 use crate::hash::{hash_text, mix};
 use crate::label::{Label, LabelPart};
@@ -47,8 +47,8 @@ impl Source {
     }
 
     /// Takes the hashes that the other version has for the end of a trail, if that has moved. `rank` is its own.
-    pub(super) fn follow(&mut self, trail: Trail, rank: usize, environment: &dyn Environment) {
-        let Some(found) = environment.find_move(&trail.path) else { return };
+    pub(super) fn follow(&mut self, trail: Trail, rank: usize, changes: &KnownChanges<'_>) {
+        let Some(found) = changes.moves.get(&trail.path) else { return };
         if let Some(identity) = found.identity {
             [self.variable, self.key] = trail.hashes(identity);
             self.unshared = trail.unshared;

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
 use camfort_project::workspace::{Driver, Files, OtherFiles, SourceOptions};
-use camfort_semantics::identity::{EntityId, EntityPath};
+use camfort_semantics::identity::EntityId;
 use camfort_syntax::StatementId;
 
 use super::*;
@@ -22,14 +22,6 @@ struct Unchanged<'p> {
 }
 
 impl Environment for Unchanged<'_> {
-    fn rounded_literals(&self) -> &[f64] {
-        &[]
-    }
-
-    fn appended_length(&self) -> u32 {
-        0
-    }
-
     fn inlines(&self, _: ProgramUnit<'_>) -> bool {
         false
     }
@@ -47,20 +39,8 @@ impl Environment for Unchanged<'_> {
     fn shares_component(&self, _: &Component<'_>) -> bool {
         true
     }
-    fn is_one_sided(&self, _: &str) -> bool {
-        false
-    }
     fn other_program(&self) -> &Program<'_> {
         self.program
-    }
-    fn dummy_role(&self, _: usize) -> Option<&DummyRole<'_>> {
-        None
-    }
-    fn find_move(&self, _: &EntityPath) -> Option<&Move> {
-        None
-    }
-    fn shared_storage(&self, storage: u64) -> u64 {
-        storage
     }
     fn shared_name(&self, procedure: ProgramUnit<'_>) -> String {
         procedure.name().to_owned()
@@ -100,6 +80,7 @@ impl Subject<'_> {
             assert!(self.inputs.choose(&self.scenario));
             let trial = Trial {
                 environment: &self.environment,
+                changes: &KnownChanges::default(),
                 excerpt: None,
                 inputs: &mut self.inputs,
                 assumptions: &[],

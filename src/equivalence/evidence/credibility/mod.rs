@@ -162,7 +162,7 @@ impl<'c> Critic<'c> {
 
     /// Returns whether the changed statements of only one version name a variable.
     fn is_one_sided(&self, variable: &Label) -> bool {
-        self.runner.environments[New].one_sided_words.contains(variable.last_name())
+        self.runner.environments[New].changes.one_sided_words.contains(variable.last_name())
     }
 
     /// Returns a changed statement of `side` that names a variable.
@@ -323,7 +323,7 @@ impl<'c> Critic<'c> {
                 || intrinsics::function(word).is_some()
         };
         self.runner.inputs.scenario().reals == Reals::Positive
-            && !self.runner.environments[New].one_sided_words.iter().any(is_particular)
+            && !self.runner.environments[New].changes.one_sided_words.iter().any(is_particular)
     }
 
     /// Objects to values from skipped code, if the difference may need particular ones.
