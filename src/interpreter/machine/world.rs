@@ -75,19 +75,17 @@ pub(crate) trait World<'p>: Sized {
     /// so otherwise only an access beyond the actual argument is a fault.
     const CHECKS_ARGUMENT_SIZES: bool = false;
 
-    fn observe(_: &mut Machine<'p, Self>, _: Event<'_>) {}
+    fn observe(machine: &mut Machine<'p, Self>, event: Event<'_>);
 
     /// Executes an input/output statement. Returns the label of its ERR= or END=, if it jumps there.
     fn input_output(machine: &mut Machine<'p, Self>, statement: &'p InputOutput) -> Result<Option<u32>>;
 
     /// Reacts to a STOP statement with its code, before the run ends.
-    fn stop(_: &mut Machine<'p, Self>, _: Option<&Value>) {}
+    fn stop(machine: &mut Machine<'p, Self>, code: Option<&Value>);
 
     /// Reacts to a broken rule. The rule would hold if `slack` were not negative. A world that returns lets the run go
     /// on.
-    fn violation(machine: &mut Machine<'p, Self>, _slack: Integer, fault: Fault) -> Result<()> {
-        machine.fault(fault)
-    }
+    fn violation(machine: &mut Machine<'p, Self>, slack: Integer, fault: Fault) -> Result<()>;
 
     /// Reacts to a subscript outside its bounds, after the [violation](World::violation). `distance` leads from the
     /// subscript to the middle of the bounds.
@@ -213,24 +211,18 @@ pub(crate) trait World<'p>: Sized {
     }
 
     /// Returns whether the statements of a callee are executed.
-    fn executes(_: &Machine<'p, Self>, _: ProgramUnit<'p>) -> bool {
-        true
-    }
+    fn executes(machine: &Machine<'p, Self>, callee: ProgramUnit<'p>) -> bool;
 
     /// Makes a call without executing the callee. `result` is an empty slot for the result of a function.
     fn call_outside(
         machine: &mut Machine<'p, Self>,
         callee: &Callee<'p>,
-        _: &[Actual<'p>],
-        _result: Option<Slot<'p>>,
-    ) -> Result<Option<Referent<'p>>> {
-        machine.not_modelled(format!("the procedure '{}'", callee.name))
-    }
+        actuals: &[Actual<'p>],
+        result: Option<Slot<'p>>,
+    ) -> Result<Option<Referent<'p>>>;
 
     /// Stands in for the present statement and the construct that it opens, if they are not to be executed.
-    fn replace_statement(_: &mut Machine<'p, Self>) -> Result<Option<Flow>> {
-        Ok(None)
-    }
+    fn replace_statement(machine: &mut Machine<'p, Self>) -> Result<Option<Flow>>;
 
     /// Stands in for the present statement and the construct that it opens, after they have failed.
     fn recover(_: &mut Machine<'p, Self>, halt: Box<Halt>) -> Result<Flow> {
@@ -254,9 +246,7 @@ pub(crate) trait World<'p>: Sized {
     }
 
     /// Returns whether an operand of `.and.` or `.or.` is not evaluated, given that the `result` so far decides.
-    fn skips_operand(_: &mut Machine<'p, Self>, _: &'p Expression, _result: &mut Value) -> bool {
-        false
-    }
+    fn skips_operand(machine: &mut Machine<'p, Self>, operand: &'p Expression, result: &mut Value) -> bool;
 
     /// Returns the value with which the run continues after an expression has been evaluated.
     fn evaluated(_: &mut Machine<'p, Self>, _: &Expression, operand: Operand) -> Result<Operand> {
