@@ -12,7 +12,7 @@ use crate::program::{File, FileId};
 
 /// The text before a condition that makes it a statement, and the index of that statement.
 const HEAD: &str = "condition = ";
-const STATEMENT: StatementId = StatementId::from_usize_unchecked(0);
+pub(crate) const STATEMENT: StatementId = StatementId::from_usize_unchecked(0);
 
 /// A logical Fortran expression that the inputs satisfy.
 #[derive(Debug)]
@@ -54,22 +54,20 @@ impl Assumption {
         Some(value)
     }
 
-    /// Returns the operands of `.and.`, or else the whole condition, with their statement.
-    pub(crate) fn conjuncts(&self) -> (StatementId, Vec<&Expression>) {
-        let conjuncts = match self.condition().map(|condition| &condition.kind) {
+    /// Returns the operands of `.and.`, or else the whole condition.
+    pub(crate) fn conjuncts(&self) -> Vec<&Expression> {
+        match self.condition().map(|condition| &condition.kind) {
             Some(ExpressionKind::Binary(chain)) if chain.rest[0].0 == BinaryOperator::And => chain.operands().collect(),
             _ => Vec::from_iter(self.condition()),
-        };
-        (STATEMENT, conjuncts)
+        }
     }
 
     /// Returns the right side of a conjunct `variable == value`, for a variable such as `g%dx`.
-    pub(crate) fn definition(&self, variable: &str) -> Option<(StatementId, &Expression)> {
-        self.conjuncts().1.into_iter().find_map(|conjunct| {
+    pub(crate) fn definition(&self, variable: &str) -> Option<&Expression> {
+        self.conjuncts().into_iter().find_map(|conjunct| {
             let ExpressionKind::Binary(chain) = &conjunct.kind else { return None };
             let [(BinaryOperator::Equal | BinaryOperator::Equivalent, value)] = &chain.rest[..] else { return None };
-            (expression_text(&chain.first, &self.file.tree.names, Style::Fortran) == variable)
-                .then_some((STATEMENT, value))
+            (expression_text(&chain.first, &self.file.tree.names, Style::Fortran) == variable).then_some(value)
         })
     }
 }

@@ -18,6 +18,7 @@ mod solve;
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
+pub(crate) use self::assumption::STATEMENT;
 pub use self::assumption::{Assumption, AssumptionError};
 pub use self::repair::{Adjustments, Repair};
 use self::roles::Role;

@@ -74,7 +74,7 @@ impl<'p> Machine<'p> {
 
         // The caller does not see the changes of a VALUE argument.
         if !symbol.is_value {
-            self.world.roots.push(Root { source, slot, storage: None, is_changed_by_calls: false, is_result: true });
+            self.world.roots.push(Root::new(source, slot));
         }
         Ok(slot)
     }

@@ -9,7 +9,7 @@ use camfort_syntax::*;
 use super::source::Source;
 use super::{Frame, Machine, Result};
 use crate::execution::HaltKind;
-use crate::inputs::Assumption;
+use crate::inputs::{Assumption, STATEMENT};
 use crate::machine::memory::View;
 use crate::program::Entity;
 use crate::trace::Trace;
@@ -20,10 +20,9 @@ impl<'p> Machine<'p> {
     pub(super) fn apply_assumed_definition(&mut self, view: &View, source: &Source) -> Result<()> {
         let name = LazyCell::new(|| source.name.to_string());
         for assumption in self.world.assumptions {
-            let Some((statement, value)) = assumption.definition(&name) else { continue };
-            let evaluate = |machine: &mut Self| {
-                machine.in_assumption(assumption, statement, value, |machine| machine.evaluate(value))
-            };
+            let Some(value) = assumption.definition(&name) else { continue };
+            let evaluate =
+                |machine: &mut Self| machine.in_assumption(assumption, value, |machine| machine.evaluate(value));
             // Assumptions such as `a == b` and `b == a` would otherwise recurse.
             if self.world.defining.contains(&source.name) {
                 continue;
@@ -43,7 +42,6 @@ impl<'p> Machine<'p> {
     fn in_assumption<T>(
         &mut self,
         assumption: &'p Assumption,
-        statement: StatementId,
         expression: &'p Expression,
         action: impl FnOnce(&mut Self) -> Result<T>,
     ) -> Result<T> {
@@ -56,7 +54,7 @@ impl<'p> Machine<'p> {
             let mut names = Vec::new();
             walk_subexpressions(expression, &mut |operand| {
                 if let ExpressionKind::Reference(reference) = &operand.kind {
-                    names.extend(assumption.file.entity_at(statement, reference));
+                    names.extend(assumption.file.entity_at(STATEMENT, reference));
                 }
             });
 
@@ -73,7 +71,7 @@ impl<'p> Machine<'p> {
             }
 
             machine.enter(frame);
-            machine.statement = statement;
+            machine.statement = STATEMENT;
             action(machine)
         })
     }
@@ -81,11 +79,10 @@ impl<'p> Machine<'p> {
     /// Ends the run, or records a violation, if the inputs do not satisfy an assumption about them.
     pub(super) fn check_assumptions(&mut self) -> Result<()> {
         for (index, assumption) in self.world.assumptions.iter().enumerate() {
-            let (statement, conjuncts) = assumption.conjuncts();
-            for conjunct in conjuncts {
+            for conjunct in assumption.conjuncts() {
                 let site = self.site();
                 let known_violations = self.world.execution.violations.len();
-                let holds = self.in_assumption(assumption, statement, conjunct, |machine| machine.assume(conjunct));
+                let holds = self.in_assumption(assumption, conjunct, |machine| machine.assume(conjunct));
                 // An assumption is not a statement of the program, so its violations are reported at the procedure.
                 for violation in &mut self.world.execution.violations[known_violations..] {
                     violation.site = site;

@@ -21,6 +21,7 @@ pub(super) struct Pairing {
 }
 
 /// The state for pairing the calls of two runs.
+#[derive(Default)]
 pub(super) struct CallLog<'p> {
     earlier: Option<&'p [Call]>,
     /// The earlier calls by callee, by the exact hash of their arguments, and by their [`identity`].
@@ -40,13 +41,7 @@ impl<'p> CallLog<'p> {
                 candidates.entry(hash).or_default().push(index);
             }
         }
-        CallLog {
-            earlier,
-            candidates,
-            taken: FxHashSet::default(),
-            counts: FxHashMap::default(),
-            labels: FxHashMap::default(),
-        }
+        CallLog { earlier, candidates, ..CallLog::default() }
     }
 
     pub(super) fn next_count(&mut self, hash: u64) -> u64 {

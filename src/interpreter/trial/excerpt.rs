@@ -60,7 +60,7 @@ impl<'p> Machine<'p> {
         };
         let source = Source::new("the jump", mix(hash_text("the jump"), call));
         let mut observation = Observation::default();
-        observation.add(&source, Data::Text(text.as_bytes().into()), self.control, None);
+        observation.add(&source, Data::Text(text.as_bytes().into()), self.control);
         self.world.execution.outputs.append(&mut observation.outputs);
     }
 
@@ -93,7 +93,7 @@ impl<'p> Machine<'p> {
 
         let slot = self.add_slot(slot)?;
         if !self.world.excerpt.is_some_and(|excerpt| excerpt.dead_variables.contains(&name)) {
-            self.world.roots.push(Root { source, slot, storage: None, is_changed_by_calls: false, is_result: true });
+            self.world.roots.push(Root::new(source, slot));
         }
         Ok(slot)
     }

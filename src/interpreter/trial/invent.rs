@@ -60,16 +60,9 @@ impl<'p> Machine<'p> {
             machine.run_statements(procedure)?;
             if let Some(result) = machine.program.result_of(procedure) {
                 let slot = machine.slot_of(result.id)?;
-                machine.world.roots.push(Root {
-                    is_result: true,
-                    source: Source {
-                        layout: machine.layout_of(result),
-                        ..Source::new(result.name(), hash_text("result"))
-                    },
-                    slot,
-                    storage: None,
-                    is_changed_by_calls: false,
-                });
+                let layout = machine.layout_of(result);
+                let source = Source { layout, ..Source::new(result.name(), hash_text("result")) };
+                machine.world.roots.push(Root::new(source, slot));
             }
             machine.observe_roots(call)
         })

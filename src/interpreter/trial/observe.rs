@@ -23,6 +23,13 @@ pub(super) struct Root {
     pub(super) is_result: bool,
 }
 
+impl Root {
+    /// Creates the root of an argument or a result, which no callee can reach by itself.
+    pub(super) fn new(source: Source, slot: SlotId) -> Root {
+        Root { source, slot, storage: None, is_changed_by_calls: false, is_result: true }
+    }
+}
+
 /// A list of values in the making.
 #[derive(Default)]
 pub(super) struct Observation {
@@ -38,8 +45,9 @@ impl Observation {
         if output.element.surplus.is_some() { &mut self.surplus } else { &mut self.outputs }.push(output);
     }
 
-    pub(super) fn add(&mut self, source: &Source, data: Data, trace: Trace, initial: Option<Data>) {
-        self.outputs.push(Output { element: source.scalar(), value: Value { data, trace }, initial });
+    /// Adds a scalar without an initial value.
+    pub(super) fn add(&mut self, source: &Source, data: Data, trace: Trace) -> &mut Output {
+        self.outputs.push_mut(Output { element: source.scalar(), value: Value { data, trace }, initial: None })
     }
 
     /// Adds the status and the bounds that a statement has given an allocatable variable or a pointer.
@@ -47,16 +55,16 @@ impl Observation {
         let trace = slot.allocation.trace;
         let was_allocated = slot.input.is_some_and(|(_, was_allocated)| was_allocated);
         let status = source.property(if slot.storage == Storage::Pointer { "associated" } else { "allocated" }, None);
-        self.add(&status, Data::Logical(slot.allocation.holds), trace, Some(Data::Logical(was_allocated)));
+        self.add(&status, Data::Logical(slot.allocation.holds), trace).initial = Some(Data::Logical(was_allocated));
         if let Some(callee) = &slot.procedure {
-            self.add(source, Data::Text(callee.name.as_bytes().into()), trace, None);
+            self.add(source, Data::Text(callee.name.as_bytes().into()), trace);
         }
         let dimensions = slot.allocated_view().into_iter().flat_map(|view| &view.dimensions);
         for (position, dimension) in dimensions.enumerate().filter(|&(position, _)| !source.is_added(position)) {
             let [below, above] = source.margins(position).widths(dimension.lower.value);
             let lower = if source.is_shifted(position) { 1 } else { dimension.lower.value + below };
             let bounds = format!("{lower}:{}", lower + dimension.length() - below - above - 1);
-            self.add(&source.property("bounds", Some(position)), Data::Text(bounds.as_bytes().into()), trace, None);
+            self.add(&source.property("bounds", Some(position)), Data::Text(bounds.as_bytes().into()), trace);
         }
     }
 }
@@ -103,12 +111,12 @@ impl Machine<'_> {
     pub(super) fn observe_storage(&mut self, view: &View, source: &Source) {
         let mut observation = Observation::default();
         let trace = self.statement_trace(Trace::NONE);
-        for (position, dimension) in
-            view.dimensions.iter().enumerate().rev().skip(1).filter(|&(position, _)| !source.is_added(position))
-        {
+        let leading_dimensions = view.dimensions.iter().enumerate().rev().skip(1);
+        for (position, dimension) in leading_dimensions.filter(|&(position, _)| !source.is_added(position)) {
             let [below, above] = source.margins(position).widths(dimension.lower.value);
             let extent = Data::integer(dimension.length() - below - above);
-            observation.add(&source.property("size", Some(position)), extent.clone(), trace, Some(extent));
+            let output = observation.add(&source.property("size", Some(position)), extent.clone(), trace);
+            output.initial = Some(extent);
         }
         self.world.execution.outputs.append(&mut observation.outputs);
     }
@@ -154,11 +162,8 @@ impl Machine<'_> {
                 self.spend(1)?;
                 // If the other version does not assign the element, its input is the value to compare with.
                 let (initial, _) = self.invent_data(&input_source, &input_source.element(&view, index), view.type_);
-                observation.push(Output {
-                    element: source.element(&view, index),
-                    value: cell.value,
-                    initial: Some(initial),
-                });
+                let element = source.element(&view, index);
+                observation.push(Output { element, value: cell.value, initial: Some(initial) });
             }
         }
         Ok(())
@@ -178,7 +183,7 @@ impl Machine<'_> {
             // An input object is identified by its name, and only its changes are listed.
             if let Some(input) = self.world.objects.get(&record) {
                 let (salt, trace) = input.salt.unwrap_or_default();
-                observation.add(&object, Data::Token(mix(input.key, salt.exact)), trace, None);
+                observation.add(&object, Data::Token(mix(input.key, salt.exact)), trace);
             }
             self.observe_record(record, &object, observation)?;
         }

@@ -52,12 +52,8 @@ impl<'p> Machine<'p> {
         // `record_call` counts only the earlier calls with equal arguments, which is not enough here.
         if &*callee.name == "random_number" {
             let position = self.world.calls.next_count(hash_text("random_number"));
-            observation.add(
-                &Source::new("the number of earlier calls", u64::MAX),
-                Data::integer(position as i64),
-                Trace::NONE,
-                None,
-            );
+            let source = Source::new("the number of earlier calls", u64::MAX);
+            observation.add(&source, Data::integer(position as i64), Trace::NONE);
         }
 
         // A missing procedure may use any module or COMMON variable, unless it is pure, intrinsic or in a library.
@@ -148,14 +144,14 @@ impl<'p> Machine<'p> {
             {
                 // The callee cannot use the values that are left in the argument.
                 observation.outputs.truncate(known_count);
-                observation.add(&source.property("size", None), Data::integer(view.length() as i64), Trace::NONE, None);
+                observation.add(&source.property("size", None), Data::integer(view.length() as i64), Trace::NONE);
             }
             // Without an interface, nothing converts an argument whose kind has changed.
             if dummy.is_none()
                 && callee.takes_sequences
                 && let Some((Type::Integer(kind) | Type::Real(kind), _)) = self.describe(&actual.referent)
             {
-                observation.add(&source.property("kind", None), Data::integer(kind.into()), Trace::NONE, None);
+                observation.add(&source.property("kind", None), Data::integer(kind.into()), Trace::NONE);
             }
 
             let may_change = match (dummy, library) {
@@ -236,7 +232,7 @@ impl<'p> Machine<'p> {
             Referent::Part(_) | Referent::Value(_) => None,
         };
         if let Some(callee) = procedure {
-            observation.add(source, Data::Text(callee.name.as_bytes().into()), Trace::NONE, None);
+            observation.add(source, Data::Text(callee.name.as_bytes().into()), Trace::NONE);
             return Ok(None);
         }
         if let Referent::Whole(slot) = referent {
@@ -297,12 +293,8 @@ impl<'p> Machine<'p> {
 
         // An earlier call may have changed a variable that this run has not created. Its hash stands for the values.
         for (&storage, &(salt, trace)) in self.world.salts.iter().filter(|&(&storage, _)| is_mentioned(storage)) {
-            observation.add(
-                &Source::new("a module or COMMON variable", mix(storage, hash_text("salt"))),
-                Data::Token(salt.exact),
-                trace,
-                None,
-            );
+            let source = Source::new("a module or COMMON variable", mix(storage, hash_text("salt")));
+            observation.add(&source, Data::Token(salt.exact), trace);
         }
 
         let mut context = Context::new();

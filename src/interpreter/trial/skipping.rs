@@ -175,7 +175,7 @@ impl<'p> Machine<'p> {
         let context = self.observe_variables(Some(&effects), is_known, &mut observation)?;
         // The variables that are not modelled have changed with each earlier statement that was skipped for them.
         let history = if has_hidden_state { self.world.calls.next_count(hash_text("hidden state")) } else { 0 };
-        observation.add(&Source::new("the skipped code", 0), Data::Token(mix(code, history)), self.control, None);
+        observation.add(&Source::new("the skipped code", 0), Data::Token(mix(code, history)), self.control);
         let side_effects = if is_known && !effects.is_impure { SideEffects::Known } else { SideEffects::Ordered };
         let name = format!("{code:016x}");
         let call = self.record_call((&name, CallKind::Skipped), observation.outputs, context, side_effects);
@@ -204,7 +204,7 @@ impl<'p> Machine<'p> {
         let Some(region) = slot.current_input() else { return Ok(false) };
         let input = &self.world.regions[region].source;
         let (salt, trace) = input.salt.unwrap_or_default();
-        observation.add(source, Data::Token(mix(input.key, salt.exact)), trace, None);
+        observation.add(source, Data::Token(mix(input.key, salt.exact)), trace);
         if !self.is_untouched(id) {
             self.observe_slot(id, source, observation)?;
         }
@@ -273,7 +273,7 @@ impl<'p> Machine<'p> {
 fn observe_bounds(view: &View, source: &Source, observation: &mut Observation) {
     for (position, dimension) in view.dimensions.iter().enumerate() {
         for (name, bound) in [("lbound", dimension.lower), ("ubound", dimension.upper)] {
-            observation.add(&source.property(name, Some(position)), Data::integer(bound.value), Trace::NONE, None);
+            observation.add(&source.property(name, Some(position)), Data::integer(bound.value), Trace::NONE);
         }
     }
 }

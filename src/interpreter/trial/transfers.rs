@@ -19,7 +19,7 @@ impl<'p> Machine<'p> {
     pub(super) fn record_stop(&mut self, code: Option<&Value>) {
         let mut observation = Observation::default();
         if let Some(code) = code {
-            observation.add(&Source::new("the code", 0), code.data.clone(), code.trace, None);
+            observation.add(&Source::new("the code", 0), code.data.clone(), code.trace);
         }
         self.record_call(("STOP", CallKind::Stop), observation.outputs, Context::new(), SideEffects::Known);
     }
@@ -41,11 +41,11 @@ impl<'p> Machine<'p> {
                 (_, Some(members)) => self.transfer_namelist(&members, is_output, &mut observation, &mut results)?,
                 ("fmt", _) => {
                     if let Some(text) = self.format_text(value)? {
-                        observation.add(&source, text.data, text.trace, None);
+                        observation.add(&source, text.data, text.trace);
                     }
                 }
                 // The jumps for errors are never taken, so changed statements that only they reach are not compared.
-                ("err" | "end" | "eor", _) => observation.add(&source, Data::Logical(true), Trace::NONE, None),
+                ("err" | "end" | "eor", _) => _ = observation.add(&source, Data::Logical(true), Trace::NONE),
                 _ if matches!(value.kind, ExpressionKind::Star) => {}
                 _ if is_result || keyword == "unit" && is_internal && is_output => {
                     results.push((self.refer_expression(value)?, source))
@@ -75,7 +75,7 @@ impl<'p> Machine<'p> {
             }
             Ok(())
         })?;
-        observation.add(&Source::new("the number of items", u64::MAX), Data::integer(count as i64), Trace::NONE, None);
+        observation.add(&Source::new("the number of items", u64::MAX), Data::integer(count as i64), Trace::NONE);
 
         // `print *, x` agrees with `write (*, *) x`.
         let name = if is_output { "WRITE".to_owned() } else { statement.operation.keywords().to_uppercase() };

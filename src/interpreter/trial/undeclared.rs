@@ -68,10 +68,8 @@ impl<'p> Machine<'p> {
         if is_counter {
             self.world.roots.push(Root {
                 storage: Some(source.key),
-                source,
-                slot,
                 is_changed_by_calls: true,
-                is_result: true,
+                ..Root::new(source, slot)
             });
         }
         Ok(slot)

@@ -79,7 +79,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             ("maxloc" | "minloc" | "findloc", ..) => {
                 let is_backward = named("back").is_some_and(|back| matches!(back.element(0).data, Data::Logical(true)));
-                self.locate(name, [Some(array), named("value"), named("mask")], dimension, is_backward, kind)
+                self.locate(name, array, [named("value"), named("mask")], dimension, is_backward, kind)
             }
             ("dot_product" | "matmul", Some(other), _) => self.multiply_matrices(name, array, other),
             ("transpose", ..) if rank == 2 => {
@@ -227,12 +227,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     fn locate(
         &mut self,
         name: &str,
-        [array, wanted, mask]: [Option<&Operand>; 3],
+        array: &Operand,
+        [wanted, mask]: [Option<&Operand>; 2],
         dimension: Option<usize>,
         is_backward: bool,
         kind: u8,
     ) -> Result<Operand> {
-        let Some(array) = array else { return self.not_modelled(name.to_uppercase()) };
         self.require_conformance(array.shape(), mask.map_or(&[], Operand::shape))?;
         let lines = Lines::new(array, dimension);
         let mut results = Vec::new();
