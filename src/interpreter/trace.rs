@@ -168,25 +168,21 @@ impl Traces {
 
     /// Returns the origin of a value that another has outweighed.
     pub(crate) fn outweigh(&mut self, value: Trace) -> Trace {
-        if self.is_constant(value) { Trace::NONE } else { self.add(Step::Outweighed, [value, Trace::NONE]) }
+        self.add_unless_constant(Step::Outweighed, [value, Trace::NONE])
     }
 
     /// Returns the origin of a value that depends on reals, but keeps its value when these change a little.
     pub(crate) fn discretise(&mut self, operands: [Trace; 2]) -> Trace {
-        if operands.iter().all(|&operand| self.is_constant(operand)) {
-            Trace::NONE
-        } else {
-            self.add(Step::Join, operands)
-        }
+        self.add_unless_constant(Step::Join, operands)
     }
 
     /// Returns the origin of the outcome of a comparison of reals. See [`Step::Comparison`] for `change`.
     pub(crate) fn compare(&mut self, operands: [Trace; 2], change: f64) -> Trace {
-        if operands.iter().all(|&operand| self.is_constant(operand)) {
-            Trace::NONE
-        } else {
-            self.add(Step::Comparison(change), operands)
-        }
+        self.add_unless_constant(Step::Comparison(change), operands)
+    }
+
+    fn add_unless_constant(&mut self, step: Step, operands: [Trace; 2]) -> Trace {
+        if operands.iter().all(|&operand| self.is_constant(operand)) { Trace::NONE } else { self.add(step, operands) }
     }
 
     pub(crate) fn bytes(&self) -> usize {

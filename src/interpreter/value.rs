@@ -4,9 +4,10 @@ use std::fmt;
 use std::rc::Rc;
 
 use camfort_math::exact::Exact;
-use camfort_syntax::intrinsics::{ArithmeticOperation, integer_to_real, round_to_kind};
+use camfort_syntax::intrinsics::{ArithmeticOperation, integer_to_real, round_to_kind, wrap_to_kind};
 use oxc_index::define_index_type;
 
+use crate::forms::Form;
 pub use crate::forms::Integer;
 use crate::hash::{hash_text, mix};
 use crate::program::TypeKey;
@@ -129,6 +130,17 @@ impl Data {
     /// Returns a constant of the default integer kind.
     pub fn integer(value: i64) -> Data {
         Data::Integer(Integer::constant(value), 4)
+    }
+
+    /// Returns an integer whose dependence on the inputs is not known.
+    pub(crate) fn computed_integer(value: i64, kind: u8) -> Data {
+        Data::Integer(Integer { value, form: Form::UNKNOWN }, kind)
+    }
+
+    /// Returns an integer with as many low bits of a value as its kind has. It is undefined if there is no value.
+    pub(crate) fn wrapped_integer(value: Option<i64>, form: Form, kind: u8) -> Data {
+        let Some(value) = value else { return Data::Undefined(Type::Integer(kind)) };
+        Data::Integer(Integer { value: wrap_to_kind(value.into(), kind) as i64, form }, kind)
     }
 
     /// Returns the type, with its kind or length.

@@ -12,7 +12,7 @@ use super::records::Record;
 use super::world::Event;
 use super::{Machine, Result, World};
 use crate::execution::{HaltKind, Resource};
-use crate::forms::{Form, InputId};
+use crate::forms::InputId;
 use crate::hash::mix;
 use crate::trace::{Step, Trace};
 pub(crate) use crate::value::SlotId;
@@ -408,8 +408,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let zero = Number::from_float(0.0);
         Ok(match (data, type_) {
             (Data::Undefined(_), _) => Data::Undefined(type_),
-            (Data::Integer(integer, _), Type::Integer(kind)) => {
-                Data::Integer(Integer { value: wrap_to_kind(integer.value.into(), kind) as i64, ..integer }, kind)
+            (Data::Integer(Integer { value, form }, _), Type::Integer(kind)) => {
+                Data::wrapped_integer(Some(value), form, kind)
             }
             (Data::Integer(integer, _), Type::Real(kind)) => {
                 if kind == 4 {
@@ -454,7 +454,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 pub(crate) fn to_integer(function: &str, value: f64, kind: u8) -> Data {
     let whole = whole_number(function, value).filter(|whole| whole.is_finite()).map(|whole| whole as i128);
     match whole.filter(|&whole| wrap_to_kind(whole, kind) == whole) {
-        Some(whole) => Data::Integer(Integer { value: whole as i64, form: Form::UNKNOWN }, kind),
+        Some(whole) => Data::computed_integer(whole as i64, kind),
         None => Data::Undefined(Type::Integer(kind)),
     }
 }

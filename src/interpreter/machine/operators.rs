@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 use camfort_math::exact::Exact;
 use camfort_semantics::names::OperatorName;
 use camfort_source::Span;
-use camfort_syntax::intrinsics::{ArithmeticOperation, compare_strings, integer_power, wrap_to_kind};
+use camfort_syntax::intrinsics::{ArithmeticOperation, compare_strings, integer_power};
 use camfort_syntax::{BinaryOperator, UnaryOperator};
 
 use super::calls::{Actual, Callee};
@@ -289,9 +289,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             Power => Form::UNKNOWN,
         };
-        value.map_or(Data::Undefined(Type::Integer(kind)), |value| {
-            Data::Integer(Integer { value: wrap_to_kind(value.into(), kind) as i64, form }, kind)
-        })
+        Data::wrapped_integer(value, form, kind)
     }
 
     fn real_power(&mut self, mut base: Number, exponent: Number, kind: u8) -> Number {

@@ -5,7 +5,6 @@ use std::rc::Rc;
 use camfort_math::exact::Exact;
 use camfort_semantics::identity::EntityPath;
 use camfort_semantics::names::SymbolKind;
-use camfort_syntax::intrinsics::wrap_to_kind;
 use rustc_hash::FxHashSet;
 
 use super::counterparts::Trail;
@@ -447,10 +446,7 @@ impl<'p> Machine<'p> {
         }
 
         let data = match type_ {
-            Type::Integer(kind) => {
-                let value = wrap_to_kind(self.world.inputs.value(id).into(), kind) as i64;
-                Data::Integer(Integer { value, form: self.forms.input(id) }, kind)
-            }
+            Type::Integer(kind) => Data::wrapped_integer(Some(self.world.inputs.value(id)), self.forms.input(id), kind),
             Type::Character(length) => Data::Text(self.world.inputs.text(id, length as usize).into()),
             _ => Data::Logical(self.world.inputs.value(id) > 0),
         };

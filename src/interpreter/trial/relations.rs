@@ -14,7 +14,7 @@ use camfort_syntax::*;
 use super::source::Source;
 use super::{Frame, Machine, Result};
 use crate::execution::Element;
-use crate::machine::memory::{Slot, Storage, View};
+use crate::machine::memory::{Slot, View};
 use crate::machine::variables::DeclaredBounds;
 use crate::program::{Entity, File, Program, TypeKey};
 use crate::value::{Data, Integer, Operand, RecordId, Type, Value};
@@ -329,7 +329,6 @@ impl<'p> Machine<'p> {
 
     fn bind_value(&mut self, symbol: Option<SymbolId>, value: Value) -> Result<()> {
         let view = self.temporary(&Operand::Scalar(value))?;
-        let slot = Slot::empty(view.type_, 0, Storage::Fixed);
-        symbol.map_or(Ok(()), |symbol| self.bind(symbol, Slot { view: Some(view), ..slot }).map(drop))
+        symbol.map_or(Ok(()), |symbol| self.bind(symbol, Slot::fixed(view)).map(drop))
     }
 }

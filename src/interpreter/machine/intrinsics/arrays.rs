@@ -3,8 +3,9 @@
 use std::cmp::Ordering;
 
 use camfort_syntax::intrinsics::ArithmeticOperation::{Add, Multiply};
-use camfort_syntax::intrinsics::{Intrinsic, wrap_to_kind};
+use camfort_syntax::intrinsics::Intrinsic;
 
+use super::elemental::trimmed_length;
 use crate::forms::Form;
 use crate::machine::{Machine, Result, World};
 use crate::trace::Trace;
@@ -103,8 +104,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 Ok(Operand::shaped(mask.shape().to_vec(), elements, array.type_()))
             }
             ("trim", _, Value { data: Data::Text(text), trace }) => {
-                let length = text.iter().rposition(|&byte| byte != b' ').map_or(0, |last| last + 1);
-                Ok(Operand::Scalar(Value { data: Data::Text(text[..length].into()), trace }))
+                Ok(Operand::Scalar(Value { data: Data::Text(text[..trimmed_length(&text)].into()), trace }))
             }
             ("repeat", Some(copies), Value { data: Data::Text(text), trace }) => {
                 let copies = self.as_integer(&copies.element(0))?.value.max(0) as usize;
@@ -180,7 +180,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         // These are also the results for an empty array.
         let start = match (name, largest) {
             ("any" | "all", _) => Data::Logical(name == "all"),
-            ("count", _) => Data::Integer(Integer { value: 0, form: Form::UNKNOWN }, kind),
+            ("count", _) => Data::computed_integer(0, kind),
             ("sum" | "norm2" | "product", _) => {
                 self.convert(Data::integer((name == "product").into()), array.type_())?
             }
@@ -272,10 +272,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let subscript = found.map_or(0, |position| {
                     position / count(&array.shape()[..axis]) % array.shape()[axis].value as usize + 1
                 });
-                results.push(Value {
-                    data: Data::Integer(Integer { value: subscript as i64, form: Form::UNKNOWN }, kind),
-                    trace,
-                });
+                results.push(Value { data: Data::computed_integer(subscript as i64, kind), trace });
             }
         }
         Ok(if dimension.is_some() {
@@ -406,9 +403,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
 /// Reinterprets the bits of a real as an integer of the same size, or the reverse.
 fn transfer(data: &Data, mold: Type) -> Option<Data> {
-    let integer = |bits: u64, kind| {
-        Data::Integer(Integer { value: wrap_to_kind(bits.into(), kind) as i64, form: Form::UNKNOWN }, kind)
-    };
+    let integer = |bits: u64, kind| Data::wrapped_integer(Some(bits as i64), Form::UNKNOWN, kind);
     Some(match (data, mold) {
         (Data::Real(number, 4), Type::Integer(4)) => integer((number.float as f32).to_bits().into(), 4),
         (Data::Real(number, 8), Type::Integer(8)) => integer(number.float.to_bits(), 8),

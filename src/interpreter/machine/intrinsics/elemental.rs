@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use camfort_syntax::intrinsics::{
-    self, ArithmeticOperation, bit_function, compare_strings, real_function, round_to_kind, whole_number, wrap_to_kind,
+    self, ArithmeticOperation, bit_function, compare_strings, real_function, round_to_kind, whole_number,
 };
 
 use crate::forms::Form;
@@ -235,9 +235,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             _ if integers.iter().all(|integer| integer.form == Form::CONSTANT) => Form::CONSTANT,
             _ => Form::UNKNOWN,
         };
-        Some(value.map_or(Data::Undefined(Type::Integer(kind)), |value| {
-            Data::Integer(Integer { value: wrap_to_kind(value.into(), kind) as i64, form }, kind)
-        }))
+        Some(Data::wrapped_integer(value, form, kind))
     }
 
     fn real_intrinsic(&mut self, name: &str, arguments: &[&Data], kind: u8, result_kind: Option<u8>) -> Option<Data> {
@@ -334,19 +332,20 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 }
 
+/// Returns LEN_TRIM of a string.
+pub(super) fn trimmed_length(text: &[u8]) -> usize {
+    text.iter().rposition(|&byte| byte != b' ').map_or(0, |last| last + 1)
+}
+
 fn text_function(name: &str, arguments: &[&Data], kind: u8) -> Option<Data> {
-    let integer = |value: usize| Data::Integer(Integer { value: value as i64, form: Form::UNKNOWN }, kind);
-    let length = |text: &[u8]| text.iter().rposition(|&byte| byte != b' ').map_or(0, |last| last + 1);
+    let integer = |value: usize| Data::computed_integer(value as i64, kind);
     Some(match (name, arguments) {
-        ("len_trim", [Data::Text(text)]) => integer(length(text)),
+        ("len_trim", [Data::Text(text)]) => integer(trimmed_length(text)),
         ("ichar" | "iachar", [Data::Text(text)]) => integer((*text.first()?).into()),
         ("adjustl" | "adjustr", [Data::Text(text)]) => {
             let mut adjusted = text.to_vec();
-            adjusted.rotate_left(if name == "adjustl" {
-                text.iter().take_while(|&&byte| byte == b' ').count()
-            } else {
-                length(text)
-            });
+            let leading_blanks = text.iter().take_while(|&&byte| byte == b' ').count();
+            adjusted.rotate_left(if name == "adjustl" { leading_blanks } else { trimmed_length(text) });
             Data::Text(adjusted.into())
         }
         ("lge", [Data::Text(left), Data::Text(right)]) => Data::Logical(compare_strings(left, right).is_ge()),
