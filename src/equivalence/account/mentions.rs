@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::paths;
-use camfort_interpreter::program::{File, ProgramUnit};
+use camfort_interpreter::program::ProgramUnit;
 use camfort_project::workspace::ModuleSearch;
 use camfort_project::workspace::Side::New;
 use camfort_project::workspace::words::FileWords;
@@ -57,7 +57,7 @@ impl<'p> Auditor<'_, 'p> {
         if self.is_declared_twice(block) {
             return false;
         }
-        let storages = self.files_with(block).flat_map(units).filter_map(|unit| {
+        let storages = self.primary.files_with(block).flat_map(units).filter_map(|unit| {
             let member = unit.declared(name).filter(|member| member.common_block() == Some(block))?;
             let (block, index) = unit.file.names.common_block(member.id)?;
             let meanings = Meanings::new(unit, New, self.primary);
@@ -77,12 +77,6 @@ impl<'p> Auditor<'_, 'p> {
                 .filter(|text| text.starts_with("common") && text.contains(&name))
                 .count()
                 > 1
-    }
-
-    /// Returns the files of the new version that have a lower-case word, in the primary configuration.
-    pub(super) fn files_with(&self, word: &str) -> impl Iterator<Item = &'p File> {
-        let pairs = self.files.pairs.iter().filter(move |pair| pair.words.contains(word));
-        pairs.filter_map(|pair| self.primary.programs[New].file_at(pair.paths[New].as_ref()?))
     }
 
     /// Returns the indices of the files that have a main program, or that one of them may use, directly or not.
@@ -106,8 +100,7 @@ impl<'p> Auditor<'_, 'p> {
 
     /// Returns the main programs.
     pub(super) fn main_programs(&self) -> impl Iterator<Item = ProgramUnit<'p>> {
-        self.files_with("program")
-            .flat_map(units)
-            .filter(|&unit| is_procedure(unit) && unit.file.tree.units[unit.id].kind == UnitKind::MainProgram)
+        let candidates = self.primary.files_with("program").flat_map(units);
+        candidates.filter(|&unit| is_procedure(unit) && unit.file.tree.units[unit.id].kind == UnitKind::MainProgram)
     }
 }

@@ -26,7 +26,7 @@ impl Auditor<'_, '_> {
             return false;
         }
         let name = subject.name.as_str();
-        let all_units = Vec::from_iter(self.files_with(name).flat_map(units));
+        let all_units = Vec::from_iter(self.primary.files_with(name).flat_map(units));
         let Some(owner) = all_units.iter().find(|unit| unit.path() == subject.owner) else { return false };
         if !owner.declared(name).is_some_and(is_plain)
             || subject.word.is_none()

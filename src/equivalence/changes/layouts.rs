@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use camfort_diagnostics::Location;
 use camfort_guard::pairing::{ElementMap, ElementMaps, KeptDimension, Mapping, Resizing};
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_interpreter::{Axis, Layout, Margins};
@@ -33,7 +32,7 @@ fn margins(resizing: Resizing, side: Side) -> Margins {
 
 /// The changed layouts of a program, which are looked up by the entities of the interpreter.
 pub(crate) struct Layouts {
-    pub(super) maps: ElementMaps,
+    pub(crate) maps: ElementMaps,
     pub(super) file_names: Arc<FileNames>,
 }
 
@@ -48,7 +47,7 @@ impl Layouts {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.arrays().next().is_none()
+        self.maps.mapped_arrays().next().is_none()
     }
 
     /// Returns the layout of an array of one version. `file` returns the file that declares it, if that is known.
@@ -64,15 +63,5 @@ impl Layouts {
     /// Returns the layout of a variable of one version.
     pub(crate) fn of(&self, side: Side, array: Entity<'_>) -> Option<&ElementMap> {
         self.get(side, &array.identity(), || Some(array.file))
-    }
-
-    /// Returns the arrays in the new version.
-    pub(crate) fn arrays(&self) -> impl Iterator<Item = &EntityId> {
-        self.maps.mapped_arrays()
-    }
-
-    /// Returns whether the use at a location of the new version is up to date.
-    pub(crate) fn is_up_to_date(&self, location: &Location) -> bool {
-        self.maps.is_up_to_date(location)
     }
 }

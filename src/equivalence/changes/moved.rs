@@ -255,7 +255,7 @@ impl<'m> Normaliser<'_, 'm> {
             }
         }
         let location = Location::from_span(&self.file.tree.source.texts, span);
-        let is_up_to_date = side == Old || self.meanings.pair.surroundings.layouts.is_up_to_date(&location);
+        let is_up_to_date = side == Old || self.meanings.pair.surroundings.layouts.maps.is_up_to_date(&location);
         let ordered = layout.dimensions.iter().filter_map(|dimension| terms.get(dimension.positions[side]).cloned());
         // The terms for the uses of an associate name do not show the layout of its selector.
         let is_kept = layout.keeps_indices && is_up_to_date && terms.len() == rank && !self.is_selector(span);

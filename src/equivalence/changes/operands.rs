@@ -132,10 +132,8 @@ impl<'t> Operands<'_, 't> {
         }
     }
 
-    fn node(&self, usage: impl Hash, mut expression: &'t Expression, role: OperandRole) -> Node<'t> {
-        while let ExpressionKind::Parenthesised(inner) = &expression.kind {
-            expression = inner;
-        }
+    fn node(&self, usage: impl Hash, expression: &'t Expression, role: OperandRole) -> Node<'t> {
+        let expression = forms::unparenthesised(expression);
         let is_test = |operator: BinaryOperator| operator.is_logical() || operator.is_relational();
         let is_condition = matches!(&expression.kind, ExpressionKind::Binary(chain) if is_test(chain.rest[0].0))
             || matches!(expression.kind, ExpressionKind::Unary(UnaryOperator::Not, _));
@@ -253,9 +251,8 @@ impl<'t> Operands<'_, 't> {
     fn function_arguments(&self, reference: &'t Reference) -> Vec<Node<'t>> {
         let context = self.context();
         let Some((function, list)) = context.intrinsic(reference) else {
-            let classes = context.resolved.classify(context.tree, self.id, reference);
             let is_call = matches!(
-                classes.last(),
+                context.classify(reference).last(),
                 Some(PartClass::Function | PartClass::StatementFunction | PartClass::StructureConstructor)
             );
             return if is_call { self.arguments(reference) } else { Vec::new() };
@@ -347,9 +344,8 @@ impl<'t> Operands<'_, 't> {
 
     /// Returns whether an expression is a structure constructor. Only its components flow to an output.
     fn is_constructor(&self, expression: &Expression) -> bool {
-        let ExpressionContext { tree, resolved, statement } = self.context();
-        matches!(&expression.kind, ExpressionKind::Reference(reference)
-            if resolved.classify(tree, statement, reference).contains(&PartClass::StructureConstructor))
+        let ExpressionKind::Reference(reference) = &expression.kind else { return false };
+        self.context().classify(reference).contains(&PartClass::StructureConstructor)
     }
 
     /// Returns the hash of a test such as `a > b`, and that of `a >= b`, or the reverse.

@@ -122,7 +122,7 @@ impl Surroundings {
         let names = self.layouts.maps.unmapped_arrays().filter(is_global);
         self.unmatched_arrays = names.map(|array| array.name().to_owned()).collect();
 
-        let arrays = self.layouts.arrays().filter(is_global).map(EntityId::name);
+        let arrays = self.layouts.maps.mapped_arrays().filter(is_global).map(EntityId::name);
         // An unchanged file may get such a variable through a module that exports it again.
         let is_reexported =
             |pair: &&VariablePair| pair.places.iter().all(|place| place.lifetime == Some(Lifetime::Global));
@@ -189,12 +189,17 @@ impl<'p> ProgramPair<'p> {
         ProgramPair { programs, surroundings, files, changes: Memo::default(), module_literals: Default::default() }
     }
 
+    /// Returns the files of the new version that have a lower-case word.
+    pub(crate) fn files_with<'w>(&self, word: &'w str) -> impl Iterator<Item = &'p File> + use<'p, 'w> {
+        let program = &self.programs[New];
+        let users = self.files.pairs.iter().filter(move |pair| pair.words.contains(word));
+        users.filter_map(|pair| program.file_at(pair.paths[New].as_ref()?))
+    }
+
     /// Returns the statements of the new version that may call a procedure with a lower-case name.
     pub(crate) fn calls_of(&self, name: &'p str) -> impl Iterator<Item = (&'p File, StatementId)> + use<'p> {
-        let program = &self.programs[New];
-        let users = self.files.pairs.iter().filter(move |pair| pair.words.contains(name));
-        let files = users.filter_map(|pair| program.file_at(pair.paths[New].as_ref()?));
-        let statements = files.flat_map(|file| file.tree.statements.indices().map(move |id| (file, id)));
+        let statements =
+            self.files_with(name).flat_map(|file| file.tree.statements.indices().map(move |id| (file, id)));
         statements.filter(move |&(file, id)| callees_at(file, id).contains(&name))
     }
 
@@ -256,10 +261,8 @@ pub(crate) fn units(file: &File) -> impl Iterator<Item = ProgramUnit<'_>> {
 
 /// Returns whether a unit has statements that can run.
 pub(crate) fn is_procedure(unit: ProgramUnit<'_>) -> bool {
-    let tree = &unit.file.tree;
-    use UnitKind::{Function, MainProgram, ModuleProcedure, Subroutine};
-    matches!(tree.units[unit.id].kind, Subroutine | Function | ModuleProcedure | MainProgram)
-        && !tree.is_fragment(unit.id)
+    let kind = unit.file.tree.units[unit.id].kind;
+    (kind.is_subprogram() || kind == UnitKind::MainProgram) && !unit.file.tree.is_fragment(unit.id)
 }
 
 /// Returns a procedure followed by its internal procedures.

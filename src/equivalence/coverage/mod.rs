@@ -15,7 +15,7 @@ use camfort_interpreter::Execution;
 use camfort_interpreter::execution::Decision;
 use camfort_interpreter::inputs::{InputId, Inputs, Scenario};
 use camfort_interpreter::probe::Probes;
-use camfort_interpreter::program::{File, Program, ProgramUnit, Site};
+use camfort_interpreter::program::{Entity, File, Program, ProgramUnit, Site};
 use camfort_interpreter::trace::Trace;
 use camfort_project::workspace::Side::{self, New};
 use camfort_semantics::names::SymbolId;
@@ -26,7 +26,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use self::effects::RunEffects;
 use self::goal::{Check, Gap, Goal, Lead, RunEvidence, Target};
 use self::idle::IdleStatements;
-use self::overwrites::Overwrites;
+use self::overwrites::{Overwrites, is_assignment};
 use super::changes::statements::is_jump;
 use super::changes::variant::Variant;
 use super::changes::versions::with_internal_procedures;
@@ -300,15 +300,13 @@ pub(crate) fn obstacle(file: &File, id: StatementId, execution: &Execution) -> O
 /// Returns the statements that may use a value that a statement, or the construct that it heads, assigns.
 fn readers(unit: ProgramUnit<'_>, id: StatementId) -> Vec<StatementId> {
     let file = unit.file;
-    let tree = &unit.file.tree;
     // A host and its internal procedures share variables, so any of them may read the value.
     let family = with_internal_procedures(unit.host_procedure().unwrap_or(unit)).flat_map(ProgramUnit::statements);
     let table: FxHashMap<StatementId, _> = family
         .filter(|&&statement| file.is_executable(statement))
         .map(|&statement| (statement, read_and_written(file, statement)))
         .collect();
-    let headed_construct = tree.constructs_around(id).next().filter(|construct| construct.headers.contains(&id));
-    let writers = id..=headed_construct.map_or(id, |construct| construct.branch_end(id));
+    let writers = id..=file.headed_construct(id).map_or(id, |construct| construct.branch_end(id));
     let mut variables = FxHashSet::from_iter(
         table.iter().filter(|(statement, _)| writers.contains(*statement)).flat_map(|(_, [_, written])| written),
     );
@@ -327,13 +325,12 @@ fn readers(unit: ProgramUnit<'_>, id: StatementId) -> Vec<StatementId> {
         for (&reader, [_, written]) in further {
             readers.insert(reader);
             // A value that is copied to another temporary matters only if that does.
-            variables.extend(written.iter().filter(|&&symbol| {
-                let symbol = file.names.symbol(symbol);
-                !symbol.is_dummy
-                    && !symbol.use_associated
-                    && !symbol.in_common
-                    && matches!(tree.statements[reader].kind.executed_statement(), StatementKind::Assignment { .. })
-            }));
+            if is_assignment(file, reader) {
+                variables.extend(written.iter().filter(|&&id| {
+                    let variable = Entity { file, id };
+                    !variable.symbol().is_dummy && !variable.is_global()
+                }));
+            }
         }
     }
 }

@@ -30,6 +30,7 @@ use self::environment::{Inlining, OtherVersion};
 use super::cause::Cause;
 use super::changes::statements::running_units;
 use super::changes::variant::Variant;
+use super::coverage::goal::Goal;
 use super::coverage::{Coverage, deciding_inputs};
 use super::obstacle::Obstacle;
 use super::wording::location;
@@ -154,6 +155,11 @@ impl<'p> Runner<'p> {
 
     pub(crate) fn program(&self, side: Side) -> &'p Program<'p> {
         &self.variant.pair.programs[side]
+    }
+
+    /// Returns the goals of both versions.
+    pub(crate) fn goals(&self) -> impl Iterator<Item = &Goal> {
+        self.coverage.iter().flat_map(|coverage| coverage.goals.values())
     }
 
     /// Returns whether so many runs have failed that further ones are unlikely to succeed.

@@ -91,11 +91,11 @@ impl Runner<'_> {
             return false;
         }
         *count += 1;
+        let is_rejected_often = *count >= MAX_REJECTIONS;
 
         // Skipping code weakens the evidence, so it is done only while some change has not run.
-        let mut goals = self.coverage.iter().flat_map(|coverage| coverage.goals.values());
-        let is_needed = self.run_count == 0 || goals.any(|goal| !goal.has_run && !goal.is_disabled());
-        if *count < MAX_REJECTIONS || !is_needed {
+        let is_needed = self.run_count == 0 || self.goals().any(|goal| !goal.has_run && !goal.is_disabled());
+        if !is_rejected_often || !is_needed {
             return false;
         }
 

@@ -187,13 +187,10 @@ fn is_time_loop(variant: &Variant<'_>, side: Side, (unit, header): (ProgramUnit<
 /// not allowed, or has been tried.
 pub(crate) fn skip(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2], site: Site) -> bool {
     let Some(unit) = variant.unit_at(Old, site) else { return false };
-    let constructs = || unit.file.tree.constructs_around(site.statement);
-    let first = constructs()
-        .next()
-        .filter(|construct| construct.headers.contains(&site.statement))
-        .map_or(site.statement, |construct| construct.headers[0]);
+    let first = unit.file.headed_construct(site.statement).map_or(site.statement, |construct| construct.headers[0]);
+    let constructs = unit.file.tree.constructs_around(site.statement);
     let loops =
-        constructs().filter(|construct| construct.kind == ConstructKind::Do).map(|construct| construct.headers[0]);
+        constructs.filter(|construct| construct.kind == ConstructKind::Do).map(|construct| construct.headers[0]);
     let outermost =
         [first].into_iter().chain(loops).take_while(|&id| versions[Old].may_skip(unit, unit.file.extent(id))).last();
     let Some(pair) = outermost.and_then(|id| in_both_versions(variant, unit.file.site(id))) else { return false };

@@ -5,7 +5,7 @@
 use camfort_interpreter::execution::Budget;
 use camfort_project::workspace::Side::{self, New, Old};
 
-use super::Search;
+use super::{FIRST_RUNS, Search};
 use crate::cause::Cause;
 use crate::runs::excerpts::find_excerpts;
 
@@ -21,7 +21,7 @@ enum Outcome<'p> {
 impl<'p> Search<'p> {
     /// Makes all runs of a changed procedure. Returns the searches that decide its verdict, and the steps of all runs.
     pub(crate) fn run(mut self) -> (Vec<Search<'p>>, u64) {
-        self.start();
+        self.start(FIRST_RUNS);
         let mut outcome = None;
         if self.runner.has_long_runs() && self.lacks_only_runs() {
             outcome = Some(self.search_excerpts());
@@ -36,7 +36,7 @@ impl<'p> Search<'p> {
         let outcome = outcome.unwrap_or_else(|| self.search_excerpts());
         let steps = self.runner.steps;
         // If the edit has run with the rest of the procedure and made no difference, its values may be of no use.
-        let has_run = self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values()).any(|goal| goal.has_run);
+        let has_run = self.runner.goals().any(|goal| goal.has_run);
         let searches = match outcome {
             Outcome::Cleared(mut searches) => {
                 // These can only be about rounding, which the excerpts need not show again.
@@ -81,7 +81,7 @@ impl<'p> Search<'p> {
             let mut search = Search::new(self.runner.variant, &[], Budget { steps, ..self.runner.budget });
             search.is_repeated = self.is_repeated;
             search.runner.restrict_to(excerpt);
-            search.start();
+            search.start(FIRST_RUNS);
             search.finish();
             self.runner.steps += search.runner.steps;
 

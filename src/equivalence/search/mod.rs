@@ -28,7 +28,7 @@ use rustc_hash::FxHashSet;
 
 use self::modes::{CONFIRMING_MODES, FORCED_MODE, MODES, with_mode};
 use super::changes::variant::Variant;
-use super::coverage::goal::Gap;
+use super::coverage::goal::{Gap, Goal};
 use super::evidence::{Evidence, Report};
 use super::runs::Runner;
 use super::runs::loops::is_plain_reversal;
@@ -135,17 +135,14 @@ impl<'p> Search<'p> {
 
     /// Like [`Search::run`], with only a few runs.
     pub(crate) fn run_briefly(mut self) -> (Vec<Search<'p>>, u64) {
-        for index in 0..BRIEF_RUNS {
-            let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
-            self.test(scenario);
-        }
+        self.start(BRIEF_RUNS);
         let steps = self.runner.steps;
         (vec![self], steps)
     }
 
     /// Makes the first runs, which show how long runs are.
-    fn start(&mut self) {
-        for index in 0..FIRST_RUNS {
+    fn start(&mut self, run_count: u64) {
+        for index in 0..run_count {
             let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
             self.test(scenario);
         }
@@ -250,16 +247,12 @@ impl<'p> Search<'p> {
     /// Repeats a run in which a changed condition mattered, with other values of its switches. These include the value
     /// at which a comparison changes its outcome, and its two neighbours.
     fn test_boundaries(&mut self) {
-        let goals = self
-            .runner
-            .coverage
-            .iter()
-            .rev()
-            .flat_map(|coverage| coverage.goals.values())
-            .filter(|goal| !goal.switches.is_empty());
-        let conditions =
-            goals.filter_map(|goal| Some((goal.first_success.clone()?, goal.switches.clone(), goal.boundary)));
-        let mut conditions = Vec::from_iter(conditions);
+        let goals = self.runner.coverage.iter().rev().flat_map(|coverage| coverage.goals.values());
+        let mut conditions = Vec::new();
+        for goal in goals.filter(|goal| !goal.switches.is_empty()) {
+            conditions
+                .extend(goal.first_success.clone().map(|success| (success, goal.switches.clone(), goal.boundary)));
+        }
         // Conditions with the same switches and boundary would get the same runs.
         let mut seen = FxHashSet::default();
         conditions.retain(|(_, switches, boundary)| seen.insert((switches.clone(), *boundary)));
@@ -321,17 +314,13 @@ impl<'p> Search<'p> {
     /// Returns whether all changes are edits in place that count, and that have computed the same values in every run.
     /// The rest of the procedure then does the same in both versions, so further runs test only these formulas.
     fn has_enough_evidence(&self) -> bool {
-        let mut goals = self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values());
+        let is_tested_edit = |goal: &Goal| {
+            goal.is_in_step() && !goal.has_condition && !goal.is_moved && goal.has_run && goal.open_check().is_none()
+        };
         self.runner.run_count > 0
             && self.differing_runs == 0
             && !self.is_settled()
-            && goals.all(|goal| {
-                goal.is_in_step()
-                    && !goal.has_condition
-                    && !goal.is_moved
-                    && goal.has_run
-                    && goal.open_check().is_none()
-            })
+            && self.runner.goals().all(is_tested_edit)
             && !self.runner.coverage[New].goals.is_empty()
     }
 

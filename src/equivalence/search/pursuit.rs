@@ -7,6 +7,7 @@ use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::Step;
 use camfort_interpreter::{Execution, HaltKind};
 use camfort_project::workspace::Side;
+use camfort_syntax::StatementId;
 
 use crate::changes::statements::is_jump;
 use crate::coverage::goal::Gap;
@@ -55,14 +56,9 @@ impl Runner<'_> {
     pub(crate) fn early_exit(&self, side: Side, run: &Execution) -> Option<Site> {
         let (test, outcome) = run.last_decision?;
         let file = self.program(side).file(test.file)?;
-        let construct = file
-            .tree
-            .constructs_around(test.statement)
-            .next()
-            .filter(|construct| construct.headers.contains(&test.statement));
-        let branch = test.statement.index()
-            ..=construct.map_or(test.statement, |construct| construct.branch_end(test.statement)).index();
-        let jumps = outcome && branch.map(camfort_syntax::StatementId::new).any(|id| is_jump(file, id));
+        let id = test.statement;
+        let end = file.headed_construct(id).map_or(id, |construct| construct.branch_end(id));
+        let jumps = outcome && (id.index()..=end.index()).any(|index| is_jump(file, StatementId::new(index)));
         let has_stopped =
             run.halt.as_ref().is_some_and(|halt| matches!(halt.kind, HaltKind::Stop(_) | HaltKind::Fault(_)));
         (jumps || has_stopped).then_some(test)

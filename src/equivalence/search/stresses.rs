@@ -19,8 +19,7 @@ const POSITIVE_SIZES: &str =
 impl Search<'_> {
     /// Repeats a run under conditions that the program may never meet. A difference then proves nothing either way.
     pub(super) fn test_stresses(&mut self, scenario: &Scenario) {
-        let mut goals = self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values());
-        let count = if goals.any(|goal| goal.is_moved) { RUNS_FOR_MOVED_CALLS } else { 1 };
+        let count = if self.runner.goals().any(|goal| goal.is_moved) { RUNS_FOR_MOVED_CALLS } else { 1 };
         let changed_by_calls =
             std::iter::repeat_n(Stress::ChangedByCalls, if self.runner.has_opaque_calls { count } else { 0 });
 

@@ -179,6 +179,11 @@ impl File {
         id..=self.tree.last_statement(id)
     }
 
+    /// Returns the construct of which a statement is a header, such as its IF or an ELSE IF.
+    pub fn headed_construct(&self, id: StatementId) -> Option<&Construct> {
+        self.tree.constructs_around(id).next().filter(|construct| construct.headers.contains(&id))
+    }
+
     /// Returns the construct to which an EXIT or CYCLE refers, or `None` for any other statement.
     pub fn left_construct(&self, id: StatementId) -> Option<&Construct> {
         let tree = &self.tree;

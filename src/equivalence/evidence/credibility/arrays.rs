@@ -93,7 +93,7 @@ impl Critic<'_> {
         let pair = changed_argument(old, call)?;
         let layouts = &self.runner.variant.pair.surroundings.layouts;
         let array = pair.new.or(pair.old)?.element.variable.as_name()?;
-        if !layouts.arrays().any(|changed| changed.name() == array) || self.has_dummy_layout(call) {
+        if !layouts.maps.mapped_arrays().any(|changed| changed.name() == array) || self.has_dummy_layout(call) {
             return None;
         }
 

@@ -385,8 +385,7 @@ impl<'c> Critic<'c> {
 
     /// Objects if a statement has moved across a call that may, or may not, change its operands.
     fn crossed_call(&self, difference: Difference<'_>) -> Option<Obstacle> {
-        let has_moved =
-            self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values()).any(|goal| goal.is_moved);
+        let has_moved = self.runner.goals().any(|goal| goal.is_moved);
         if !has_moved || !matches!(difference, Difference::Value(..)) {
             return None;
         }
