@@ -341,11 +341,8 @@ impl<'a, 'p> Auditor<'a, 'p> {
                 if is_unexpanded || !inclusions.iter().any(|inclusion| inclusion.is_active(line)) && !is_disabled(line)
                 {
                     let reason = format!("'{name}' has changed, and no compared configuration compiles this use of it");
-                    let change = changes.push_mut(untested_text(
-                        Location::whole_line(text, line),
-                        Cause::UncompiledLines,
-                        &reason,
-                    ));
+                    let place = Location::whole_line(text, line);
+                    let change = changes.push_mut(untested_text(place, Cause::UncompiledLines, &reason));
                     // Any edit may decide the meaning of the name, and the text may have further uses of it.
                     self.files.texts.iter().for_each(|text| change.finding.add_change(text.digest()));
                     break;

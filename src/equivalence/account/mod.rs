@@ -68,11 +68,8 @@ impl Auditor<'_, '_> {
 pub(super) fn missing_submodule(directory: &Path) -> OtherChange {
     let path = paths::relative(&paths::canonical(".".as_ref()), directory);
     let place = Location::whole_line(&SourceText::new(path, Vec::new()), 1);
-    let mut change = untested_text(
-        place,
-        Cause::MissingSource,
-        "the git submodule is at a different commit, and is not checked out",
-    );
+    let reason = "the git submodule is at a different commit, and is not checked out";
+    let mut change = untested_text(place, Cause::MissingSource, reason);
     change.finding.set_help("run `git submodule update --init`");
     change
 }

@@ -64,15 +64,8 @@ impl<'v> Edit<'v> {
             let operand = if let [only] = changed.operands[..] { Some(only.span) } else { None };
             let similar =
                 if changed.partner.is_none() { most_similar_old_statement(variant, unit, changed.id) } else { None };
-            return Some(Edit {
-                new: (unit.file, changed.id),
-                old: other(changed.partner),
-                similar,
-                is_removal: false,
-                operand,
-                is_move,
-                pair,
-            });
+            let (new, old) = ((unit.file, changed.id), other(changed.partner));
+            return Some(Edit { new, old, similar, is_removal: false, operand, is_move, pair });
         }
 
         // Findings mark the new version, so a removed statement is shown at the position that it had.
@@ -150,25 +143,24 @@ impl<'v> Edit<'v> {
         let text = one_line(old_file, old);
         let (subject, remark) = if self.is_removal {
             let remark = format!("Line {line} of the old version was removed: `{}`", shortened(&text, 0));
-            ("the removal of a statement before this one".to_owned(), Note::Remark(remark))
+            ("the removal of a statement before this one".to_owned(), remark)
         } else if has_same_text {
             self.describe_surroundings((old_file, old), line)
         } else {
             // A long quotation must not lose the part that was edited.
             let text = shortened(&text, first_difference(&text, &one_line(file, id)));
-            ("this edit".to_owned(), Note::Remark(format!("Line {line} of the old version: `{text}`")))
+            ("this edit".to_owned(), format!("Line {line} of the old version: `{text}`"))
         };
-        (place, subject, Some(remark))
+        (place, subject, Some(Note::Remark(remark)))
     }
 
     /// Returns the subject of the label and a remark for a statement whose text has not changed. `line` is its old one.
-    fn describe_surroundings(&self, old: Statement<'v>, line: u32) -> (String, Note) {
+    fn describe_surroundings(&self, old: Statement<'v>, line: u32) -> (String, String) {
         let statements = [old, self.new];
         if let Some((name, [before, after])) = self.changed_declaration(statements)
             && !self.is_move
         {
-            let remark = format!("'{name}' was {before}, and is now {after}");
-            return (format!("the change of '{name}'"), Note::Remark(remark));
+            return (format!("the change of '{name}'"), format!("'{name}' was {before}, and is now {after}"));
         }
 
         let [old_headers, new_headers] = statements.map(enclosing_headers);
@@ -185,26 +177,20 @@ impl<'v> Edit<'v> {
                 format!("{old_previous}, and is now {new_previous}")
             }
             _ if self.is_move => {
-                return (
-                    "the new order of this statement".to_owned(),
-                    Note::Remark(format!("It was in line {line} of the old version")),
-                );
+                let remark = format!("It was in line {line} of the old version");
+                return ("the new order of this statement".to_owned(), remark);
             }
             _ if self.new.0.extent(self.new.1).end() > &self.new.1 => {
-                return (
-                    "the change of what this statement controls".to_owned(),
-                    Note::Remark(format!("Compare its body with that of line {line} of the old version")),
-                );
+                let remark = format!("Compare its body with that of line {line} of the old version");
+                return ("the change of what this statement controls".to_owned(), remark);
             }
             _ => {
-                return (
-                    "the change of a name that this statement uses".to_owned(),
-                    Note::Remark(format!("Line {line} of the old version has the same text")),
-                );
+                let remark = format!("Line {line} of the old version has the same text");
+                return ("the change of a name that this statement uses".to_owned(), remark);
             }
         };
         let subject = if is_loop { "the new nesting or order of this loop" } else { "the move of this statement" };
-        (subject.to_owned(), Note::Remark(format!("In line {line} of the old version, it was {place}")))
+        (subject.to_owned(), format!("In line {line} of the old version, it was {place}"))
     }
 
     /// Returns the first name in two equal statements that is declared differently, with a phrase for each declaration.
@@ -269,10 +255,8 @@ fn place_in_unit((file, id): Statement<'_>) -> String {
 /// Returns two phrases for an entity that a statement names: its declaration, and where that is.
 fn describe<'p>(program: &'p Program<'p>, entity: Entity<'p>, user: StatementId) -> [String; 2] {
     if let Some(callee) = program.procedure(entity.file, entity.file.names.scope_of(user), entity.name()) {
-        return [
-            format!("`{}`", excerpt(callee.file, callee.file.tree.units[callee.id].first)),
-            format!("'{}'", callee.path()),
-        ];
+        let heading = excerpt(callee.file, callee.file.tree.units[callee.id].first);
+        return [format!("`{heading}`"), format!("'{}'", callee.path())];
     }
     let home = program.home(entity);
     let symbol = entity.symbol();

@@ -137,22 +137,17 @@ impl Witness<'_> {
             Difference::Assigned(side, Output { element, value, .. }) => {
                 let value =
                     if let Data::Token(_) = value.data { String::new() } else { format!(" to {:.4}", value.data) };
-                (
-                    effects,
-                    "assigns other elements than before",
-                    format!("only the {} version sets {element}{value}", side.name()),
-                )
+                let sentence = format!("only the {} version sets {element}{value}", side.name());
+                (effects, "assigns other elements than before", sentence)
             }
-            Difference::Fault(site, fault, _) => (
-                &rules::RESULTS_DIFFER,
-                "now fails on inputs for which it used to work",
-                format!("{} fails: {}", self.line(New, site), fault.message),
-            ),
-            Difference::Order(call) => (
-                effects,
-                "reads or writes in another order than before",
-                format!("the {} statement in {} now runs later", call.name, self.line(New, call.site)),
-            ),
+            Difference::Fault(site, fault, _) => {
+                let sentence = format!("{} fails: {}", self.line(New, site), fault.message);
+                (&rules::RESULTS_DIFFER, "now fails on inputs for which it used to work", sentence)
+            }
+            Difference::Order(call) => {
+                let sentence = format!("the {} statement in {} now runs later", call.name, self.line(New, call.site));
+                (effects, "reads or writes in another order than before", sentence)
+            }
             Difference::Call(side, call, namesake) => {
                 let sentence = self.call_evidence(side, call, namesake, &change);
                 if namesake.zip(values).is_some_and(|(old, values)| self.shows_other_result([old, call], values)) {
@@ -183,23 +178,15 @@ impl Witness<'_> {
 
     /// Returns the clause for a call without a counterpart. `change` describes the first argument that differs.
     fn call_evidence(&self, side: Side, call: &Call, namesake: Option<&Call>, change: &str) -> String {
+        let call_in = |side: Side| format!("{} in {}", subject(call), self.line(side, call.site));
         match namesake.and_then(|old| changed_argument(old, call)) {
-            Some(OutputPair { old: Some(_), new: Some(_) }) => {
-                format!("{} in {} gets other data: {change}", subject(call), self.line(New, call.site))
-            }
+            Some(OutputPair { old: Some(_), new: Some(_) }) => format!("{} gets other data: {change}", call_in(New)),
             Some(OutputPair { old, new }) => {
                 let version = if new.is_some() { New.name() } else { Old.name() };
-                let element = new.or(old).map(|output| output.element.to_string());
-                format!(
-                    "{} in {} can read {}, which only the {version} version sets before it",
-                    subject(call),
-                    self.line(New, call.site),
-                    element.unwrap_or_default()
-                )
+                let element = new.or(old).map(|output| output.element.to_string()).unwrap_or_default();
+                format!("{} can read {element}, which only the {version} version sets before it", call_in(New))
             }
-            None => {
-                format!("only the {} version executes {} in {}", side.name(), subject(call), self.line(side, call.site))
-            }
+            None => format!("only the {} version executes {}", side.name(), call_in(side)),
         }
     }
 
@@ -363,13 +350,10 @@ impl Witness<'_> {
 
         let shown =
             |output: &Output| (!matches!(output.value.data, Data::Token(_))).then(|| output.value.data.to_string());
+        let recorded = listed.iter().take(MAX_RECORDED_INPUTS);
         let record = DifferenceRecord {
             procedure: self.runner.variant.units[New].path().to_string(),
-            inputs: listed
-                .iter()
-                .take(MAX_RECORDED_INPUTS)
-                .map(|input| (input.element.to_string(), input.data.to_string()))
-                .collect(),
+            inputs: recorded.map(|input| (input.element.to_string(), input.data.to_string())).collect(),
             element: values.map(|(_, new)| new.element.to_string()),
             old: values.and_then(|(old, _)| shown(old)),
             new: values.and_then(|(_, new)| shown(new)),
@@ -379,26 +363,24 @@ impl Witness<'_> {
 
     /// Adds a remark for each way in which the runs departed from a call of the compiled procedure.
     fn describe_run(&self, finding: &mut Finding) {
-        let any = |test: fn(&Execution) -> bool| self.runs.iter().any(test);
-        let remarks = [
-            (
-                any(|run| run.is_forced),
+        if self.runs.iter().any(|run| run.is_forced) {
+            finding.add_remark(
                 "To reach rare branches, this run chose the outcomes of comparisons, whatever the values were",
-            ),
-            (
-                !self.runs[New].mirrored.is_empty(),
+            );
+        }
+        if !self.runs[New].mirrored.is_empty() {
+            finding.add_remark(
                 "This run changed arguments of functions such as SQRT, for which a compiled program computes NaN",
-            ),
-            (
-                any(|run| run.has_reversed_loop),
-                "This run executed the iterations of DO CONCURRENT backwards, as a compiler may",
-            ),
-            (
-                any(|run| run.has_own_state),
+            );
+        }
+        if self.runs.iter().any(|run| run.has_reversed_loop) {
+            finding.add_remark("This run executed the iterations of DO CONCURRENT backwards, as a compiler may");
+        }
+        if self.runs.iter().any(|run| run.has_own_state) {
+            finding.add_remark(
                 "The procedure was called twice, with other arguments, because only one version has a saved variable",
-            ),
-        ];
-        remarks.into_iter().filter(|(applies, _)| *applies).for_each(|(_, remark)| finding.add_remark(remark));
+            );
+        }
         let shortcuts = self.runner.shortcuts_in(&self.runs[New], true);
         if !shortcuts.is_empty() {
             finding.add_remark(format!("In this run, {}", join_with_and(shortcuts)));

@@ -116,10 +116,8 @@ pub(crate) fn compare_runs(runs: [&Execution; 2]) -> RunComparison<'_> {
     comparison.compare_calls(runs);
     for (name, length, hash) in &runs[New].tables {
         if runs[Old].tables.iter().any(|old| (&old.0, &old.1) == (name, length) && old.2 != *hash) {
-            comparison.doubt = Some(Obstacle::new(
-                Cause::HiddenDifference,
-                format!("the array '{name}' has other initial values, but no run showed their effect"),
-            ));
+            let reason = format!("the array '{name}' has other initial values, but no run showed their effect");
+            comparison.doubt = Some(Obstacle::new(Cause::HiddenDifference, reason));
         }
     }
     // For the usual inputs, `floor(t/86400)` and `floor(t/84600)` are both 0.
@@ -173,13 +171,9 @@ impl<'e> RunComparison<'e> {
                     continue;
                 }
                 (Agreement::Hidden, ..) => {
-                    self.doubt = Some(Obstacle::new(
-                        Cause::HiddenDifference,
-                        format!(
-                            "'{}' has a new formula, but no run gave it a different value",
-                            output.element.variable
-                        ),
-                    ));
+                    let name = &output.element.variable;
+                    let reason = format!("'{name}' has a new formula, but no run gave it a different value");
+                    self.doubt = Some(Obstacle::new(Cause::HiddenDifference, reason));
                     continue;
                 }
                 (Agreement::Rounding, Some(old), Some(new)) => Difference::Rounding(old, new),
@@ -200,13 +194,10 @@ impl<'e> RunComparison<'e> {
 
         // If each version assigns a variable that the other lacks, one may have replaced the other.
         if let [Some(old), Some(new)] = foreign {
-            self.doubt = Some(Obstacle::new(
-                Cause::UnpairedVariable,
-                format!(
-                    "the old version assigns '{}' and the new one '{}', which are not declared alike",
-                    old.element.variable, new.element.variable
-                ),
-            ));
+            let [old, new] = [old, new].map(|output| &output.element.variable);
+            let reason =
+                format!("the old version assigns '{old}' and the new one '{new}', which are not declared alike");
+            self.doubt = Some(Obstacle::new(Cause::UnpairedVariable, reason));
         }
     }
 

@@ -104,10 +104,9 @@ impl Search<'_> {
                     if let Some(edit) = &edit {
                         self.await_confirmation(edit.site, pinned);
                     }
-                    Some(Obstacle::new(
-                        Cause::ForcedComparison,
-                        "the versions differ only in a run that forced its branches, and no test input reproduced this",
-                    ))
+                    let reason =
+                        "the versions differ only in a run that forced its branches, and no test input reproduced this";
+                    Some(Obstacle::new(Cause::ForcedComparison, reason))
                 }
                 // This check needs further runs, so it is made at most once for all reports.
                 None if !is_known && finding.rule != &rules::ROUNDING_DIFFERS => {

@@ -37,22 +37,19 @@ impl Search<'_> {
             let Some(runs) = self.runner.optional_runs(&mut scenario) else { continue };
             let comparison = compare_runs(runs.each_ref());
             let fails = fault(&runs[New]).is_some();
+            let has_other_results = fails || comparison.has_exact_difference();
             let (differs, condition) = match stress {
                 // Code that peels off the first level assumes that there is one, as the programs that run it do.
                 Stress::EmptyLoop(..) => (!fails && have_other_scalars(runs.each_ref()), "a loop is empty"),
                 // `real(n)` equals `dble(n)` only below 2**24. A known difference in rounding needs no second report.
                 Stress::LargeValues => {
                     let is_rounded_anew = self.findings.is_empty() && !comparison.differences.is_empty();
-                    (
-                        fails || comparison.has_exact_difference() || is_rounded_anew,
-                        "integers are very large or strings are long",
-                    )
+                    (has_other_results || is_rounded_anew, "integers are very large or strings are long")
                 }
-                Stress::ChangedByCalls => (
-                    fails || comparison.has_exact_difference(),
-                    "a called procedure that was not run modifies every variable that it can",
-                ),
-                Stress::EqualSubscripts => (fails || comparison.has_exact_difference(), "two subscripts are equal"),
+                Stress::ChangedByCalls => {
+                    (has_other_results, "a called procedure that was not run modifies every variable that it can")
+                }
+                Stress::EqualSubscripts => (has_other_results, "two subscripts are equal"),
                 Stress::Unallocated => (fails, "an assignment must allocate its target"),
             };
             if differs {

@@ -192,10 +192,8 @@ fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
 
     let liveness = LazyCell::new(|| unit.liveness());
     let result = results.find(|dummy| dummy.symbol().shape.is_none() && liveness.may_stay_unassigned(dummy.id))?;
-    let obstacle = Obstacle::new(
-        Cause::UnassignedArgument,
-        format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name()),
-    );
+    let reason = format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name());
+    let obstacle = Obstacle::new(Cause::UnassignedArgument, reason);
     let help = format!("assign '{}' on every path, or declare it INTENT(INOUT)", result.name());
     Some(obstacle.marking(result.declaration().statement.map(|id| location(result.file, id))).with_help(help))
 }

@@ -31,35 +31,30 @@ pub(crate) fn gap_obstacle(runner: &Runner<'_>, (side, site): (Side, Site), gap:
         let unit = runner.variant.unit_at(side, site)?;
         newly_optional_argument([runner.variant.counterpart(side, unit)?, unit], id)
     };
+    let lead = goal.and_then(|goal| Some(goal.lead.as_ref()?.obstacle)).filter(|&id| id != site.statement);
     let obstacle = match gap {
-        Gap::NeverRan => {
-            match goal.and_then(|goal| goal.lead.as_ref()).filter(|lead| lead.obstacle != site.statement) {
-                Some(lead)
-                    if side == New
-                        && let Some(name) = optional_argument(lead.obstacle) =>
-                {
-                    let reason =
-                        format!("the edit runs only in new kinds of call, which the optional argument '{name}' allows");
-                    let help = "the old version has no such calls to compare with: check the edit by reading, and then \
+        Gap::NeverRan => match lead {
+            Some(id)
+                if side == New
+                    && let Some(name) = optional_argument(id) =>
+            {
+                let reason =
+                    format!("the edit runs only in new kinds of call, which the optional argument '{name}' allows");
+                let help = "the old version has no such calls to compare with: check the edit by reading, and then \
                             accept it with --write-baseline";
-                    Obstacle::new(Cause::NewKindOfCall, reason).with_help(help)
-                }
-                Some(lead) => {
-                    let test = excerpt(file, lead.obstacle);
-                    let reason = format!("no run got past `{test}` to a changed statement");
-                    unreached(
-                        Cause::UnreachedStatement,
-                        reason,
-                        &format!("`{test}` goes the other way, to the marked statement"),
-                    )
-                }
-                None => unreached(
-                    Cause::UnreachedStatement,
-                    "no run reached a changed statement".to_owned(),
-                    "the marked statement runs",
-                ),
+                Obstacle::new(Cause::NewKindOfCall, reason).with_help(help)
             }
-        }
+            Some(id) => {
+                let test = excerpt(file, id);
+                let reason = format!("no run got past `{test}` to a changed statement");
+                let case = format!("`{test}` goes the other way, to the marked statement");
+                unreached(Cause::UnreachedStatement, reason, &case)
+            }
+            None => {
+                let reason = "no run reached a changed statement".to_owned();
+                unreached(Cause::UnreachedStatement, reason, "the marked statement runs")
+            }
+        },
         Gap::NeverWas(None, outcome) => {
             let reason = format!("the condition of a changed statement was never {outcome}");
             unreached(Cause::UntestedCondition, reason, &format!("the condition is {outcome}"))

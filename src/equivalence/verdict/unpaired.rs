@@ -47,10 +47,8 @@ pub(crate) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut
             }
             Some(Caller { path: caller, .. }) => {
                 // The finding of that caller says what to do.
-                results[index].withdraw_clearance(
-                    Cause::ChangedArguments,
-                    format!("{change}, and '{caller}' is not known to give the same results"),
-                );
+                let reason = format!("{change}, and '{caller}' is not known to give the same results");
+                results[index].withdraw_clearance(Cause::ChangedArguments, reason);
                 continue;
             }
             None => continue,

@@ -63,13 +63,10 @@ impl Critic<'_> {
             return None;
         }
         let name = &changed.find(|(old, new)| old.extents != new.extents)?.1.name;
-        Some(
-            Obstacle::new(
-                Cause::GuessedBounds,
-                format!("only one version takes the shape of '{name}' from its caller, and that had to be guessed"),
-            )
-            .with_help(format!("check that every caller passes '{name}' in the shape that the other version declares")),
-        )
+        let reason =
+            format!("only one version takes the shape of '{name}' from its caller, and that had to be guessed");
+        let help = format!("check that every caller passes '{name}' in the shape that the other version declares");
+        Some(Obstacle::new(Cause::GuessedBounds, reason).with_help(help))
     }
 
     /// Objects if an array has gained a dimension, and the new version never uses its first slice at all.

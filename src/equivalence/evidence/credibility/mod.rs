@@ -36,6 +36,8 @@ use crate::wording::location;
 const CONTROL_WORDS: [&str; 12] =
     ["and", "case", "cycle", "else", "exit", "go", "goto", "if", "not", "or", "return", "where"];
 
+const CHANGED_OPERATION: &str = "an operation on values whose declarations are missing has changed";
+
 /// The two runs of one scenario, with the facts that may speak against their differences.
 pub(crate) struct Critic<'c> {
     runner: &'c Runner<'c>,
@@ -58,10 +60,20 @@ fn is_other_real_scalar(difference: Difference<'_>) -> bool {
     argument.element.subscripts.is_empty() && argument.value.data.type_().is_floating()
 }
 
+fn missing_source(reason: String, help: String) -> Obstacle {
+    Obstacle::new(Cause::MissingSource, reason).with_help(help)
+}
+
 /// Returns the objection to a difference that depends on the bounds of an array.
 pub(crate) fn guessed_bounds(array: &Label) -> Obstacle {
-    Obstacle::new(Cause::GuessedBounds, format!("the runs had to guess the bounds of arrays such as '{array}', and the versions differ only for some guesses"))
-        .with_help(format!("state the bounds under `[guard] assume` in camfort.toml, as in \"lbound({array}, 1) == 0\" and \"ubound({array}, 1) == nx\""))
+    let reason = format!(
+        "the runs had to guess the bounds of arrays such as '{array}', and the versions differ only for some guesses"
+    );
+    let help = format!(
+        "state the bounds under `[guard] assume` in camfort.toml, as in \"lbound({array}, 1) == 0\" and \
+         \"ubound({array}, 1) == nx\""
+    );
+    Obstacle::new(Cause::GuessedBounds, reason).with_help(help)
 }
 
 impl<'c> Critic<'c> {
@@ -167,12 +179,9 @@ impl<'c> Critic<'c> {
 
     /// Returns a changed statement of `side` that names a variable.
     fn mention(&self, side: Side, variable: &Label) -> Option<Site> {
-        let variant = &self.runner.variant;
         let file = self.runner.variant.units[side].file;
-        variant
-            .changed_ids(side)
-            .find(|&id| statement_words(file, [id]).contains(variable.last_name()))
-            .map(|id| file.site(id))
+        let mut changed = self.runner.variant.changed_ids(side);
+        Some(file.site(changed.find(|&id| statement_words(file, [id]).contains(variable.last_name()))?))
     }
 
     /// Objects to a call that cannot be run, and that the other version does not make.
@@ -192,13 +201,12 @@ impl<'c> Critic<'c> {
                 Obstacle::new(Cause::SkippedCode, format!("{} gets other values", subject(call)))
             }
             CallKind::Operation if is_unpaired || is_one_sided() => {
-                Obstacle::new(Cause::MissingSource, "an operation on values whose declarations are missing has changed")
+                Obstacle::new(Cause::MissingSource, CHANGED_OPERATION)
             }
-            CallKind::Missing if is_one_sided() => Obstacle::new(
-                Cause::MissingSource,
-                format!("only the {version} version calls '{name}', whose source is missing"),
-            )
-            .with_help(format!("add the source of '{name}' to the paths")),
+            CallKind::Missing if is_one_sided() => {
+                let reason = format!("only the {version} version calls '{name}', whose source is missing");
+                missing_source(reason, format!("add the source of '{name}' to the paths"))
+            }
             CallKind::Known(key) if is_one_sided() => {
                 let path = self.runner.program(side).unit(key)?.path();
                 let reason = match self.runner.environments[side].opaque.get(&path) {
@@ -243,20 +251,18 @@ impl<'c> Critic<'c> {
                     "check by reading that the new declaration or use of '{name}' and the marked edit keep the \
                          results; then accept the change with --write-baseline"
                 )),
-                Origin::Undeclared if is_read_only_here(name) => Obstacle::new(
-                    Cause::MissingSource,
+                Origin::Undeclared if is_read_only_here(name) => missing_source(
                     format!("only the {version} version uses '{name}', whose declaration is missing"),
-                )
-                .with_help(format!("add the file that declares '{name}' to the paths, or define the macro with -D")),
+                    format!("add the file that declares '{name}' to the paths, or define the macro with -D"),
+                ),
                 Origin::Undeclared
                     if element.subscripts.is_empty()
                         && self.is_unlikely_constant(input, inputs)
                         && self.words().in_changes[side].contains(name.last_name()) =>
                 {
-                    Obstacle::new(
-                        Cause::MissingSource,
-                        format!("the difference needs a particular value of '{name}', whose declaration is missing"),
-                    )
+                    let reason =
+                        format!("the difference needs a particular value of '{name}', whose declaration is missing");
+                    Obstacle::new(Cause::MissingSource, reason)
                 }
                 Origin::Result
                     if is_fault
@@ -264,35 +270,25 @@ impl<'c> Critic<'c> {
                         && is_size(input)
                         && is_missing(name) =>
                 {
-                    Obstacle::new(
-                        Cause::MissingSource,
-                        format!("the fault depends on a size from '{name}', whose source is missing"),
-                    )
-                    .with_help(format!(
-                        "add the source of '{name}' to the paths, or the directory of its header with -I"
-                    ))
+                    let reason = format!("the fault depends on a size from '{name}', whose source is missing");
+                    let help =
+                        format!("add the source of '{name}' to the paths, or the directory of its header with -I");
+                    missing_source(reason, help)
                 }
                 Origin::Shared
                     if matches!(input.data, Data::Integer(..))
                         && !element.subscripts.is_empty()
                         && is_read_only_here(name) =>
                 {
-                    return Some(
-                        Obstacle::new(
-                            Cause::InventedValue,
-                            format!(
-                                "only the {version} version reads the table '{name}', whose values the program computes"
-                            ),
-                        )
-                        .with_help(format!("state the values of '{name}' under `[guard] assume` in camfort.toml")),
+                    let reason = format!(
+                        "only the {version} version reads the table '{name}', whose values the program computes"
                     );
+                    let help = format!("state the values of '{name}' under `[guard] assume` in camfort.toml");
+                    return Some(Obstacle::new(Cause::InventedValue, reason).with_help(help));
                 }
                 _ => return None,
             };
-            Some(match self.mention(side, name) {
-                Some(site) => obstacle.at(side, site),
-                None => obstacle,
-            })
+            Some(Obstacle { place: self.mention(side, name).map(|site| (side, site)), ..obstacle })
         })
     }
 
@@ -346,10 +342,9 @@ impl<'c> Critic<'c> {
         let overrides = &self.runner.program(New).configuration().overrides;
         overrides.iter().find(|setting| macros.iter().any(|names| names.contains(&setting.name)))?;
         let [old, new] = macros.each_ref().map(|names| join_with_and(names.iter().take(3).cloned().collect()));
-        Some(
-            Obstacle::new(Cause::RenamedMacro, format!("only the old version tests {old}, and only the new one {new}"))
-                .with_help("if a macro was renamed, define both names with -D, or undefine both with -U"),
-        )
+        let reason = format!("only the old version tests {old}, and only the new one {new}");
+        let help = "if a macro was renamed, define both names with -D, or undefine both with -U";
+        Some(Obstacle::new(Cause::RenamedMacro, reason).with_help(help))
     }
 
     /// Objects to kinds that the runs had to guess, unless both versions have the same.
@@ -357,13 +352,8 @@ impl<'c> Critic<'c> {
         let kind = self.runs[Old].missing_kinds.symmetric_difference(&self.runs[New].missing_kinds).next()?;
         // Only the runs with signed reals may take a missing kind, as in `real(wp)`, for single precision.
         let is_single = self.runner.inputs.scenario().reals == Reals::Signed;
-        is_single.then(|| {
-            Obstacle::new(
-                Cause::MissingSource,
-                format!("only one version uses the kind '{kind}', whose declaration is missing"),
-            )
-            .with_help(format!("add the module that declares '{kind}' to the paths"))
-        })
+        let reason = format!("only one version uses the kind '{kind}', whose declaration is missing");
+        is_single.then(|| missing_source(reason, format!("add the module that declares '{kind}' to the paths")))
     }
 
     /// Objects to values of missing types that come from the same variables, and so differ only by operations.
@@ -377,10 +367,8 @@ impl<'c> Critic<'c> {
             .direct_sources(difference)
             .map(|sources| BTreeSet::from_iter(sources.inputs.iter().map(|input| input.element.key)));
         let is_computed = old_inputs == new_inputs && old_inputs.len() > 1 && new.element.origin != Origin::Result;
-        (matches!(new.value.data, Data::Token(_)) && is_computed).then(|| {
-            Obstacle::new(Cause::MissingSource, "an operation on values whose declarations are missing has changed")
-                .at(New, site)
-        })
+        let is_untyped = matches!(new.value.data, Data::Token(_));
+        (is_untyped && is_computed).then(|| Obstacle::new(Cause::MissingSource, CHANGED_OPERATION).at(New, site))
     }
 
     /// Objects if a statement has moved across a call that may, or may not, change its operands.
@@ -409,11 +397,7 @@ impl<'c> Critic<'c> {
             .find(|(_, call)| call.kind == CallKind::Missing && call.side_effects != SideEffects::None)?;
 
         let reason = format!("a statement has moved across a call of '{}', whose source is missing", call.name);
-        Some(
-            Obstacle::new(Cause::MissingSource, reason)
-                .with_help(format!("add the source of '{}' to the paths", call.name))
-                .at(side, call.site),
-        )
+        Some(missing_source(reason, format!("add the source of '{}' to the paths", call.name)).at(side, call.site))
     }
 
     /// Returns whether a statement of the new version has changed its order with one that shares a variable with it.
@@ -455,13 +439,8 @@ impl<'c> Critic<'c> {
         if self.is_general() {
             return None;
         }
-        Some(
-            Obstacle::new(
-                Cause::UnusualInputs,
-                format!("the versions differ only after a call of '{}', which may end the program", call.name),
-            )
-            .at(side, call.site),
-        )
+        let reason = format!("the versions differ only after a call of '{}', which may end the program", call.name);
+        Some(Obstacle::new(Cause::UnusualInputs, reason).at(side, call.site))
     }
 
     /// Objects to a loop that stopped early, if work may have moved into it or out of it, or if its length may matter.
