@@ -46,27 +46,16 @@ impl<'p> Inclusion<'p> {
     }
 
     fn is_active(&self, line: u32) -> bool {
+        let source = &self.reading.file.tree.source;
         let is_comment = is_conditional_line(self.text.line(line).trim_ascii_start())
-            && self
-                .reading
-                .file
-                .tree
-                .source
-                .comments
-                .iter()
-                .any(|comment| comment.has_own_line && self.touches(line)(comment.span));
-        !is_comment && !self.reading.file.tree.source.inactive_spans.iter().copied().any(self.touches(line))
+            && source.comments.iter().any(|comment| comment.has_own_line && self.touches(line)(comment.span));
+        !is_comment && !source.inactive_spans.iter().copied().any(self.touches(line))
     }
 
     fn statements(&self, line: u32) -> impl Iterator<Item = StatementId> + use<'p> {
         let touches = self.touches(line);
-        self.reading
-            .file
-            .tree
-            .statements
-            .iter_enumerated()
-            .filter(move |(_, statement)| touches(statement.span))
-            .map(|(id, _)| id)
+        let statements = self.reading.file.tree.statements.iter_enumerated();
+        statements.filter(move |(_, statement)| touches(statement.span)).map(|(id, _)| id)
     }
 
     /// Returns the innermost unit around a line.
@@ -98,16 +87,13 @@ impl<'a, 'p> Auditor<'a, 'p> {
     pub(super) fn judge_lines(&self, facts: &FactReasons, untested: &mut Vec<OtherChange>) -> Vec<ChangeRecord> {
         let inclusions = self.inclusions();
         let mut entries = Vec::new();
-        for text in
-            self.files.texts.iter().enumerate().filter(|&(index, _)| self.is_selected(index)).map(|(_, text)| text)
-        {
+        for (_, text) in self.files.texts.iter().enumerate().filter(|&(index, _)| self.is_selected(index)) {
             // The new version comes first, so that the one finding of a hunk marks a line that still exists.
             for side in [New, Old] {
                 let path = paths::canonical(text.path(side));
                 let inclusions = inclusions.get(&(side, path.clone())).map_or(&[][..], Vec::as_slice);
-                entries.extend(
-                    self.judge_text(text, side, inclusions, &|line| facts.get(&(side, path.clone(), line)).copied()),
-                );
+                let fact_at = |line| facts.get(&(side, path.clone(), line)).copied();
+                entries.extend(self.judge_text(text, side, inclusions, &fact_at));
             }
         }
         acquit_moves(&mut entries);
@@ -158,12 +144,8 @@ impl<'a, 'p> Auditor<'a, 'p> {
         let name = file_name(text.path(New));
         // Other files include the template `sizes.h.in` as `sizes.h`.
         let generated_name = name.rsplit_once('.').map_or("", |(stem, _)| stem);
-        let mut users = self
-            .files
-            .pairs
-            .iter()
-            .enumerate()
-            .filter(|(_, pair)| pair.texts.contains(&index) || pair.words.may_include(generated_name));
+        let pairs = self.files.pairs.iter().enumerate();
+        let mut users = pairs.filter(|(_, pair)| pair.texts.contains(&index) || pair.words.may_include(generated_name));
         self.selection.has_text(text)
             || users.any(|(user, pair)| self.selection.has_file(user, pair))
             || text.sources.iter().any(|source| self.selection.uses(&FileWords::new(source.plain().statements())))
@@ -198,11 +180,8 @@ impl<'a, 'p> Auditor<'a, 'p> {
                     Reason::Uncompiled
                 } else {
                     let active = inclusions.iter().filter(|inclusion| inclusion.is_active(line));
-                    active
-                        .map(|inclusion| self.judge_item(inclusion, item))
-                        .chain(fact_at(line))
-                        .max()
-                        .unwrap_or(Reason::NoCode)
+                    let reasons = active.map(|inclusion| self.judge_item(inclusion, item));
+                    reasons.chain(fact_at(line)).max().unwrap_or(Reason::NoCode)
                 };
                 let unit = reason.cause().and_then(|_| inclusions.first()?.unit(line));
                 let unit = unit.map(|unit| self.primary.surroundings.old_path(side, unit.path()));
@@ -282,10 +261,9 @@ impl<'a, 'p> Auditor<'a, 'p> {
             let path = procedure.path();
             let is_replaced_program = file.tree.units[procedure.id].kind == UnitKind::MainProgram
                 && other_version.is_some_and(|other| other.tree.has_main_program());
-            let callers = self
-                .results
-                .iter()
-                .filter(|result| result.reached[side].contains(&path) || result.unit.as_ref() == Some(&path));
+            let results = self.results.iter();
+            let callers =
+                results.filter(|result| result.reached[side].contains(&path) || result.unit.as_ref() == Some(&path));
             let unreached = if is_replaced_program { Reason::Unread } else { Reason::Unused };
             return callers.map(|result| by_verdict(result.verdict, Reason::Dependents)).max().unwrap_or(unreached);
         };

@@ -70,13 +70,8 @@ impl<'p> Auditor<'_, 'p> {
     /// Returns whether several statements may declare a COMMON block.
     fn is_declared_twice(&self, block: &str) -> bool {
         let name = format!("/{block}/");
-        block.is_empty()
-            || self
-                .statements_with(block)
-                .iter()
-                .filter(|text| text.starts_with("common") && text.contains(&name))
-                .count()
-                > 1
+        let is_declaration = |text: &&String| text.starts_with("common") && text.contains(&name);
+        block.is_empty() || self.statements_with(block).iter().filter(is_declaration).count() > 1
     }
 
     /// Returns the indices of the files that have a main program, or that one of them may use, directly or not.

@@ -85,10 +85,8 @@ impl Normaliser<'_, '_> {
         let is_intrinsic_array =
             |dummy: &TypedEntity| dummy.shape.is_some() && dummy.type_.and_then(SymbolType::intrinsic).is_some();
         let overloads = operator_overloads(self.context(), operator, operands);
-        overloads
-            .iter()
-            .filter_map(Overload::interface)
-            .any(|interface| interface.dummies.iter().all(is_intrinsic_array))
+        let mut interfaces = overloads.iter().filter_map(Overload::interface);
+        interfaces.any(|interface| interface.dummies.iter().all(is_intrinsic_array))
     }
 
     /// Describes the overloads of a call with some number of arguments.

@@ -69,12 +69,10 @@ impl Conditions {
 
     /// Adds each tested macro with the values that may decide a test. `None` stands for an undefined macro.
     fn add_values<'c>(&'c self, values: &mut BTreeSet<(&'c str, Option<i64>)>) {
-        for directive in
-            self.0.iter().flat_map(|conditional| conditional.split('#')).filter(|text| !text.starts_with(':'))
-        {
-            let words = Vec::from_iter(
-                camfort_source::words(directive.as_bytes()).filter_map(|word| str::from_utf8(word).ok()),
-            );
+        let directives = self.0.iter().flat_map(|conditional| conditional.split('#'));
+        for directive in directives.filter(|text| !text.starts_with(':')) {
+            let words = camfort_source::words(directive.as_bytes());
+            let words = Vec::from_iter(words.filter_map(|word| str::from_utf8(word).ok()));
             let numbers = words.iter().filter_map(|word| word.parse::<i32>().ok()).map(i64::from);
             // A test such as `ORDER > 2` changes its outcome next to its number, and `#if DEBUG` does so at 0.
             let neighbours = Vec::from_iter(numbers.flat_map(|number| number - 1..=number + 1).chain([0]));
@@ -135,12 +133,9 @@ fn all_settings(conditions: [&Conditions; 2]) -> Option<Vec<Configuration>> {
         for partial in std::mem::take(&mut configurations) {
             for &(name, value) in choices {
                 let setting = value.map_or(MacroSetting::Undefined, MacroSetting::Example);
+                let choice = MacroOverride { name: name.to_owned(), setting, skipped_options: Vec::new() };
                 let mut configuration = partial.clone();
-                configuration.overrides.push(MacroOverride {
-                    name: name.to_owned(),
-                    setting,
-                    skipped_options: Vec::new(),
-                });
+                configuration.overrides.push(choice);
                 configurations.push(configuration);
             }
         }

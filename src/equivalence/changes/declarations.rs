@@ -323,9 +323,8 @@ impl<'m> Normaliser<'_, 'm> {
     }
 
     fn bound(&self, bound: &Expression) -> String {
-        self.context()
-            .integer_constant(bound)
-            .map_or_else(|| format!("{:?}", self.expression(bound)), |value| value.to_string())
+        let constant = self.context().integer_constant(bound);
+        constant.map_or_else(|| format!("{:?}", self.expression(bound)), |value| value.to_string())
     }
 
     /// Hashes the type, the bounds and the attributes of the steps of a reference that have moved, wherever they are
@@ -364,11 +363,8 @@ impl<'m> Normaliser<'_, 'm> {
         }
         if steps.start == 0 {
             // The bounds above are only the constant ones, and would not distinguish `a(n)` from `a(m)`.
-            let has_variable_bounds = symbol
-                .shape
-                .iter()
-                .flat_map(|shape| &shape.bounds)
-                .any(|bounds| bounds.lower.and(bounds.upper).is_none());
+            let mut constant_bounds = symbol.shape.iter().flat_map(|shape| &shape.bounds);
+            let has_variable_bounds = constant_bounds.any(|bounds| bounds.lower.and(bounds.upper).is_none());
             let declaration = entity.declaration();
             let is_written =
                 has_variable_bounds && !symbol.is_pointer && !symbol.is_allocatable && layouts[0].is_none();

@@ -62,17 +62,12 @@ impl<'m> Normaliser<'_, 'm> {
                 continue;
             };
             is_missing[position] = false;
-            let is_plain =
-                |expression: &Expression| self.context().type_of(expression).is_some() && !self.may_call(expression);
+            let is_plain = |actual: &Expression| {
+                self.context().type_of(actual).is_some() && !self.may_call(actual) || forms::as_name(actual).is_some()
+            };
             let name = match fates[position] {
                 // An unused argument matters only if evaluating it may call a function.
-                Fate::Unused
-                    if argument
-                        .expression()
-                        .is_some_and(|actual| is_plain(actual) || forms::as_name(actual).is_some()) =>
-                {
-                    continue;
-                }
+                Fate::Unused if argument.expression().is_some_and(is_plain) => continue,
                 // `call f(dt)` equals `call f()` if the other version of `f` uses the global variable `dt` itself.
                 Fate::Replaced(pair)
                     if self.is_variable(argument, &pair.identity)
@@ -108,28 +103,19 @@ impl<'m> Normaliser<'_, 'm> {
 
     /// Returns whether an actual argument is the whole variable that both versions know by this name.
     fn is_variable(&self, argument: &Argument, identity: &EntityPath) -> bool {
-        let reference =
-            argument.reference().filter(|reference| reference.parts.iter().all(|part| part.lists.is_empty()));
+        let Meanings { pair, side, path, .. } = self.meanings;
+        let Some(reference) = argument.reference() else { return false };
+        let is_whole = reference.parts.iter().all(|part| part.lists.is_empty());
         // The runs of the callee must guess bounds that are not declared.
-        let has_known_bounds = |reference: &&Reference| {
-            self.file
-                .names
-                .part_shapes(&self.file.tree, self.id, reference)
-                .into_iter()
-                .flatten()
-                .all(|shape| shape.is_explicit)
-        };
-        reference.filter(has_known_bounds).and_then(|reference| self.designator(reference)).is_some_and(|designator| {
-            let shared = self.meanings.pair.surroundings.correspondence.identify(
-                self.meanings.side,
-                &self.meanings.path,
-                &designator,
-            );
-            shared.map_or_else(
-                || path_of(&designator.steps) == *identity,
-                |name| name.paths == std::slice::from_ref(identity),
-            )
-        })
+        let mut shapes = self.file.names.part_shapes(&self.file.tree, self.id, reference).into_iter().flatten();
+        if !is_whole || !shapes.all(|shape| shape.is_explicit) {
+            return false;
+        }
+        let Some(designator) = self.designator(reference) else { return false };
+        match pair.surroundings.correspondence.identify(*side, path, &designator) {
+            Some(shared) => shared.paths == std::slice::from_ref(identity),
+            None => path_of(&designator.steps) == *identity,
+        }
     }
 
     /// Returns the layout of each step of a designator whose layout has changed.
@@ -175,11 +161,8 @@ impl<'m> Normaliser<'_, 'm> {
         let unpaired_steps =
             (usize::from(!entity.is_global())..steps.len()).filter(|position| !paired.contains(position));
         let components = (1..).zip(self.components(entity, reference));
-        let components = Vec::from_iter(
-            components
-                .filter(|(position, _)| *position < steps.len() && !paired.contains(position))
-                .map(|(_, hash)| hash),
-        );
+        let unpaired = components.filter(|(position, _)| *position < steps.len() && !paired.contains(position));
+        let components = Vec::from_iter(unpaired.map(|(_, hash)| hash));
         let mark = self.unmatched(unpaired_steps.map(|position| steps[position].name()));
         let key = fingerprint((name, variable, moved, components, mark));
         let type_ = self.reference_type(&Reference { parts: parts.iter().cloned().collect() });

@@ -185,12 +185,9 @@ impl<'t> Operands<'_, 't> {
             let constant_step = step.and_then(|step| self.context().integer_constant(step));
             // `do i = n, 1, -1` has the same bounds as `do i = 1, n`.
             let bounds = if constant_step.is_some_and(i64::is_negative) { [last, first] } else { [first, last] };
-            roots.extend(
-                [Extreme::Least, Extreme::Greatest]
-                    .into_iter()
-                    .zip(bounds)
-                    .map(|(extreme, bound)| self.node((name, extreme), bound, Role::Bound)),
-            );
+            for (extreme, bound) in [Extreme::Least, Extreme::Greatest].into_iter().zip(bounds) {
+                roots.push(self.node((name, extreme), bound, Role::Bound));
+            }
             roots.extend(step.map(|step| self.node(name, step, Role::Bound)));
         }
         roots.extend(kind.action().iter().flat_map(|action| self.roots(&action.kind)));
@@ -234,10 +231,8 @@ impl<'t> Operands<'_, 't> {
             ExpressionKind::ArrayConstructor { values, .. } => self.items(values, Value),
             ExpressionKind::Conditional(choices, otherwise) => {
                 let branches = choices.iter().flat_map(|(test, value)| [("if", test, Clause), ("then", value, Value)]);
-                branches
-                    .chain([("else", &**otherwise, Value)])
-                    .map(|(usage, operand, role)| self.node(usage, operand, role))
-                    .collect()
+                let operands = branches.chain([("else", &**otherwise, Value)]);
+                operands.map(|(usage, operand, role)| self.node(usage, operand, role)).collect()
             }
             _ => Vec::new(),
         }

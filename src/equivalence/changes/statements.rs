@@ -54,18 +54,15 @@ impl ChangedStatement {
         ids: &[StatementId],
         counts: [&OperandCounts; 2],
     ) -> Vec<ChangedStatement> {
-        let describe = |&id: &StatementId| {
-            let operands = changed_operands(meanings, id, counts);
-            ChangedStatement {
-                id,
-                meaning: meanings.statement(id),
-                counterpart: None,
-                partner: None,
-                place: None,
-                operands,
-                crossed: Vec::new(),
-                has_copy: false,
-            }
+        let describe = |&id: &StatementId| ChangedStatement {
+            id,
+            operands: changed_operands(meanings, id, counts),
+            meaning: meanings.statement(id),
+            counterpart: None,
+            partner: None,
+            place: None,
+            crossed: Vec::new(),
+            has_copy: false,
         };
         ids.iter().map(describe).collect()
     }
@@ -185,9 +182,8 @@ impl<'d, 'm> StatementDiff<'d, 'm> {
             }
             let copies = Vec::from_iter(self.copies(side, position).map(|(copy, _)| copy));
 
-            for construct in tree
-                .constructs_around(id)
-                .filter(|construct| construct.kind == ConstructKind::If && construct.last != id)
+            let constructs = tree.constructs_around(id);
+            for construct in constructs.filter(|construct| construct.kind == ConstructKind::If && construct.last != id)
             {
                 let Some(branch) = construct.branch_header(id) else { continue };
                 let keeps = |&copy: &StatementId| {
@@ -195,11 +191,9 @@ impl<'d, 'm> StatementDiff<'d, 'm> {
                     matching_statement(&self.matches, side, branch)
                         .is_none_or(|other| branches.any(|header| header == other))
                 };
-                let has_moved = matches!(
-                    tree.statements[id].kind.executed_statement(),
-                    StatementKind::Assignment { .. } | StatementKind::Call { .. }
-                ) && !copies.is_empty()
-                    && !copies.iter().any(keeps);
+                let kind = tree.statements[id].kind.executed_statement();
+                let is_action = matches!(kind, StatementKind::Assignment { .. } | StatementKind::Call { .. });
+                let has_moved = is_action && !copies.is_empty() && !copies.iter().any(keeps);
                 if branch == id || has_moved {
                     // ELSE has no condition to test. The nearest IF or ELSE IF before it decides whether it runs.
                     let is_test = |header: &&StatementId| {
@@ -292,11 +286,8 @@ impl<'d, 'm> StatementDiff<'d, 'm> {
             matches!(tree.statements[*id].kind, StatementKind::Continue)
                 && (start == 0 || self.ids[side][start - 1] < *id)
         };
-        next.index()
-            .checked_sub(1)
-            .map(StatementId::new)
-            .filter(|id| hunk[side].is_empty() && is_filler(id))
-            .unwrap_or(next)
+        let previous = next.index().checked_sub(1).map(StatementId::new);
+        previous.filter(|id| hunk[side].is_empty() && is_filler(id)).unwrap_or(next)
     }
 
     /// See [`ChangedStatement::crossed`].
@@ -320,10 +311,9 @@ impl<'d, 'm> StatementDiff<'d, 'm> {
         // Only a few statements are tested, so the nearest come first.
         between.sort_by_key(|other| other.abs_diff(position));
         let others = between.into_iter().map(|other| self.ids[side][other]).filter(|&other| is_simple(other));
-        others
-            .filter(|&other| !are_alternatives(&file.tree, [id, other]) && conflicts(file, [id, other]))
-            .take(MAX_CROSSED)
-            .collect()
+        let crossed =
+            others.filter(|&other| !are_alternatives(&file.tree, [id, other]) && conflicts(file, [id, other]));
+        crossed.take(MAX_CROSSED).collect()
     }
 }
 
@@ -380,15 +370,11 @@ pub(crate) fn is_stop(file: &File, id: StatementId) -> bool {
 /// statement for a moved label.
 fn responsible_statement(unit: ProgramUnit<'_>, id: StatementId) -> Option<StatementId> {
     let file = unit.file;
+    let executable = || unit.statements().iter().copied().filter(|&other| file.is_executable(other));
     match file.tree.constructs_around(id).next() {
         _ if file.is_executable(id) => Some(id),
         Some(construct) if construct.last == id => Some(construct.headers[0]),
-        _ => unit
-            .statements()
-            .iter()
-            .copied()
-            .find(|&next| next > id && file.is_executable(next))
-            .or_else(|| unit.statements().iter().copied().rfind(|&previous| file.is_executable(previous))),
+        _ => executable().find(|&next| next > id).or_else(|| executable().next_back()),
     }
 }
 
@@ -397,10 +383,9 @@ pub(crate) fn control_statements(unit: ProgramUnit<'_>) -> Vec<StatementId> {
     let file = unit.file;
     let tree = &unit.file.tree;
     let is_relevant = |&id: &StatementId| {
-        let ends_construct = tree
-            .constructs_around(id)
-            .next()
-            .is_some_and(|construct| construct.last == id && file.is_executable(construct.headers[0]));
+        let innermost = tree.constructs_around(id).next();
+        let ends_construct =
+            innermost.is_some_and(|construct| construct.last == id && file.is_executable(construct.headers[0]));
         let statement = &tree.statements[id];
         // A serial run cannot test a lock routine. Such calls are compared with the directives.
         file.is_executable(id) && file.lock_routine(id).is_none() || ends_construct || statement.may_be_branch_target()

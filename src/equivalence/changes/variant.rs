@@ -98,12 +98,8 @@ impl<'p> Variant<'p> {
             argument.reference().and_then(|actual| self.is_dynamic_only_here(side, unit, id, actual)) == Some(true)
         };
         let is_only_read = |position: usize, callee: &ProgramUnit<'_>| {
-            callee
-                .dummies()
-                .get(position)
-                .copied()
-                .flatten()
-                .is_none_or(|dummy| dummy.symbol().intent == Some(Intent::In))
+            let dummy = callee.dummies().get(position).copied().flatten();
+            dummy.is_none_or(|dummy| dummy.symbol().intent == Some(Intent::In))
         };
         // An expression such as `n + 1` cannot be assigned. An unknown callee may assign any variable.
         let is_harmless = |(position, argument): (usize, &Argument)| {
@@ -154,11 +150,8 @@ impl<'p> Variant<'p> {
         let procedures = correspondence.units().iter().map(UnitPair::names);
         let variables = correspondence.variables().iter().filter(|pair| pair.holds_in(side, &path));
         let variables = variables.map(|pair| pair.places.each_ref().map(|place| place.last().name()));
-        let others = procedures
-            .chain(variables)
-            .filter(|names| words.contains(names[side]))
-            .map(|names| names[side.other()].to_owned());
-        words.extend(Vec::from_iter(others));
+        let mentioned = Vec::from_iter(procedures.chain(variables).filter(|names| words.contains(names[side])));
+        words.extend(mentioned.iter().map(|names| names[side.other()].to_owned()));
         words
     }
 

@@ -84,18 +84,15 @@ impl Surroundings {
             BTreeSet::from_iter(sources.texts.iter().flat_map(|text| tested_macros(&text.sources[side].bytes)))
         });
         let one_sided_macros = [&old_macros - &new_macros, &new_macros - &old_macros];
+        // A macro can have been renamed only if one was lost and another gained.
+        let is_exchange = !one_sided_macros.iter().any(BTreeSet::is_empty);
 
         let paths = correspondence.units().iter().map(|pair| &pair.paths).filter(|[old, new]| old != new);
         let [old_types, new_types] = files
             .each_ref()
             .map(|files| FxHashSet::from_iter(types(files).map(|(_, table)| (&table.module, table.name.as_str()))));
         let mut surroundings = Surroundings {
-            // A macro can have been renamed only if one was lost and another gained.
-            exchanged_macros: if one_sided_macros.iter().any(BTreeSet::is_empty) {
-                Default::default()
-            } else {
-                one_sided_macros
-            },
+            exchanged_macros: if is_exchange { one_sided_macros } else { Default::default() },
             old_paths: paths.map(|[old, new]| (new.clone(), old.clone())).collect(),
             unmatched_arrays: FxHashSet::default(),
             affecting_names: functions,

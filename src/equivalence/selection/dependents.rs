@@ -66,13 +66,8 @@ impl Dependents<'_> {
             for &index in &build.files {
                 let versions = versions_of(pair.programs, &files.pairs[index]);
                 for (side, file) in Side::enumerate(versions) {
-                    readings.extend(file.map(|file| Reading {
-                        pair,
-                        side,
-                        index,
-                        file,
-                        other_version: versions[side.other()],
-                    }));
+                    let other_version = versions[side.other()];
+                    readings.extend(file.map(|file| Reading { pair, side, index, file, other_version }));
                 }
             }
         }
@@ -248,11 +243,10 @@ impl<'p> DependentSearch<'_, 'p> {
                 continue;
             }
             let home = program.home(entity);
-            let definitions = home
-                .declaring_statements()
-                .iter()
-                .copied()
-                .chain(is_switch.then(|| assignments_to(home)).into_iter().flatten());
+            let mut definitions = home.declaring_statements().to_vec();
+            if is_switch {
+                definitions.extend(assignments_to(home));
+            }
             for id in definitions {
                 let scope = home.file.names.scope_of(id);
                 let names = statement_words(home.file, [id]);
@@ -261,12 +255,8 @@ impl<'p> DependentSearch<'_, 'p> {
             }
 
             let source = &home.file.tree.source;
-            if is_constant
-                && home
-                    .symbol()
-                    .declaration_span
-                    .is_some_and(|span| source.conditionals.iter().any(|lines| lines.encloses(span)))
-            {
+            let is_conditional = |span| source.conditionals.iter().any(|lines| lines.encloses(span));
+            if is_constant && home.symbol().declaration_span.is_some_and(is_conditional) {
                 paths.insert(&source.texts.root().path);
             }
         }
@@ -306,10 +296,8 @@ impl<'p> DependentSearch<'_, 'p> {
                 wanted.push(configuration);
             }
         }
-        wanted
-            .iter()
-            .map(|configuration| views.each_ref().map(|view| translate(view.as_ref(), configuration)))
-            .collect()
+        let translated = |configuration| views.each_ref().map(|view| translate(view.as_ref(), configuration));
+        wanted.iter().map(translated).collect()
     }
 }
 

@@ -87,14 +87,12 @@ impl ParallelCode {
     fn add(&mut self, file: &File, directives: &Directives, is_included: &dyn Fn(StatementId) -> bool) {
         let statement = |id| file.tree.statements.get(id).map_or(Vec::new(), |_| without_layout(file.source_text(id)));
         let mut safeguards = Vec::new();
-        for (id, directive) in
-            directives.all.iter_enumerated().filter(|(_, directive)| is_included(directive.next_statement))
-        {
+        let included = directives.all.iter_enumerated().filter(|(_, directive)| is_included(directive.next_statement));
+        for (id, directive) in included {
             let lines = directive.lines.iter().flat_map(|&line| text(file, line).into_bytes());
             self.texts.push([lines.collect(), statement(directive.next_statement)]);
-            safeguards.extend(
-                directive_safeguards(file, directives, id).into_iter().map(|safeguard| (safeguard, directive.lines[0])),
-            );
+            let found = directive_safeguards(file, directives, id);
+            safeguards.extend(found.into_iter().map(|safeguard| (safeguard, directive.lines[0])));
         }
         for id in file.tree.statements.indices().filter(|&id| is_included(id)) {
             if let Some(routine) = file.lock_routine(id) {
@@ -131,11 +129,8 @@ fn directive_safeguards(file: &File, directives: &Directives, id: DirectiveId) -
             continue;
         }
         // `!$omp critical (a)` and `!$acc wait(1)` concern only the lock or the queue that they name.
-        let lock = if matches!(name, "critical" | "wait") {
-            directive.clauses.iter().map(clause_text).collect()
-        } else {
-            String::new()
-        };
+        let has_lock = matches!(name, "critical" | "wait");
+        let lock = if has_lock { directive.clauses.iter().map(clause_text).collect() } else { String::new() };
         safeguards.push(Safeguard::Synchronisation(name.to_owned(), lock));
     }
 

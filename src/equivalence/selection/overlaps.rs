@@ -159,17 +159,16 @@ impl<'p> Callee<'p> {
             designator.parts.iter().skip(shared_length).all(|part| self.words.contains(file.text(part.name.name)))
         };
 
+        let used = Vec::from_iter(arguments.iter().filter(|passed| self.words.contains(passed.dummy.name())));
         let mut pairs = Vec::new();
-        for (index, first) in
-            arguments.iter().enumerate().filter(|(_, passed)| self.words.contains(passed.dummy.name()))
-        {
+        for (index, &first) in used.iter().enumerate() {
             if let Some(&global) = self.globals.iter().find(|&&global| is_same_storage(global, first.variable))
                 && names_rest(first.actual, 1)
                 && (is_changed(first.dummy) || is_changed(global))
             {
                 pairs.push([first.dummy.name(), global.name()]);
             }
-            for second in arguments[index + 1..].iter().filter(|passed| self.words.contains(passed.dummy.name())) {
+            for &second in &used[index + 1..] {
                 if first.dummy.id != second.dummy.id
                     && may_overlap(file, id, [first, second])
                     && names_rest(first.actual, second.actual.parts.len())

@@ -78,6 +78,10 @@ impl<'c, 'p> Collector<'c, 'p> {
         self.meanings.normaliser(id).inside(self.file, id)
     }
 
+    pub(super) fn first_statement(&self) -> StatementId {
+        self.file.tree.units[self.unit.id].first
+    }
+
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement is compared as text")]
     fn add_statement(&mut self, id: StatementId) {
         use StatementKind as Kind;

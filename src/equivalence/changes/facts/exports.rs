@@ -19,7 +19,7 @@ impl<'p> Collector<'_, 'p> {
         }
         let (file, unit) = (self.file, self.unit);
         let access = file.names.accessibility(&file.tree, unit.id);
-        let first = file.tree.units[self.unit.id].first;
+        let first = self.first_statement();
         let listed_names = access.iter().flat_map(|access| access.is_private_by_name.keys());
         let mut names = BTreeSet::from_iter(listed_names.map(|&name| file.text(name)));
         let mut whole_modules = BTreeSet::new();
@@ -38,15 +38,10 @@ impl<'p> Collector<'_, 'p> {
 
         // A USE without ONLY passes on names that no statement lists, unless the default is PRIVATE.
         let any_name = access.is_some_and(|access| !access.default_private).then_some(whole_modules);
-        for (name, is_public) in Vec::from_iter(names.into_iter().map(|name| (name, unit.exports(name)))) {
-            let origin = file.names.origin_in_module(self.unit.name(), name).map(|origin| (origin.module, origin.name));
-            self.add(
-                Aspect::Visibility,
-                name,
-                first,
-                (is_public, origin, self.normaliser(first).generic_callees(name, 0)),
-            )
-            .key += " exported";
+        for name in names {
+            let origin = file.names.origin_in_module(unit.name(), name).map(|origin| (origin.module, origin.name));
+            let callees = self.normaliser(first).generic_callees(name, 0);
+            self.add(Aspect::Visibility, name, first, (unit.exports(name), origin, callees)).key += " exported";
         }
         self.add(Aspect::Visibility, "*", first, any_name);
         // A submodule sees private names too, and its file has this word.

@@ -86,7 +86,7 @@ impl<'p> Collector<'_, 'p> {
         let has_descriptor =
             dimensions.is_some_and(|dimensions| matches!(dimensions.first(), Some(DimensionSpec::Colon(_)) | None));
         let is_data = matches!(symbol.kind, SymbolKind::Variable);
-        let normaliser = self.normaliser(self.file.tree.units[self.unit.id].first);
+        let normaliser = self.normaliser(self.first_statement());
         Convention {
             type_: if is_data { normaliser.type_text(entity.file, type_) } else { String::new() },
             descriptor: if has_descriptor { entity.rank() } else { None },
@@ -132,10 +132,8 @@ impl<'p> Collector<'_, 'p> {
             self.add_text(statement);
         }
 
-        let block = tree
-            .constructs
-            .iter()
-            .rfind(|block| block.kind == ConstructKind::Interface && block.headers[0] < id && id < block.last);
+        let mut blocks = tree.constructs.iter().filter(|block| block.kind == ConstructKind::Interface);
+        let block = blocks.rfind(|block| block.headers[0] < id && id < block.last);
         let is_abstract = block.is_some_and(|block| {
             matches!(tree.statements[block.headers[0]].kind, StatementKind::Interface { is_abstract: true, .. })
         });
@@ -175,7 +173,7 @@ impl<'p> Collector<'_, 'p> {
         if symbol.is_dummy {
             return format!("{} {}", entity.name(), symbol.intent == Some(Intent::Out));
         }
-        self.normaliser(self.file.tree.units[self.unit.id].first).bounds(entity.file, &entity.declaration()).concat()
+        self.normaliser(self.first_statement()).bounds(entity.file, &entity.declaration()).concat()
     }
 }
 

@@ -67,35 +67,27 @@ impl<'p> Collector<'_, 'p> {
             Some(name.to_owned());
         // An assignment of the whole object copies an allocatable component, but shares the target of a pointer.
         let is_pointer = component.attributes.pointer;
-        self.add_to_type(
-            Aspect::Attributes,
-            &member,
-            id,
-            (self.other_attributes(name, &[id]), is_pointer, self.may_be_extended(component.type_)),
-        );
+        let attributes = (self.other_attributes(name, &[id]), is_pointer, self.may_be_extended(component.type_));
+        self.add_to_type(Aspect::Attributes, &member, id, attributes);
+    }
+
+    /// Returns whether an object of some type, or a part of it, has a final procedure.
+    pub(super) fn is_finalised(&self, object: Option<SymbolType>) -> bool {
+        let names = &self.file.names;
+        let mut types = object.into_iter().flat_map(|type_| names.contained_types(type_));
+        types.any(|type_| !names.final_procedures(type_).is_empty())
     }
 
     /// Returns the number of components that call a final procedure, even if no statement names them.
     fn count_finalised_components(&self, id: TypeId) -> usize {
-        let names = &self.file.names;
-        let components = names.ancestors(id).flat_map(|table| &table.components);
-        let types = components
-            .filter(|component| !component.attributes.pointer && !component.is_procedure)
-            .filter_map(|component| component.type_);
-        types
-            .filter(|&type_| {
-                names.contained_types(type_).iter().any(|&inner| !names.final_procedures(inner).is_empty())
-            })
-            .count()
+        let components = self.file.names.ancestors(id).flat_map(|table| &table.components);
+        let objects = components.filter(|component| !component.attributes.pointer && !component.is_procedure);
+        objects.filter(|object| self.is_finalised(object.type_)).count()
     }
 
     /// Adds the default of a component that a type declares or inherits.
-    fn add_default(
-        &mut self,
-        heir: DerivedType<'p>,
-        heir_id: TypeId,
-        &Component { owner, name, ref declaration }: &Component<'p>,
-    ) {
+    fn add_default(&mut self, heir: DerivedType<'p>, heir_id: TypeId, component: &Component<'p>) {
+        let &Component { owner, name, ref declaration } = component;
         let (Some(id), Some(component)) = (declaration.statement, self.file.names.component(heir_id, name)) else {
             return;
         };
@@ -153,9 +145,8 @@ impl<'p> Collector<'_, 'p> {
                     type_.statements().map(|(id, _)| id).find(|&id| statement_words(file, [id]).contains(name));
                 let aspect = if binding.specifics.is_empty() { Aspect::Binding } else { Aspect::Declaration };
                 let member = type_.identity().component(name);
-                self.add_to_type(aspect, &member, statement.unwrap_or(type_.header()), (callees, target))
-                    .subject
-                    .word = Some(name.clone());
+                let fact = self.add_to_type(aspect, &member, statement.unwrap_or(type_.header()), (callees, target));
+                fact.subject.word = Some(name.clone());
             }
         }
         implicit_calls
@@ -167,9 +158,6 @@ impl<'p> Collector<'_, 'p> {
         let ranks = procedure.and_then(|procedure| procedure.interface).map(|interface| {
             (interface.is_elemental, interface.dummies.first().and_then(|dummy| Some(dummy.shape.as_ref()?.rank)))
         });
-        format!(
-            "{} {ranks:?}",
-            self.normaliser(self.file.tree.units[self.unit.id].first).procedure_named(self.unit, name)
-        )
+        format!("{} {ranks:?}", self.normaliser(self.first_statement()).procedure_named(self.unit, name))
     }
 }

@@ -27,17 +27,13 @@ impl<'p> Collector<'_, 'p> {
         let symbol = entity.symbol();
         let name = entity.name();
         let statements = entity.declaring_statements();
-        let id = statements.last().copied().unwrap_or(self.file.tree.units[self.unit.id].first);
+        let id = statements.last().copied().unwrap_or(self.first_statement());
         let normaliser = self.normaliser(id);
 
         if self.unit.is_module() && !matches!(symbol.kind, SymbolKind::Module) {
             let meaning = normaliser.entity(entity, !self.has_layout(entity));
-            self.add(
-                Aspect::Visibility,
-                name,
-                id,
-                (self.unit.exports(name), meaning, normaliser.contents(self.file, symbol.type_)),
-            );
+            let contents = normaliser.contents(self.file, symbol.type_);
+            self.add(Aspect::Visibility, name, id, (self.unit.exports(name), meaning, contents));
             if matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_) | SymbolKind::Namelist) {
                 self.add(Aspect::Declaration, name, id, meaning).subject.word = Some(name.to_owned());
             }
@@ -145,7 +141,7 @@ impl<'p> Collector<'_, 'p> {
     }
 
     fn add_common_member(&mut self, member: Entity<'p>, id: StatementId) {
-        let meanings = self.meanings;
+        let Meanings { pair, side, path, .. } = self.meanings;
         let block = member.common_block().unwrap_or_default();
         let fact = self.add(Aspect::CommonOffset, member.name(), id, self.normaliser(id).entity_type(member));
         fact.key += " type";
@@ -159,11 +155,7 @@ impl<'p> Collector<'_, 'p> {
 
         if member.declaration().is_initialised() {
             // A member that has become a module variable has a pair only if it has kept its value.
-            let pair = meanings.pair.surroundings.correspondence.pair(
-                meanings.side,
-                &meanings.path,
-                &member.identity().into(),
-            );
+            let pair = pair.surroundings.correspondence.pair(*side, path, &member.identity().into());
             let fact = self.add_initial_value(Aspect::CommonValue, member, id);
             // Units may name the same storage differently, and any of them may initialise it.
             fact.key = format!("/{block}/{place}");
@@ -177,19 +169,17 @@ impl<'p> Collector<'_, 'p> {
     /// and a local object is finalised.
     fn add_implied_actions(&mut self, variable: Entity<'p>, id: StatementId) {
         let symbol = variable.symbol();
-        let names = &self.file.names;
-        let types = symbol.type_.map(|type_| names.contained_types(type_)).unwrap_or_default();
-        let is_finalised = types.iter().any(|&type_| !names.final_procedures(type_).is_empty());
+        let has_objects = || symbol.type_.is_some_and(|type_| !self.file.names.contained_types(type_).is_empty());
         let is_out = symbol.intent == Some(Intent::Out);
         let is_unused = || !self.normaliser(id).program().may_use(self.unit, variable);
 
-        if is_finalised && !symbol.use_associated {
+        if self.is_finalised(symbol.type_) && !symbol.use_associated {
             // A local object is finalised even if no statement uses it, so adding or deleting one has an effect.
             let acts_alone = !symbol.is_dummy && is_unused();
             let fact = self.add(Aspect::Attributes, variable.name(), id, (is_out, symbol.is_saved, symbol.is_pointer));
             fact.key += " finalised";
             fact.acts_alone = acts_alone;
-        } else if symbol.is_dummy && (symbol.is_allocatable || !types.is_empty()) && is_unused() {
+        } else if symbol.is_dummy && (symbol.is_allocatable || has_objects()) && is_unused() {
             // If the argument is used, INTENT(OUT) is already part of the meanings of those statements.
             self.add(Aspect::Attributes, variable.name(), id, is_out).key += " reset";
         }
