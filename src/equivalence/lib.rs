@@ -269,10 +269,9 @@ impl ResultComparer<'_> {
         }
         self.run_some(procedures, &doubtful_callers, &mut results, progress)?;
 
+        let rest = (0..procedures.len()).filter(|index| !results.contains_key(index));
         let through_callers = Vec::from_iter(
-            (0..procedures.len())
-                .filter(|index| !results.contains_key(index))
-                .map(|index| (index, ProcedureResult::from_callers(&procedures[index], results.values()))),
+            rest.map(|index| (index, ProcedureResult::from_callers(&procedures[index], results.values()))),
         );
         results.extend(through_callers);
         Ok(results.into_values().collect())

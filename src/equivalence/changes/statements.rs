@@ -362,6 +362,10 @@ pub(crate) fn is_jump(file: &File, id: StatementId) -> bool {
     matches!(kind, jump!() | StatementKind::Return(_) | StatementKind::Stop { .. })
 }
 
+pub(crate) fn is_loop(file: &File, id: StatementId) -> bool {
+    matches!(file.tree.statements[id].kind, StatementKind::Do { .. })
+}
+
 pub(crate) fn is_stop(file: &File, id: StatementId) -> bool {
     matches!(file.tree.statements[id].kind.executed_statement(), StatementKind::Stop { .. })
 }

@@ -80,10 +80,8 @@ impl RunEffects {
         other_comparisons: &FxHashSet<u64>,
         [effective_statements, open_statements]: [&FxHashSet<Site>; 2],
     ) -> Self {
-        let skips = run
-            .decisions
-            .iter()
-            .filter(|(site, decision)| !decision.outcomes[1] && effective_statements.contains(site));
+        let decisions = run.decisions.iter();
+        let skips = decisions.filter(|(site, decision)| !decision.outcomes[1] && effective_statements.contains(site));
         let outputs = outputs.iter().chain(&run.surplus).chain(skips.map(|(_, decision)| &decision.trace));
         let outputs = Effects::new(run, outputs.copied());
         if open_statements.is_empty() {

@@ -90,10 +90,9 @@ impl Check {
     /// Returns whether a run executed the target, given its statement.
     pub(crate) fn occurs_in(&self, run: &Execution, site: Site) -> bool {
         match self.target {
-            Target::Statement(companion) => [site.statement]
-                .into_iter()
-                .chain(companion)
-                .all(|statement| has_acted(run, Site { statement, ..site })),
+            Target::Statement(companion) => {
+                has_acted(run, site) && companion.is_none_or(|statement| has_acted(run, Site { statement, ..site }))
+            }
             Target::Operand(operand, case) => {
                 run.operands.get(&operand.id).is_some_and(|evaluation| evaluation.cases.outcomes[usize::from(case)])
             }

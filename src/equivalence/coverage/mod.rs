@@ -27,7 +27,7 @@ use self::effects::RunEffects;
 use self::goal::{Check, Gap, Goal, Lead, RunEvidence, Target};
 use self::idle::IdleStatements;
 use self::overwrites::{Overwrites, is_assignment};
-use super::changes::statements::is_jump;
+use super::changes::statements::{is_jump, is_loop};
 use super::changes::variant::Variant;
 use super::changes::versions::with_internal_procedures;
 
@@ -199,7 +199,7 @@ impl Coverage {
                     is_fixed: !has_run
                         && trace != Trace::NONE
                         && execution.traces.comes_from_constants(trace, CONDITION_SEARCH)
-                        && !matches!(file.tree.statements[obstacle].kind, StatementKind::Do { .. }),
+                        && !is_loop(file, obstacle),
                     boundary,
                 });
             }
@@ -269,26 +269,22 @@ pub(crate) fn obstacle(file: &File, id: StatementId, execution: &Execution) -> O
     let tree = &file.tree;
     let has_run = |id: StatementId| execution.executed.contains_key(&file.site(id));
     let is_decided = |id: &StatementId| execution.decisions.contains_key(&file.site(*id));
-    for construct in
-        tree.constructs_around(id).filter(|construct| construct.headers[0] < id && has_run(construct.headers[0]))
-    {
+    let is_entered = |construct: &&Construct| construct.headers[0] < id && has_run(construct.headers[0]);
+    for construct in tree.constructs_around(id).filter(is_entered) {
         let header = construct.branch_header(id)?;
         if has_run(header + 1) && header != id {
             break;
         }
         // Either its own condition was false, or an earlier branch was taken.
-        if let Some(decided) =
-            construct.headers.iter().copied().rfind(|earlier| *earlier <= header && is_decided(earlier))
-        {
-            return Some(decided);
+        let decided = construct.headers.iter().copied().rfind(|earlier| *earlier <= header && is_decided(earlier));
+        if decided.is_some() {
+            return decided;
         }
     }
 
     // No construct around the statement was in the way, so the run jumped or ended, as by `if (n < 1) return`.
-    let latest = file.statements[tree.unit_of[id]?]
-        .iter()
-        .copied()
-        .rfind(|&earlier| earlier < id && has_run(earlier) && file.is_executable(earlier))?;
+    let mut statements = file.unit_of(id)?.statements().iter().copied();
+    let latest = statements.rfind(|&earlier| earlier < id && has_run(earlier) && file.is_executable(earlier))?;
     let headers = tree
         .constructs_around(latest)
         .flat_map(|construct| construct.headers.iter().copied().rev().filter(|&header| header <= latest));

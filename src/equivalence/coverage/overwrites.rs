@@ -9,7 +9,7 @@ use camfort_syntax::{StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::changes::operands::is_constant;
-use crate::changes::statements::{is_jump, is_stop};
+use crate::changes::statements::{is_jump, is_loop, is_stop};
 
 /// The assignments that have followed each other in the runs so far, and the outcomes of the conditions.
 #[derive(Default)]
@@ -114,8 +114,4 @@ fn assigns_constant(file: &File, id: StatementId) -> bool {
 
 fn is_in_same_unit(file: &File, id: StatementId, other: Site) -> bool {
     other.file == file.id && file.tree.unit_of[other.statement] == file.tree.unit_of[id]
-}
-
-fn is_loop(file: &File, id: StatementId) -> bool {
-    matches!(file.tree.statements[id].kind, StatementKind::Do { .. })
 }

@@ -55,12 +55,14 @@ impl Difference<'_> {
     }
 }
 
+/// Returns the arguments in which two calls differ by more than rounding.
+pub(crate) fn changed_arguments<'e>(old: &'e Call, new: &'e Call) -> impl Iterator<Item = OutputPair<'e>> {
+    OutputPair::all(&old.arguments, &new.arguments).into_iter().filter(|pair| pair.agreement() > Agreement::Rounding)
+}
+
 /// Returns the first argument in which two calls differ, preferring one that both have and that has a known type.
 pub(crate) fn changed_argument<'e>(old: &'e Call, new: &'e Call) -> Option<OutputPair<'e>> {
-    let pairs = OutputPair::all(&old.arguments, &new.arguments)
-        .into_iter()
-        .filter(|pair| pair.agreement() > Agreement::Rounding);
-    pairs.min_by_key(|pair| {
+    changed_arguments(old, new).min_by_key(|pair| {
         pair.old.zip(pair.new).map_or(2, |(_, new)| u8::from(matches!(new.value.data, Data::Token(_))))
     })
 }
@@ -184,10 +186,8 @@ impl<'e> RunComparison<'e> {
             // A statement such as `a(:) = 0` gives one difference, and not one for each element.
             let kind = std::mem::discriminant(&difference);
             let is_new = seen.insert((kind, runs[side].traces.step(output.value.trace).site()));
-            if is_new
-                && self.differences.iter().filter(|known| std::mem::discriminant(*known) == kind).count()
-                    < MAX_DIFFERENCES
-            {
+            let alike = self.differences.iter().filter(|known| std::mem::discriminant(*known) == kind);
+            if is_new && alike.count() < MAX_DIFFERENCES {
                 self.differences.push(difference);
             }
         }

@@ -171,10 +171,9 @@ impl<'p> OtherVersion<'p> {
         let mut callees = ids
             .flat_map(|&id| callees_at(unit.file, id))
             .filter_map(|name| self.variant.pair.programs[side].procedure(unit.file, unit.scope(), name));
-        Some(
-            changes.within(side, statements.clone()).chain(changes.within(side.other(), others)).next().is_none()
-                && callees.all(|callee| matches!(self.inlining(callee), Inlining::Optional | Inlining::Never)),
-        )
+        let mut changed = changes.within(side, statements.clone()).chain(changes.within(side.other(), others));
+        let is_unchanged = |callee| matches!(self.inlining(callee), Inlining::Optional | Inlining::Never);
+        Some(changed.next().is_none() && callees.all(is_unchanged))
     }
 
     /// Returns whether the other version has a variable that can get the same input, and be compared as an output.
@@ -189,19 +188,17 @@ impl<'p> OtherVersion<'p> {
         let symbol = other.symbol();
         let is_local = !variable.symbol().use_associated;
         let is_variable = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::ProcedurePointer);
+        let has_layout = self.layout(variable.file, &name).is_some();
         // Invented values would hide a table whose order does not follow its new layout.
         let is_alike = if is_local {
             symbol.is_saved || other.declaration().has_data
         } else {
             let is_reordered =
                 symbol.type_.is_some_and(|type_| self.variant.pair.surroundings.has_reordered_type(other.file, type_));
-            let has_other_table =
-                self.layout(variable.file, &name).is_some() && initial_values(variable) != initial_values(other);
+            let has_other_table = has_layout && initial_values(variable) != initial_values(other);
             !(has_other_table || is_reordered && other.declaration().is_initialised())
         };
-        Some(
-            is_variable && is_alike && (variable.rank() == other.rank() || self.layout(variable.file, &name).is_some()),
-        )
+        Some(is_variable && is_alike && (variable.rank() == other.rank() || has_layout))
     }
 }
 
@@ -248,11 +245,8 @@ impl Environment for OtherVersion<'_> {
     }
 
     fn shares_variable(&self, variable: Entity<'_>) -> bool {
-        *self
-            .shared_variables
-            .borrow_mut()
-            .entry(variable.identity())
-            .or_insert_with(|| self.has_counterpart(variable) == Some(true))
+        let mut known = self.shared_variables.borrow_mut();
+        *known.entry(variable.identity()).or_insert_with(|| self.has_counterpart(variable) == Some(true))
     }
 
     fn is_result(&self, variable: Entity<'_>) -> bool {
@@ -279,16 +273,11 @@ impl Environment for OtherVersion<'_> {
         let look_up = || {
             let program = &self.variant.pair.programs[self.side.other()];
             let unit = self.variant.counterpart(self.side, component.owner.owner());
-            let types = unit
-                .and_then(|unit| program.derived_type(unit.file, unit.scope(), component.owner.name()))
-                .map(|type_| program.ancestry(type_));
+            let type_ = unit.and_then(|unit| program.derived_type(unit.file, unit.scope(), component.owner.name()));
             // A type that moved to another module most likely kept its components.
-            types.is_none_or(|types| {
-                types
-                    .iter()
-                    .flat_map(|type_| type_.own_components())
-                    .any(|other| other.name == component.name && (rank(&other) == rank(component) || has_layout))
-            })
+            let Some(type_) = type_ else { return true };
+            let mut others = program.ancestry(type_).into_iter().flat_map(|type_| type_.own_components());
+            others.any(|other| other.name == component.name && (rank(&other) == rank(component) || has_layout))
         };
         *self.shared_variables.borrow_mut().entry(name).or_insert_with(look_up)
     }
@@ -317,11 +306,8 @@ impl Environment for OtherVersion<'_> {
         if self.decisions.borrow().get(&unit.key()) == Some(&Inlining::Optional) {
             return false;
         }
-        *self
-            .skippable
-            .borrow_mut()
-            .entry((unit.file.site(*statements.start()), *statements.end()))
-            .or_insert_with(|| self.are_unchanged(unit, &statements) == Some(true))
+        let key = (unit.file.site(*statements.start()), *statements.end());
+        *self.skippable.borrow_mut().entry(key).or_insert_with(|| self.are_unchanged(unit, &statements) == Some(true))
     }
 
     fn skips(&self, statement: Site) -> bool {

@@ -493,12 +493,11 @@ impl<'p> Runner<'p> {
     pub(crate) fn shortcuts_in(&self, run: &Execution, with_values: bool) -> Vec<String> {
         let mut smaller =
             run.constants.iter().filter(|(_, id)| self.inputs.true_value(*id) != Some(self.inputs.value(*id)));
-        let mut clauses = match with_values {
-            true => smaller
-                .take(3)
-                .map(|(name, id)| format!("'{name}' was reduced to {}", self.inputs.value(*id)))
-                .collect(),
-            false => Vec::from_iter(smaller.next().map(|_| "named sizes were reduced".to_owned())),
+        let reduction = |(name, id): &(_, InputId)| format!("'{name}' was reduced to {}", self.inputs.value(*id));
+        let mut clauses = if with_values {
+            smaller.take(3).map(reduction).collect()
+        } else {
+            Vec::from_iter(smaller.next().map(|_| "named sizes were reduced".to_owned()))
         };
 
         if self.excerpt.is_some() {
@@ -515,11 +514,8 @@ impl<'p> Runner<'p> {
 
     /// Returns a scenario that repeats the switches of a run, even if the roles of inputs change later.
     pub(crate) fn with_switches_pinned(&self, scenario: &Scenario, runs: &[&Execution]) -> Scenario {
-        let ids = runs
-            .iter()
-            .flat_map(|run| &run.inputs)
-            .filter(|input| input.element.subscripts.is_empty())
-            .filter_map(|input| input.id);
+        let inputs = runs.iter().flat_map(|run| &run.inputs);
+        let ids = inputs.filter(|input| input.element.subscripts.is_empty()).filter_map(|input| input.id);
         let mut scenario = scenario.clone();
         scenario.pinned.extend(ids.filter(|&id| self.inputs.is_switch(id)).map(|id| (id, self.inputs.value(id))));
         scenario

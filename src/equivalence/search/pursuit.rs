@@ -71,11 +71,8 @@ impl Runner<'_> {
             return;
         };
         let gap = goal.gap(&file.tree.statements[site.statement].kind).unwrap_or(Gap::NoInfluence(None));
-        let mut decisions = Vec::from_iter(
-            decision_in_the_way(goal, gap, (file, site), run)
-                .map(|(_, decision)| decision)
-                .filter(Decision::is_variable),
-        );
+        let hindrance = decision_in_the_way(goal, gap, (file, site), run).map(|(_, decision)| decision);
+        let mut decisions = Vec::from_iter(hindrance.filter(Decision::is_variable));
         if let Gap::NoInfluence(_) | Gap::OtherValues = gap {
             let is_in_goal =
                 |step: &Step| step.site() == Some(site) || matches!(step, Step::Operand(id, _) if goal.watches(*id));

@@ -9,14 +9,14 @@
 use camfort_diagnostics::Location;
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
 use camfort_project::program::calls::call_site;
-use camfort_project::workspace::Side::{New, Old};
+use camfort_project::workspace::Side::{self, New};
 use camfort_semantics::names::SymbolKind;
-use camfort_syntax::{Argument, ArgumentValue, Reference, Section, StatementId, StatementKind};
+use camfort_syntax::{Argument, ArgumentValue, Reference, Section, StatementId};
 use rustc_hash::FxHashSet;
 
 use crate::cause::Cause;
 use crate::changes::files::file_name;
-use crate::changes::statements::{control_statements, running_units, statement_words};
+use crate::changes::statements::{control_statements, is_loop, running_units, statement_words};
 use crate::changes::variant::Variant;
 use crate::obstacle::Obstacle;
 use crate::wording::location;
@@ -50,10 +50,8 @@ pub(super) fn overlapping_arguments(variant: &Variant<'_>) -> Option<Obstacle> {
     let callee = Callee::new(program, unit);
     let words = variant.changed_words();
     // A loop that runs in another order may reverse a read and a write in its unchanged body.
-    let has_changed_loop = [Old, New].into_iter().any(|side| {
-        let statements = &variant.units[side].file.tree.statements;
-        variant.changed_ids(side).any(|id| matches!(statements[id].kind, StatementKind::Do { .. }))
-    });
+    let has_changed_loop =
+        Side::enumerate(variant.units).any(|(side, unit)| variant.changed_ids(side).any(|id| is_loop(unit.file, id)));
     let is_affected = |names: &[&str; 2]| {
         has_changed_loop || names.iter().any(|&name| words.iter().any(|words| words.contains(name)))
     };

@@ -315,11 +315,8 @@ fn conclude<'p>(
     }
 
     // A slip shows in many runs, and those with weaker evidence say nothing new about it.
-    let strongest = findings
-        .iter()
-        .filter(|(_, finding)| finding.rule == &rules::RESULTS_DIFFER)
-        .map(|(evidence, _)| *evidence)
-        .max();
+    let differences = findings.iter().filter(|(_, finding)| finding.rule == &rules::RESULTS_DIFFER);
+    let strongest = differences.map(|(evidence, _)| *evidence).max();
     findings.retain(|(evidence, finding)| finding.rule != &rules::RESULTS_DIFFER || Some(*evidence) == strongest);
     result.findings = findings.into_iter().map(|(_, finding)| finding).collect();
     // Keep the gravest finding of each line. The codes are in that order: results, effects, rounding.

@@ -123,13 +123,10 @@ pub struct ResultRecord<'r> {
 
 impl ProcedureResult {
     fn new(procedure: &ChangedProcedure<'_>, verdict: Verdict, reason: Option<String>) -> Self {
+        let statements = procedure.variants.iter().flat_map(|variant| plain_statements(variant.units[New]));
         ProcedureResult {
             has_changed_directives: procedure.has_changed_directives,
-            plain_statements: procedure
-                .variants
-                .iter()
-                .flat_map(|variant| plain_statements(variant.units[New]))
-                .collect(),
+            plain_statements: statements.collect(),
             ..ProcedureResult::for_units(procedure.variants[0].units, verdict, reason)
         }
     }
@@ -139,6 +136,7 @@ impl ProcedureResult {
         let [old_path, path] = units.map(|unit| unit.file.tree.source.texts.root().path.clone());
         let [first, last] =
             [unit.file.tree.units[unit.id].first, unit.file.tree.units[unit.id].last].map(|id| location(unit.file, id));
+        let whole = Location { end: last.end.max(first.end), ..first };
         ProcedureResult {
             unit: Some(unit.path()),
             old_path,
@@ -147,11 +145,7 @@ impl ProcedureResult {
             dummies: unit.dummies().iter().flatten().map(|dummy| dummy.name().to_owned()).collect(),
             name: spelling(unit),
             heading: heading(unit),
-            ..ProcedureResult::for_lines(
-                unit.path().to_string(),
-                Location { end: last.end.max(first.end), ..first },
-                verdict,
-            )
+            ..ProcedureResult::for_lines(unit.path().to_string(), whole, verdict)
         }
     }
 
@@ -203,11 +197,8 @@ impl ProcedureResult {
     pub(crate) fn untested(procedure: &ChangedProcedure<'_>, obstacle: Obstacle) -> Self {
         let cause = Some(obstacle.cause);
         let (reason, finding) = obstacle.report(&procedure.variants[0]);
-        ProcedureResult {
-            cause,
-            findings: vec![finding],
-            ..ProcedureResult::new(procedure, Verdict::NotCompared, Some(reason))
-        }
+        let result = ProcedureResult::new(procedure, Verdict::NotCompared, Some(reason));
+        ProcedureResult { cause, findings: vec![finding], ..result }
     }
 
     /// Returns the result for a procedure whose arguments changed, given the results for all others.

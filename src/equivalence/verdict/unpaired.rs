@@ -85,10 +85,8 @@ pub(crate) fn unpaired_results(
     let mut unreached = Vec::new();
     for (unit, candidates) in added {
         // Namesakes in two renamed files have no pairs, but each was compared with the old version of its own file.
-        let old_file = readings
-            .iter()
-            .find(|reading| std::ptr::eq(reading.file, unit.file))
-            .and_then(|reading| reading.other_version);
+        let reading = readings.iter().find(|reading| std::ptr::eq(reading.file, unit.file));
+        let old_file = reading.and_then(|reading| reading.other_version);
         if old_file.into_iter().flat_map(units).any(|old| old.path() == unit.path()) {
             continue;
         }

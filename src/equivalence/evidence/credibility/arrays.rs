@@ -18,11 +18,8 @@ impl Critic<'_> {
         let Difference::Call(_, new, Some(old)) = difference else { return None };
         let sites = [old.site, new.site];
         let words = [Old, New].map(|side| {
-            self.runner
-                .program(side)
-                .file(sites[side].file)
-                .map(|file| statement_words(file, [sites[side].statement]))
-                .unwrap_or_default()
+            let file = self.runner.program(side).file(sites[side].file);
+            file.map(|file| statement_words(file, [sites[side].statement])).unwrap_or_default()
         });
         let guessed = |side: Side| {
             let mut names = self.runs[side].guessed_bounds.iter().map(|(name, _)| name);

@@ -1,15 +1,15 @@
 //! The objections to differences that may come from elements which the runs did not match.
 
 use camfort_guard::pairing::Mapping;
-use camfort_interpreter::execution::{Agreement, CallKind, Element, OutputPair};
+use camfort_interpreter::execution::{CallKind, Element};
 use camfort_project::workspace::Side::{New, Old};
-use camfort_syntax::StatementKind;
 use rustc_hash::FxHashSet;
 
 use super::{Critic, Sources};
 use crate::cause::Cause;
+use crate::changes::statements::is_loop;
 use crate::obstacle::Obstacle;
-use crate::runs::differences::Difference;
+use crate::runs::differences::{Difference, changed_arguments};
 
 impl<'c> Critic<'c> {
     /// Objects to a difference in an array whose layout was not mapped, or to one that depends on such an array.
@@ -46,12 +46,10 @@ impl<'c> Critic<'c> {
     /// not executed. The runs let `call fill(k, a)` change all of `a`, although it may assign only `a(k)`.
     pub(super) fn other_iteration(&self, difference: Difference<'_>) -> Option<Obstacle> {
         let has_other_loop = [Old, New].into_iter().any(|side| {
-            let goals = self.runner.coverage[side].goals.iter().filter(|(_, goal)| goal.counterpart.is_none());
-            goals
-                .filter_map(|(site, _)| {
-                    Some(&self.runner.program(side).file(site.file)?.tree.statements[site.statement])
-                })
-                .any(|statement| matches!(statement.kind, StatementKind::Do { .. }))
+            self.runner.coverage[side].goals.iter().any(|(site, goal)| {
+                goal.counterpart.is_none()
+                    && self.runner.program(side).file(site.file).is_some_and(|file| is_loop(file, site.statement))
+            })
         });
         if !has_other_loop {
             return None;
@@ -80,9 +78,7 @@ fn differing_elements(difference: Difference<'_>) -> Vec<&Element> {
         Difference::Value(old, new) => vec![&old.element, &new.element],
         Difference::Assigned(_, output) => vec![&output.element],
         Difference::Call(_, new, Some(old)) if new.kind != CallKind::Transfer => {
-            let pairs = OutputPair::all(&old.arguments, &new.arguments).into_iter();
-            let pairs = pairs.filter(|pair| pair.agreement() > Agreement::Rounding);
-            pairs.filter_map(|pair| pair.new.or(pair.old)).map(|output| &output.element).collect()
+            changed_arguments(old, new).filter_map(|pair| pair.new.or(pair.old)).map(|output| &output.element).collect()
         }
         Difference::Call(..)
         | Difference::Rounding(..)

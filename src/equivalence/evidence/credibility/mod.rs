@@ -383,11 +383,10 @@ impl<'c> Critic<'c> {
         let is_shared = |call: &Call| old.iter().any(|&(index, _)| Some(index) == call.counterpart);
         let only_new =
             new.iter().filter(|(_, call)| call.counterpart.is_some() && !is_shared(call)).map(|&(_, call)| (New, call));
+        let is_lost = |index: usize| new.iter().all(|(_, call)| call.counterpart != Some(index));
         let only_old = old
             .iter()
-            .filter(|(index, _)| {
-                self.paired.contains(index) && new.iter().all(|(_, call)| call.counterpart != Some(*index))
-            })
+            .filter(|(index, _)| self.paired.contains(index) && is_lost(*index))
             .map(|&(_, call)| (Old, call));
         // The result may depend on the call in both runs, as that of `b = t*b` does if `t = b(1)` crosses `call f(b)`.
         let crossed = new.iter().filter(|(_, call)| self.is_crossed(call.site)).map(|&(_, call)| (New, call));
