@@ -184,12 +184,9 @@ fn field(edit: &DataEdit, item: &Data) -> Option<Vec<u8>> {
         }
         (b'l' | b'g', Data::Logical(value)) => if *value { "T" } else { "F" }.to_owned(),
         (b'i' | b'g', Data::Integer(integer, _)) => {
-            format!(
-                "{}{:0digits$}",
-                if integer.value < 0 { "-" } else { "" },
-                integer.value.unsigned_abs(),
-                digits = if edit.letter == b'i' { digits } else { 0 }
-            )
+            let sign = if integer.value < 0 { "-" } else { "" };
+            let digits = if edit.letter == b'i' { digits } else { 0 };
+            format!("{sign}{:0digits$}", integer.value.unsigned_abs())
         }
         (b'z', Data::Integer(integer, kind)) => {
             format!("{:0digits$X}", integer.value as u64 & (u64::MAX >> (64 - 8 * kind)))

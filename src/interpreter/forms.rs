@@ -112,20 +112,16 @@ impl Forms {
     }
 
     pub(crate) fn difference(&mut self, left: Integer, right: Integer) -> Integer {
-        Integer {
-            value: left.value.saturating_sub(right.value),
-            form: self.combination((left.form, 1), (right.form, -1)),
-        }
+        let form = self.combination((left.form, 1), (right.form, -1));
+        Integer { value: left.value.saturating_sub(right.value), form }
     }
 
     /// Multiplies two integers. If both depend on inputs, the form is the tangent at the present inputs.
     pub(crate) fn product(&mut self, left: Integer, right: Integer) -> Integer {
         let form = self.combination((left.form, right.value), (right.form, left.value));
         let is_linear = !left.form.has_terms() || !right.form.has_terms();
-        Integer {
-            value: left.value.saturating_mul(right.value),
-            form: if is_linear { form } else { form.approximate() },
-        }
+        let form = if is_linear { form } else { form.approximate() };
+        Integer { value: left.value.saturating_mul(right.value), form }
     }
 
     /// Returns the number of integers from `lower` to `upper`.

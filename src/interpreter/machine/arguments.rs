@@ -137,10 +137,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         };
         if let DimensionSpec::Colon(_) = last {
             if declared.len() != actual.dimensions.len() {
-                return self.fault(Fault::about(
-                    dummy.name(),
-                    format!("the argument for '{}' has another rank", dummy.name()),
-                ));
+                let message = format!("the argument for '{}' has another rank", dummy.name());
+                return self.fault(Fault::about(dummy.name(), message));
             }
             // A pointer or an allocatable array keeps its bounds. An assumed shape, `a(0:)`, keeps only its extents.
             if slot.storage != Storage::Fixed {
@@ -202,14 +200,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             } else {
                 vec![(needed, size)]
             };
+            let name = dummy.name();
+            let message = || format!("'{name}' needs {} elements, but its argument has {}", needed.value, size.value);
             for (required, given) in sizes {
-                self.require_order(required, given, || {
-                    let name = dummy.name();
-                    Fault::about(
-                        name,
-                        format!("'{name}' needs {} elements, but its argument has {}", needed.value, size.value),
-                    )
-                })?;
+                self.require_order(required, given, || Fault::about(name, message()))?;
             }
         } else if let Some(dimension) = view.dimensions.last_mut() {
             let extent = (size.value.max(0) as u64).div_ceil(dimension.stride.max(1) as u64);

@@ -18,13 +18,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Executes an assignment statement.
     pub(crate) fn assign(&mut self, target: &'p Reference, value: &'p Expression) -> Result<()> {
         let symbol = self.file.entity_at(self.statement, target).map(Entity::symbol);
-        if let Some(symbol) = symbol.filter(|symbol| {
-            symbol.is_doubtful || symbol.type_.is_none() && !matches!(symbol.kind, SymbolKind::AssociateName { .. })
-        }) {
-            return self.not_modelled(format!(
-                "an assignment to '{}', whose declaration is missing,",
-                self.file.text(symbol.name)
-            ));
+        if let Some(symbol) = symbol
+            && (symbol.is_doubtful
+                || symbol.type_.is_none() && !matches!(symbol.kind, SymbolKind::AssociateName { .. }))
+        {
+            let name = self.file.text(symbol.name);
+            return self.not_modelled(format!("an assignment to '{name}', whose declaration is missing,"));
         }
         let source = self.refer_expression(value)?;
         match self.refer(&target.parts)? {

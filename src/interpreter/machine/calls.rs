@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use camfort_project::program::effects::EffectSummary;
-use camfort_semantics::names::{ProcedureInterface, ScopeId, SymbolKind};
+use camfort_semantics::names::{ProcedureInterface, ScopeId, SymbolKind, TypedEntity};
 use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
@@ -80,14 +80,8 @@ pub(crate) struct Actual<'p> {
 
 impl<'p> Actual<'p> {
     pub(crate) fn positional(referent: Referent<'p>) -> Self {
-        Actual {
-            keyword: None,
-            name: None,
-            undeclared_part: None,
-            selector: Trace::NONE,
-            is_definable: matches!(referent, Referent::Whole(_) | Referent::Part(_)),
-            referent,
-        }
+        let is_definable = matches!(referent, Referent::Whole(_) | Referent::Part(_));
+        Actual { keyword: None, name: None, referent, is_definable, undeclared_part: None, selector: Trace::NONE }
     }
 }
 
@@ -117,18 +111,14 @@ impl<'p> Callee<'p> {
             return dummies;
         }
         // Without a body, every argument may be used, and only its declaration can rule out a change.
-        let dummies = self.interface.iter().flat_map(|(_, interface)| &interface.dummies).map(|dummy| {
-            let attributes = dummy.attributes;
-            let may_change = !attributes.value && attributes.intent != Some(Intent::In);
-            let may_be_allocated = attributes.allocatable || attributes.pointer;
-            Dummy {
-                name: &dummy.name,
-                intent: attributes.intent,
-                is_array: dummy.shape.is_some(),
-                is_used: true,
-                may_change,
-                may_be_allocated,
-            }
+        let declared = self.interface.iter().flat_map(|(_, interface)| &interface.dummies);
+        let dummies = declared.map(|TypedEntity { name, attributes, shape, .. }| Dummy {
+            name,
+            intent: attributes.intent,
+            is_array: shape.is_some(),
+            is_used: true,
+            may_change: !attributes.value && attributes.intent != Some(Intent::In),
+            may_be_allocated: attributes.allocatable || attributes.pointer,
         });
         dummies.collect()
     }
@@ -164,13 +154,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 Some(reference) if is_variable && is_undeclared => Some(&reference.parts[..]),
                 _ => None,
             };
-            actuals.push(Actual {
-                keyword,
-                name,
-                undeclared_part,
-                is_definable: actual.is_definable && is_variable,
-                ..actual
-            });
+            let is_definable = actual.is_definable && is_variable;
+            actuals.push(Actual { keyword, name, undeclared_part, is_definable, ..actual });
         }
         actuals.iter().for_each(|actual| self.note_selector(actual.selector));
         Ok(actuals)
@@ -246,11 +231,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let StatementKind::Assignment { target, value } = &file.tree.statements[definition].kind else {
             return self.not_modelled("this statement function");
         };
-        let values = self
-            .actuals(Some(list))?
-            .into_iter()
-            .map(|actual| self.value_of(actual.referent))
-            .collect::<Result<Vec<_>>>()?;
+        let actuals = self.actuals(Some(list))?;
+        let values = actuals.into_iter().map(|actual| self.value_of(actual.referent)).collect::<Result<Vec<_>>>()?;
         self.nested(|machine| {
             // In `f(x) = c*x`, only `x` is local. All other names are those of the enclosing procedure.
             let host = Some(machine.frame);
@@ -264,11 +246,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
 
             let declaration = function.declaration();
-            let type_ = machine
-                .declared_slot(function.name(), &declaration, function.symbol().type_, Storage::Fixed)?
-                .declared_type;
+            let slot = machine.declared_slot(function.name(), &declaration, function.symbol().type_, Storage::Fixed)?;
             let mut result = machine.scalar(value)?;
-            result.data = machine.convert(result.data, type_)?;
+            result.data = machine.convert(result.data, slot.declared_type)?;
             // `nested` discards the selectors, so the result must carry the dependence on subscripts.
             let selectors = machine.selectors.clone();
             result.trace = selectors.into_iter().fold(result.trace, |joined, selector| machine.join(joined, selector));

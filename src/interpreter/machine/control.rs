@@ -5,8 +5,8 @@
 
 use std::cmp::Ordering;
 use std::ops::Range;
-use std::rc::Rc;
 
+use camfort_semantics::names::SymbolKind;
 use camfort_syntax::*;
 
 use super::loops::Iteration;
@@ -225,14 +225,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let iteration = self.start_loop(control)?;
                 let last = self.construct_at(id)?.last;
                 let inner_control = self.statement_trace(Trace::NONE);
-                open.push(OpenConstruct {
-                    first: id,
-                    last,
-                    outer_control,
-                    inner_control,
-                    iteration: Some(iteration),
-                    iterations: 0,
-                });
+                let iteration = Some(iteration);
+                open.push(OpenConstruct { first: id, last, outer_control, inner_control, iteration, iterations: 0 });
                 // Every iteration starts from the end of the loop, and so does the first.
                 return Ok(Flow::After(last));
             }
@@ -453,16 +447,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Binds an associate name in the block after a header.
     fn associate_name(&mut self, header: StatementId, name: Name, selector: &Referent<'p>) -> Result<()> {
         let view = self.view_of(selector)?;
-        let names = &self.file.names;
-        let symbol = names.symbol_at(header + 1, name).filter(|&symbol| names.symbol(symbol).scope != self.scope());
-        let Some(symbol) = symbol.filter(|&symbol| {
-            matches!(names.symbol(symbol).kind, camfort_semantics::names::SymbolKind::AssociateName { .. })
-        }) else {
+        let Some(id) = self.file.names.symbol_at(header + 1, name) else { return Ok(()) };
+        let symbol = self.file.names.symbol(id);
+        if symbol.scope == self.scope() || !matches!(symbol.kind, SymbolKind::AssociateName { .. }) {
             return Ok(());
-        };
-        let mut slot = Slot::fixed(Rc::clone(&view));
+        }
+        let mut slot = Slot::fixed(view);
         slot.allocation.trace = self.statement_trace(Trace::NONE);
-        self.bind(symbol, slot).map(drop)
+        self.bind(id, slot).map(drop)
     }
 }
 

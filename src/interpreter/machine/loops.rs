@@ -111,10 +111,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         // In `do i = 1, n, 8`, neither the count nor the last value is linear in `n`.
         W::observe(self, Event::Modulus(extent, Integer { value: step.value.saturating_abs(), ..step }));
         let count = (extent.value.max(0) as u64).div_ceil(step.value.unsigned_abs()) as i64;
-        let last = Integer {
-            value: first.value.saturating_add((count - 1).saturating_mul(step.value)),
-            form: limit.form.approximate(),
-        };
+        let value = first.value.saturating_add((count - 1).saturating_mul(step.value));
+        let last = Integer { value, form: limit.form.approximate() };
         Ok((Integer { value: count, form: extent.form.approximate() }, last))
     }
 
@@ -272,11 +270,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<(Hidden, Vec<Indices>)> {
         let mut hidden = Hidden::new();
         let mut all_indices = Vec::new();
-        let variables = header
-            .controls
-            .iter()
-            .map(|control| self.bind_index(control.variable.name, &mut hidden))
-            .collect::<Result<Vec<_>>>()?;
+        let variables = header.controls.iter().map(|control| self.bind_index(control.variable.name, &mut hidden));
+        let variables = variables.collect::<Result<Vec<_>>>()?;
 
         for outer_indices in outer {
             self.set_indices(outer_indices);

@@ -155,12 +155,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     pub(crate) fn halt(&self, kind: HaltKind) -> Box<Halt> {
-        Box::new(Halt {
-            kind,
-            site: self.site(),
-            trace: self.control,
-            callees: self.callees.iter().rev().copied().collect(),
-        })
+        let callees = self.callees.iter().rev().copied().collect();
+        Box::new(Halt { kind, site: self.site(), trace: self.control, callees })
     }
 
     pub(crate) fn not_modelled<T>(&self, feature: impl Into<String>) -> Result<T> {

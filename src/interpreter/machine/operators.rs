@@ -205,13 +205,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<Value> {
         let data = match (operation, &left.data, &right.data) {
             // An integer exponent is not converted to a real: `x**2` is a product, and is valid for negative `x`.
-            (Power, &Data::Real(base, kind), Data::Integer(exponent, _)) => Data::Real(
-                Number {
-                    float: integer_power(base.float, exponent.value, kind),
-                    exact: base.exact.power(exponent.value),
-                },
-                kind,
-            ),
+            (Power, &Data::Real(base, kind), Data::Integer(exponent, _)) => {
+                let float = integer_power(base.float, exponent.value, kind);
+                Data::Real(Number { float, exact: base.exact.power(exponent.value) }, kind)
+            }
             (Power, &Data::Complex(base, kind), Data::Integer(exponent, _)) => {
                 Data::Complex(complex_power(base, exponent.value, kind), kind)
             }
@@ -247,19 +244,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Returns the result of an operation with its origin. See [`Step::Operation`] for `slopes`.
     pub(crate) fn computed(&mut self, data: Data, operands: [Trace; 2], slopes: [f64; 2], span: Span) -> Value {
-        let trace =
-            match data {
-                Data::Real(..) | Data::Complex(..) if operands != [Trace::NONE; 2] => {
-                    self.traces.add(Step::Operation(span, data.fingerprint(), slopes.map(Slope::new)), operands)
-                }
-                _ => {
-                    let [first, second] = [0, 1].map(|side| {
-                        if slopes[side] == 0.0 { self.traces.outweigh(operands[side]) } else { operands[side] }
-                    });
-                    self.join(first, second)
-                }
-            };
-        Value { data, trace }
+        if matches!(data, Data::Real(..) | Data::Complex(..)) && operands != [Trace::NONE; 2] {
+            let step = Step::Operation(span, data.fingerprint(), slopes.map(Slope::new));
+            return Value { data, trace: self.traces.add(step, operands) };
+        }
+        let [first, second] =
+            [0, 1].map(|side| if slopes[side] == 0.0 { self.traces.outweigh(operands[side]) } else { operands[side] });
+        Value { data, trace: self.join(first, second) }
     }
 
     /// Reports a division of an integer by zero.

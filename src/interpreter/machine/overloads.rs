@@ -229,11 +229,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let file = type_.file;
         let scope = type_.owner().scope();
         let callee = self.callee_in_scope(file, scope, name);
-        self.with_interface(
-            callee,
-            file,
-            file.names.procedure_in_scope(&file.tree, scope, name).and_then(|specific| specific.interface),
-        )
+        let interface = file.names.procedure_in_scope(&file.tree, scope, name).and_then(|specific| specific.interface);
+        self.with_interface(callee, file, interface)
     }
 
     fn is_accepted(&mut self, callee: &Callee<'p>, actuals: &[Actual<'p>]) -> bool {

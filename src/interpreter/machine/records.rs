@@ -113,13 +113,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let mut bits = 0;
         for position in 0..self.memory.records[record].slots.len() {
             let slot = self.component(record, position)?;
-            match self.memory.slots[slot] {
-                Slot {
-                    declared_type: Type::Integer(kind) | Type::Real(kind),
-                    rank: 0,
-                    storage: Storage::Fixed,
-                    ..
-                } if first_kind.is_none_or(|first| first == kind) => {
+            let Slot { declared_type, rank, storage, .. } = self.memory.slots[slot];
+            match (declared_type, rank, storage) {
+                (Type::Integer(kind) | Type::Real(kind), 0, Storage::Fixed)
+                    if first_kind.is_none_or(|first| first == kind) =>
+                {
                     first_kind = Some(kind);
                     bits += 8 * i64::from(kind);
                 }

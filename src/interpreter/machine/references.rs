@@ -122,9 +122,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             (Type::Derived(key), _) => key,
             (Type::Complex(_), "re" | "im") => {
                 let value = self.load_all(&view)?;
-                return self
-                    .elemental_intrinsic(if name == "re" { "real" } else { "aimag" }, &[Some(value)], None)
-                    .map(Referent::Value);
+                let function = if name == "re" { "real" } else { "aimag" };
+                return self.elemental_intrinsic(function, &[Some(value)], None).map(Referent::Value);
             }
             // Without the type, `g%f(i)` may be an array element or a call. `call_member` handles both.
             (Type::Unknown, _) if let Some(arguments) = lists.split_off_first() => {
@@ -282,12 +281,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let (start, count) =
             if is_valid { (lower.value as u32 - 1, (upper.value - lower.value) as u32 + 1) } else { (0, 0) };
         let (outer_start, whole_length) = view.substring.unwrap_or((0, length));
-        Ok(Rc::new(View {
-            type_: Type::Character(count),
-            substring: Some((outer_start + start, whole_length)),
-            parent: None,
-            ..view.clone()
-        }))
+        let substring = Some((outer_start + start, whole_length));
+        Ok(Rc::new(View { type_: Type::Character(count), substring, parent: None, ..view.clone() }))
     }
 
     /// Returns whether an index is within the bounds of a dimension, and records a violation if it is not.
@@ -400,12 +395,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 dimensions.iter().map(|dimension| dimension.stride.saturating_mul(dimension.length() - 1).max(0));
             let needed =
                 Integer { value: reach.fold(offset - view.offset + 1, i64::saturating_add), form: Form::UNKNOWN };
-            is_valid = self.require_order(needed, size, || {
-                Fault::about(
-                    name,
-                    format!("element {} of '{name}' is beyond its {} elements", needed.value, size.value),
-                )
-            })?;
+            let message = || format!("element {} of '{name}' is beyond its {} elements", needed.value, size.value);
+            is_valid = self.require_order(needed, size, || Fault::about(name, message()))?;
         }
         if !is_valid {
             return W::out_of_bounds(self, view.type_, &dimensions);
@@ -427,10 +418,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             View { offset: offset + shift, ..part.clone() }.address(index)
         };
         let shape = Vec::from_iter(part.dimensions.iter().map(|dimension| dimension.upper));
-        Ok(Rc::new(View {
-            substring: view.substring,
-            ..View::listed((0..part.length()).map(address).collect(), view.type_, &shape)
-        }))
+        let listed = View::listed((0..part.length()).map(address).collect(), view.type_, &shape);
+        Ok(Rc::new(View { substring: view.substring, ..listed }))
     }
 
     /// Returns the elements from an element to the end of its array, as sequence association passes them.

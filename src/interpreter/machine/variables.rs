@@ -200,12 +200,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if !matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_)) && !declaration.is_unusual {
             return Ok(Slot::procedure_pointer());
         }
-        self.declared_slot(
-            entity.name(),
-            declaration,
-            symbol.type_,
-            Storage::new(symbol.is_allocatable, symbol.is_pointer),
-        )
+        let storage = Storage::new(symbol.is_allocatable, symbol.is_pointer);
+        self.declared_slot(entity.name(), declaration, symbol.type_, storage)
     }
 
     pub(crate) fn declared_slot(
@@ -222,11 +218,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             (Some(type_spec), _) => self.type_of_spec(type_spec, declaration.length)?,
             (None, Some(implicit)) => {
                 let length = implicit_type.and_then(|type_| type_.length).unwrap_or(1);
-                self.intrinsic_type(
-                    implicit.category,
-                    implicit.kind.bytes().or(implicit_type.and_then(|type_| type_.kind)).unwrap_or(4),
-                    length,
-                )?
+                let kind = implicit.kind.bytes().or(implicit_type.and_then(|type_| type_.kind)).unwrap_or(4);
+                self.intrinsic_type(implicit.category, kind, length)?
             }
             (None, None) => return self.not_modelled(format!("'{name}', whose declaration is missing,")),
         };
@@ -512,9 +505,7 @@ fn cell_type(symbol: &Symbol) -> Option<(TypeCategory, i64)> {
 /// Returns whether an array has explicit bounds that are not known to be constant.
 fn is_automatic(entity: Entity<'_>) -> bool {
     let symbol = entity.symbol();
-    let has_variable_bounds = symbol
-        .shape
-        .as_ref()
-        .is_some_and(|shape| shape.bounds.iter().any(|bounds| bounds.lower.is_none() || bounds.upper.is_none()));
+    let mut constant_bounds = symbol.shape.iter().flat_map(|shape| &shape.bounds);
+    let has_variable_bounds = constant_bounds.any(|bounds| bounds.lower.is_none() || bounds.upper.is_none());
     has_variable_bounds && !symbol.is_allocatable && !symbol.is_pointer && !entity.declaration().is_initialised()
 }

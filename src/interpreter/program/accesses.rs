@@ -24,13 +24,8 @@ pub fn is_private(variable: Entity<'_>) -> bool {
 /// Returns the units that can see a variable.
 pub fn users(variable: Entity<'_>) -> impl Iterator<Item = ProgramUnit<'_>> {
     let owner = variable.owner().map(ProgramUnit::path);
-    variable
-        .file
-        .tree
-        .units
-        .indices()
-        .map(move |id| ProgramUnit { file: variable.file, id })
-        .filter(move |unit| owner.as_ref().is_some_and(|owner| owner.encloses(&unit.path())))
+    let units = variable.file.tree.units.indices().map(move |id| ProgramUnit { file: variable.file, id });
+    units.filter(move |unit| owner.as_ref().is_some_and(|owner| owner.encloses(&unit.path())))
 }
 
 /// Returns whether a file has a submodule or a separate module procedure, which sees the private variables of its host.
@@ -85,9 +80,6 @@ pub fn may_hide_a_read(unit: ProgramUnit<'_>, name: &str) -> bool {
 pub fn conditional_texts(file: &File) -> impl Iterator<Item = &[u8]> {
     let source = &file.tree.source;
     let comments = source.comments.iter().map(|comment| source.texts.bytes(comment.span));
-    source
-        .conditionals
-        .iter()
-        .map(|&span| source.texts.bytes(span))
-        .chain(comments.filter(|text| is_conditional_line(text)))
+    let conditionals = source.conditionals.iter().map(|&span| source.texts.bytes(span));
+    conditionals.chain(comments.filter(|text| is_conditional_line(text)))
 }

@@ -143,11 +143,8 @@ impl Program<'_> {
     }
 
     fn may_change_dummies(&self, procedure: ProgramUnit<'_>) -> bool {
-        procedure
-            .dummies()
-            .into_iter()
-            .flatten()
-            .any(|dummy| !dummy.symbol().is_input() && self.may_change(procedure, dummy))
+        let mut dummies = procedure.dummies().into_iter().flatten();
+        dummies.any(|dummy| !dummy.symbol().is_input() && self.may_change(procedure, dummy))
     }
 
     /// Returns whether a procedure ends the program on every path.

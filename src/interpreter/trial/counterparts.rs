@@ -90,11 +90,8 @@ impl Layout {
     /// Returns the axes of an array with this rank. Without a layout, both versions have the same subscripts.
     pub(super) fn axes(layout: Option<&Layout>, rank: usize) -> impl Iterator<Item = Axis> {
         let stated = layout.map(|layout| &layout.axes).filter(|axes| axes.iter().all(|axis| axis.position < rank));
-        let plain = (0..if stated.is_some() { 0 } else { rank }).map(|position| Axis {
-            position,
-            is_shifted: false,
-            margins: Margins::NONE,
-        });
+        let plain_count = if stated.is_some() { 0 } else { rank };
+        let plain = (0..plain_count).map(|position| Axis { position, is_shifted: false, margins: Margins::NONE });
         stated.into_iter().flatten().copied().chain(plain)
     }
 

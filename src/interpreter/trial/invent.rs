@@ -176,11 +176,8 @@ impl<'p> Machine<'p> {
     pub(super) fn invent_procedure(&mut self, source: &Source) -> Slot<'p> {
         self.world.execution.has_invented_target = true;
         let allocation = self.invent_status(&source.property("associated", None));
-        Slot {
-            allocation,
-            procedure: Some(Box::new(Callee::unknown(&source.name.to_string()))),
-            ..Slot::procedure_pointer()
-        }
+        let procedure = Some(Box::new(Callee::unknown(&source.name.to_string())));
+        Slot { allocation, procedure, ..Slot::procedure_pointer() }
     }
 
     /// Returns the name of a component of the object with the name `parent`.

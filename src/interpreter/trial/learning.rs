@@ -103,11 +103,8 @@ impl Machine<'_> {
     /// Invented bounds mean that no ALLOCATE statement is known, so an assignment may be the allocation.
     fn learn_whole_assignment(&mut self, slot: SlotId) {
         let slot = &self.memory.slots[slot];
-        let mut terms = slot
-            .view
-            .iter()
-            .flat_map(|view| &view.dimensions)
-            .flat_map(|dimension| self.forms.terms(dimension.upper.form));
+        let dimensions = slot.view.iter().flat_map(|view| &view.dimensions);
+        let mut terms = dimensions.flat_map(|dimension| self.forms.terms(dimension.upper.form));
         if let Some(status) = slot.allocation.input
             && terms.any(|&(input, _)| self.world.inputs.is_bound(input))
         {

@@ -157,12 +157,7 @@ impl Source {
             Rc::new(Trail { subscripts: [&trail.subscripts[..], &element.subscripts].concat(), ..Trail::clone(trail) })
         };
         let trail = self.trail.as_ref().map(longer);
-        Source {
-            name: element.variable.with_subscripts(&element.subscripts),
-            key: element.key,
-            layout: None,
-            trail,
-            ..*self
-        }
+        let name = element.variable.with_subscripts(&element.subscripts);
+        Source { name, key: element.key, layout: None, trail, ..*self }
     }
 }

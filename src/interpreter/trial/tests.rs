@@ -151,11 +151,9 @@ fn an_undeclared_value_depends_only_on_its_designator() {
         x(1) = g%dx(1)*g%scale\nx(2) = g%dx(2)*g%scale\nx(3) = g%scale*g%dx(1)";
     with_step(text, |subject| {
         let run = subject.run(None);
-        assert!(
-            run.calls.is_empty()
-                && output(&run, "x(1)") == output(&run, "x(3)")
-                && output(&run, "x(1)") != output(&run, "x(2)")
-        );
+        assert!(run.calls.is_empty());
+        assert_eq!(output(&run, "x(1)"), output(&run, "x(3)"));
+        assert_ne!(output(&run, "x(1)"), output(&run, "x(2)"));
     });
 }
 
@@ -172,11 +170,8 @@ fn random_numbers_keep_their_range_among_signed_inputs() {
 fn a_call_that_never_returns_ends_the_run() {
     for (body, stops) in [("stop", true), ("if (x > 0) stop", false), ("if (x > 0) return\nstop", false)] {
         with_step(&format!("(x)\ncall fail(x)\nend\nsubroutine fail(x)\n{body}"), |subject| {
-            assert_eq!(
-                subject.run(None).halt.is_some_and(|halt| matches!(halt.kind, HaltKind::Stop(_))),
-                stops,
-                "{body}"
-            );
+            let has_stopped = subject.run(None).halt.is_some_and(|halt| matches!(halt.kind, HaltKind::Stop(_)));
+            assert_eq!(has_stopped, stops, "{body}");
         });
     }
 }
@@ -211,18 +206,12 @@ fn one_repair_reverses_a_comparison() {
             let mut outcomes = Vec::new();
             for _ in 0..2 {
                 let run = subject.run(None);
-                let value = &run
-                    .outputs
-                    .iter()
-                    .find(|output| output.element.variable.as_name() == Some("is_met"))
-                    .expect("the run assigns is_met")
-                    .value;
+                let output = run.outputs.iter().find(|output| output.element.variable.as_name() == Some("is_met"));
+                let value = &output.expect("the run assigns is_met").value;
                 outcomes.push(matches!(value.data, Data::Logical(true)));
-                run.traces
-                    .repairs(value.trace)
-                    .first()
-                    .into_iter()
-                    .for_each(|&repair| subject.scenario.adjustments.add(repair));
+                if let Some(&repair) = run.traces.repairs(value.trace).first() {
+                    subject.scenario.adjustments.add(repair);
+                }
             }
             assert_ne!(outcomes[0], outcomes[1], "{test}");
         });

@@ -48,16 +48,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let named = |keyword: &str| function.position(keyword).and_then(|position| arguments[position].as_ref());
         // These come first, because `selected_real_kind(r=30)` has no first argument.
         if let ("selected_real_kind" | "selected_int_kind", None) = (name, named("radix")) {
-            let values = arguments.iter().take(2).map(|argument| {
-                argument
-                    .as_ref()
-                    .map_or(Ok(0), |argument| self.as_integer(&argument.element(0)).map(|integer| integer.value))
-            });
-            let values = values.collect::<Result<Vec<_>>>()?;
-            return Ok(Data::integer(
-                function.evaluation.and_then(|rule| rule.evaluate_scalars(&values)).unwrap_or(-1),
-            )
-            .into());
+            let mut values = Vec::new();
+            for argument in arguments.iter().take(2) {
+                values.push(self.integer_or_zero(argument.as_ref())?.value);
+            }
+            let kind = function.evaluation.and_then(|rule| rule.evaluate_scalars(&values));
+            return Ok(Data::integer(kind.unwrap_or(-1)).into());
         }
 
         let Some(Some(array)) = arguments.first() else { return self.not_modelled(name.to_uppercase()) };
@@ -124,8 +120,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
     }
 
+    fn integer_or_zero(&mut self, argument: Option<&Operand>) -> Result<Integer> {
+        argument.map_or(Ok(Integer::constant(0)), |argument| self.as_integer(&argument.element(0)))
+    }
+
     fn spread(&mut self, array: &Operand, dimension: usize, copies: Option<&Operand>) -> Result<Operand> {
-        let copies = copies.map_or(Ok(Integer::constant(0)), |copies| self.as_integer(&copies.element(0)))?;
+        let copies = self.integer_or_zero(copies)?;
         let mut shape = array.shape().to_vec();
         shape.insert(dimension, Integer { value: copies.value.max(0), ..copies });
         self.spend(count(&shape))?;
@@ -309,12 +309,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let column = index / count(rows);
             let mut sum = Value::from(self.convert(Data::integer(0), type_)?);
             for step in 0..length {
-                let product = self.arithmetic(
-                    Multiply,
-                    &left.element(row + count(rows) * step),
-                    &right.element(step + length * column),
-                    span,
-                )?;
+                let factors = [left.element(row + count(rows) * step), right.element(step + length * column)];
+                let product = self.arithmetic(Multiply, &factors[0], &factors[1], span)?;
                 sum = self.arithmetic(Add, &sum, &product, span)?;
             }
             elements.push(sum);
@@ -329,26 +325,20 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         pad: Option<&Operand>,
         order: Option<&Operand>,
     ) -> Result<Operand> {
-        let shape = shape
-            .elements()
-            .iter()
-            .map(|extent| self.as_integer(extent).map(|integer| Integer { value: integer.value.max(0), ..integer }))
-            .collect::<Result<Vec<_>>>()?;
+        let extents = shape.elements().iter().map(|extent| self.as_integer(extent));
+        let mut shape = extents.collect::<Result<Vec<_>>>()?;
+        shape.iter_mut().for_each(|extent| extent.value = extent.value.max(0));
+        let axis = |number: &Value| self.dimension_index(&Operand::Scalar(number.clone()), shape.len());
         let order = match order {
-            Some(order) => order
-                .elements()
-                .iter()
-                .map(|axis| self.dimension_index(&Operand::Scalar(axis.clone()), shape.len()))
-                .collect::<Result<_>>()?,
+            Some(order) => order.elements().iter().map(axis).collect::<Result<_>>()?,
             None => Vec::from_iter(0..shape.len()),
         };
         self.spend(count(&shape))?;
         if pad.is_none() {
             let [needed, given] = [&shape[..], source.shape()]
                 .map(|shape| shape.iter().fold(Integer::constant(1), |size, &extent| self.forms.product(size, extent)));
-            self.require_order(needed, given, || {
-                format!("RESHAPE needs {} elements, but has {}", needed.value, given.value)
-            })?;
+            let message = || format!("RESHAPE needs {} elements, but has {}", needed.value, given.value);
+            self.require_order(needed, given, message)?;
         }
 
         let mut elements = vec![Value::from(Data::Undefined(source.type_())); count(&shape)];

@@ -106,11 +106,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             };
             Value { trace: self.traces.select(chosen.trace, trace), ..chosen }
         };
-        Ok(Operand::shaped(
-            shaped.shape().to_vec(),
-            (0..shaped.elements().len()).map(choose).collect(),
-            if_true.type_(),
-        ))
+        let elements = (0..shaped.elements().len()).map(choose).collect();
+        Ok(Operand::shaped(shaped.shape().to_vec(), elements, if_true.type_()))
     }
 
     /// Returns the larger or the smaller of two values. The other does not count as contributing to the result.
@@ -241,10 +238,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     fn real_intrinsic(&mut self, name: &str, arguments: &[&Data], kind: u8, result_kind: Option<u8>) -> Option<Data> {
         use ArithmeticOperation::{Multiply, Subtract};
         if let ("scale", &[&Data::Real(x, _), Data::Integer(power, _)]) = (name, arguments) {
-            return Some(Data::Real(
-                x.apply(Multiply, Number::from_float(2_f64.powi(i32::try_from(power.value).ok()?)), kind),
-                kind,
-            ));
+            let factor = Number::from_float(2_f64.powi(i32::try_from(power.value).ok()?));
+            return Some(Data::Real(x.apply(Multiply, factor, kind), kind));
         }
         let numbers = arguments.iter().map(|data| if let Data::Real(number, _) = data { Some(*number) } else { None });
         let numbers: smallvec::SmallVec<[Number; 2]> = numbers.collect::<Option<_>>()?;
@@ -272,10 +267,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     0.0 if name == "modulo" => 0_f64.copysign(y.float),
                     _ => remainder,
                 };
-                Number {
-                    float,
-                    exact: x.exact - Number::from_float(((x.float - float) / y.float).round()).exact * y.exact,
-                }
+                let quotient = Number::from_float(((x.float - float) / y.float).round());
+                Number { float, exact: x.exact - quotient.exact * y.exact }
             }
             _ => self.mathematical_function(name, &numbers, kind)?,
         };
@@ -302,30 +295,19 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     fn complex_function(&mut self, name: &str, [x, y]: [Number; 2], kind: u8) -> Option<Data> {
+        let mut apply = |function: &str, arguments: &[Number]| self.mathematical_function(function, arguments, kind);
         Some(match name {
             "aimag" => Data::Real(y, kind),
             "conjg" => Data::Complex([x, y.negated()], kind),
-            "abs" => Data::Real(self.mathematical_function("hypot", &[x, y], kind)?, kind),
+            "abs" => Data::Real(apply("hypot", &[x, y])?, kind),
             "log" => {
-                let modulus = self.mathematical_function("hypot", &[x, y], kind)?;
-                Data::Complex(
-                    [
-                        self.mathematical_function("log", &[modulus], kind)?,
-                        self.mathematical_function("atan2", &[y, x], kind)?,
-                    ],
-                    kind,
-                )
+                let modulus = apply("hypot", &[x, y])?;
+                Data::Complex([apply("log", &[modulus])?, apply("atan2", &[y, x])?], kind)
             }
             "exp" => {
-                let modulus = self.mathematical_function("exp", &[x], kind)?;
-                let mut part = |function: &str| {
-                    Some(modulus.apply(
-                        ArithmeticOperation::Multiply,
-                        self.mathematical_function(function, &[y], kind)?,
-                        kind,
-                    ))
-                };
-                Data::Complex([part("cos")?, part("sin")?], kind)
+                let modulus = apply("exp", &[x])?;
+                let direction = [apply("cos", &[y])?, apply("sin", &[y])?];
+                Data::Complex(direction.map(|part| modulus.apply(ArithmeticOperation::Multiply, part, kind)), kind)
             }
             _ => return None,
         })

@@ -47,9 +47,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         };
 
         if row.name == "null" {
-            return self
-                .add_slot(Slot::empty(Type::Unknown, 0, Storage::Pointer))
-                .map(|slot| Some(Referent::Whole(slot)));
+            let slot = self.add_slot(Slot::empty(Type::Unknown, 0, Storage::Pointer))?;
+            return Ok(Some(Referent::Whole(slot)));
         }
         let value = if row.is_inquiry() {
             self.inquire(row.name, &arguments, kind.unwrap_or(4))?
@@ -69,9 +68,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     "int" | "nint" | "floor" | "ceiling" => Type::Integer(kind.unwrap_or(4)),
                     _ => Type::Unknown,
                 };
-                return self
-                    .opaque_operation(row.name, operands, result_type)
-                    .map(|value| Some(Referent::Value(value)));
+                return Ok(Some(Referent::Value(self.opaque_operation(row.name, operands, result_type)?)));
             }
             self.operation_span = span;
             match row.class {
@@ -155,11 +152,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 } else {
                     Type::Integer(4)
                 };
-                self.invoke(
-                    &Callee { takes_sequences: false, is_intrinsic: true, result_type, ..Callee::unknown(name) },
-                    actuals,
-                    is_function,
-                )
+                let callee =
+                    Callee { takes_sequences: false, is_intrinsic: true, result_type, ..Callee::unknown(name) };
+                self.invoke(&callee, actuals, is_function)
             }
         }
     }
