@@ -16,7 +16,7 @@ use crate::*;
 /// Tests the only part of Z3 that we use: building terms, and reading numerals and verdicts.
 #[test]
 fn the_linked_z3_keeps_its_contract() {
-    assert!(Z3::version().contains('.'), "{}", Z3::version());
+    assert!(::z3::full_version().contains('.'), "{}", ::z3::full_version());
     let (x, y) = (Int::new_const("x"), Int::new_const("y"));
     let solver = Z3Solver::new();
     solver.assert(x.ge(Int::from_i64(-3)));
@@ -138,6 +138,10 @@ fn queries_are_remembered_whatever_the_order() {
     assert_eq!(query_count, 1);
 }
 
+fn united(left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> UnionNormalForm<IntegerSet> {
+    UnionNormalForm::new(left.rank(), [left.schemes(), right.schemes()].concat())
+}
+
 /// Generates a union of array reads with every kind of index.
 fn array_reads(rank: usize) -> impl Strategy<Value = UnionNormalForm<IntegerSet>> {
     let direction = prop_oneof![Just(Direction::Usual), Just(Direction::Along(2)), Just(Direction::Free)];
@@ -158,7 +162,8 @@ proptest! {
 
     #[test]
     fn native_and_z3_agree_on_all_places((left, right) in (1usize..=3).prop_flat_map(|rank| (array_reads(rank), array_reads(rank)))) {
-        for (left, right) in [(&left, &right), (&left, &left.union(&right)), (&left.union(&right), &right)] {
+        let both = united(&left, &right);
+        for (left, right) in [(&left, &right), (&left, &both), (&both, &right)] {
             let (native_answer, z3_answer) = (Native::default().difference(left, right), Z3::default().difference(left, right));
             prop_assert_eq!(&native_answer, &z3_answer);
             match native_answer {
@@ -218,7 +223,7 @@ mod long {
         #[test]
         fn native_and_z3_agree_with_brute_force((left, right, is_subset) in (1usize..=5).prop_flat_map(|rank| (union(rank), union(rank), any::<bool>()))) {
             // In every second pair, one set contains the other. Random pairs rarely do.
-            let right = if is_subset { right.union(&left) } else { right };
+            let right = if is_subset { united(&right, &left) } else { right };
             let (mut native, mut z3) = (Native::default(), Z3::default());
             let has_witness = test_points(left.rank()).iter().any(|point| left.contains(point) && !right.contains(point));
             let (native_answer, z3_answer) = (native.difference(&left, &right), z3.difference(&left, &right));

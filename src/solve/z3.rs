@@ -33,11 +33,6 @@ impl Z3 {
     pub fn new(resource_limit: u32) -> Self {
         Z3 { resource_limit }
     }
-
-    /// Returns the version of the linked library.
-    pub fn version() -> &'static str {
-        ::z3::full_version()
-    }
 }
 
 impl Default for Z3 {

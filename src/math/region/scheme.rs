@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::interval::Interval;
-use super::line::encoded_range;
 use crate::steps;
 
 /// The constraint on one dimension of a Cartesian product (`Scheme`).
@@ -142,17 +141,5 @@ impl IntervalScheme {
     /// Returns the number of elements in the scheme, ignoring unconstrained dimensions.
     pub fn size(&self) -> u128 {
         self.constraints().fold(1, |size, interval| size.saturating_mul(interval.size().into()))
-    }
-
-    /// Converts the scheme to an `IndexScheme`, in which each constrained dimension is a set of integers.
-    pub fn to_index(&self) -> IndexScheme {
-        self.map(Interval::to_integers)
-    }
-}
-
-impl SubscriptScheme {
-    /// Converts the scheme to an `IndexScheme`, in which each constrained dimension is a set of integers.
-    pub fn to_index(&self) -> IndexScheme {
-        self.map(|code| IntegerSet::range(encoded_range(*code)))
     }
 }

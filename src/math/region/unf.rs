@@ -1,5 +1,4 @@
-//! Union normal form: a finite union of Cartesian products (schemes) of equal rank. It supports union, intersection and
-//! an exact subset test.
+//! Union normal form: a finite union of Cartesian products (schemes) of equal rank. It has an exact subset test.
 
 use super::extent::Extent;
 use super::integers::IntegerSet;
@@ -62,16 +61,6 @@ impl<T: Extent> UnionNormalForm<T> {
         self.schemes.iter().any(|scheme| scheme.contains(point))
     }
 
-    pub fn union(&self, other: &Self) -> Self {
-        UnionNormalForm::new(self.rank, self.schemes.iter().chain(&other.schemes).cloned())
-    }
-
-    /// Returns the intersection of this set and `other`, by intersecting every pair of their schemes.
-    pub fn intersection(&self, other: &Self) -> Self {
-        let pairs = self.schemes.iter().flat_map(|left| other.schemes.iter().map(move |right| (left, right)));
-        UnionNormalForm::new(self.rank, pairs.filter_map(|(left, right)| left.intersection(right)))
-    }
-
     /// Removes each scheme that is a subset of another scheme, and sorts the rest. The set is unchanged.
     pub fn drop_subsumed(mut self) -> Self {
         self.schemes.sort_unstable();
@@ -110,10 +99,6 @@ impl UnionNormalForm<IntegerSet> {
     /// of `other`.
     pub fn find_uncovered(&self, other: &Self, budget: &mut Budget) -> Result<Option<IndexScheme>, BudgetExhausted> {
         self.schemes.iter().find_map(|scheme| uncovered_part(scheme, &other.schemes, budget).transpose()).transpose()
-    }
-
-    pub fn is_same_set(&self, other: &Self, budget: &mut Budget) -> Result<bool, BudgetExhausted> {
-        Ok(self.find_uncovered(other, budget)?.is_none() && other.find_uncovered(self, budget)?.is_none())
     }
 }
 

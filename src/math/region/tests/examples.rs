@@ -1,7 +1,10 @@
 //! Tests region inference on the example stencils of the paper, whose specifications are known.
 
 use super::{read, text};
-use crate::region::{Component, InferredRegions, RegionLanguage, infer_regions, shortest_cover};
+use crate::region::Direction::Usual;
+use crate::region::{
+    Component, InferredRegions, Interval, RegionLanguage, Scheme, UnionNormalForm, infer_regions, shortest_cover,
+};
 
 fn points<const N: usize>(offsets: &[[i64; N]]) -> Vec<crate::region::SubscriptScheme> {
     offsets.iter().map(|point| read(&point.map(Some))).collect()
@@ -104,16 +107,10 @@ fn depth_and_rank_cost_nothing() {
 
 #[test]
 fn shortest_joins_and_drops() {
-    let regions_of = |offsets: &[i64]| match infer_regions(
-        &points(&offsets.iter().map(|offset| [*offset]).collect::<Vec<_>>()),
-        RegionLanguage::Paper,
-    ) {
-        InferredRegions::Exact(union) => union,
-        result => panic!("{result:?}"),
-    };
-    let redundant_union = regions_of(&[0, 1, 2]).union(&regions_of(&[0, -1, -2])).union(&regions_of(&[0]));
+    let product = |(lower, upper)| Scheme::new(vec![Component::Within(Interval::from_offsets(Usual, lower, upper))]);
+    let redundant_union = UnionNormalForm::new(1, [(0, 2), (-2, 0), (0, 0)].map(product));
     assert_eq!(shortest_cover(&redundant_union).as_ref().map(text).as_deref(), Some("C2"));
-    assert_eq!(shortest_cover(&crate::region::UnionNormalForm::empty(1)), None);
+    assert_eq!(shortest_cover(&UnionNormalForm::empty(1)), None);
 }
 
 /// A sequence of numbers that looks random and is the same on every run.

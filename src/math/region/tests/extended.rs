@@ -6,9 +6,9 @@ use crate::Budget;
 use crate::region::DecodedIndex::{Fixed, Offset, UnknownFixed};
 use crate::region::simplify::combinations;
 use crate::region::{
-    Component, DecodedIndex, Direction, Extent, InferredRegions, Interval, IntervalScheme, MAX_ENCODED_MAGNITUDE,
-    MAX_RANK, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, coalesce, infer_regions, join, shortest_cover,
-    split,
+    Component, DecodedIndex, Direction, Extent, InferredRegions, IntegerSet, Interval, IntervalScheme,
+    MAX_ENCODED_MAGNITUDE, MAX_RANK, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, coalesce, infer_regions,
+    join, shortest_cover, split,
 };
 use proptest::prelude::*;
 
@@ -186,6 +186,10 @@ fn is_same_set<A: Extent, B: Extent>(left: &UnionNormalForm<A>, right: &UnionNor
     window(left.rank()).iter().all(|point| left.contains(point) == right.contains(point))
 }
 
+fn is_covered(left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> bool {
+    left.find_uncovered(right, &mut Budget::new(10_000_000)).expect("small").is_none()
+}
+
 /// Returns all intervals that these tests can produce and that one region constant denotes.
 fn printable_intervals() -> Vec<Interval> {
     let origin_bounds = (0..=3i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
@@ -246,8 +250,8 @@ proptest! {
         match infer_regions(&reads, RegionLanguage::Extended) {
             InferredRegions::Exact(regions) => {
                 prop_assert!(is_same_set(&regions, &code), "{}", text(&regions));
-                let is_same_set = regions.to_index().is_same_set(&code.to_index(), &mut Budget::new(1_000_000));
-                prop_assert!(is_same_set.expect("small"));
+                prop_assert!(is_covered(&regions.to_index(), &code.to_index()));
+                prop_assert!(is_covered(&code.to_index(), &regions.to_index()));
                 let products = products_inside(&regions);
                 let points: Vec<_> = window(rank).into_iter().filter(|point| regions.contains(point)).collect();
                 let count = regions.schemes().len();
@@ -287,18 +291,12 @@ proptest! {
         let reads = reads.into_iter().map(|(offset, index)| [usual(offset), index]).collect::<Vec<_>>();
         let reads = reads_from_indices(&reads.iter().map(|read| read.as_slice()).collect::<Vec<_>>());
         let code = UnionNormalForm::new(2, reads.clone()).to_index();
-        let mut budget = Budget::new(10_000_000);
-        match infer_regions(&reads, RegionLanguage::Extended) {
-            InferredRegions::Exact(regions) => {
-                prop_assert!(regions.to_index().is_same_set(&code, &mut budget).expect("small"));
-            }
-            InferredRegions::Bounds { at_least, at_most } => {
-                let at_least = at_least.unwrap_or(UnionNormalForm::empty(2)).to_index();
-                prop_assert_eq!(at_least.find_uncovered(&code, &mut budget).expect("small"), None);
-                prop_assert_eq!(code.find_uncovered(&at_most.to_index(), &mut budget).expect("small"), None);
-            }
-            InferredRegions::Nothing => prop_assert!(false),
-        }
+        let (at_least, at_most) = match infer_regions(&reads, RegionLanguage::Extended) {
+            InferredRegions::Exact(regions) => (regions.clone(), regions),
+            InferredRegions::Bounds { at_least, at_most } => (at_least.unwrap_or(UnionNormalForm::empty(2)), at_most),
+            InferredRegions::Nothing => panic!("every read has an offset"),
+        };
+        prop_assert!(is_covered(&at_least.to_index(), &code) && is_covered(&code, &at_most.to_index()));
     }
 
     #[test]

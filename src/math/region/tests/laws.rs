@@ -1,4 +1,4 @@
-//! Tests the laws of union, intersection and inference against brute force on a small range of offsets.
+//! Tests the laws of inclusion, intersection and inference against brute force on a small range of offsets.
 
 use super::{read, text};
 use crate::Budget;
@@ -120,29 +120,6 @@ fn spec_of_any_rank() -> impl Strategy<Value = UnionNormalForm<Interval>> {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(150))]
 
-    #[test]
-    fn union_and_intersection_form_a_distributive_lattice(
-        (a, b, c) in (1usize..=3).prop_flat_map(|rank| (specification(rank, 3), specification(rank, 3), specification(rank, 3)))
-    ) {
-        for (left, right) in [
-            (a.union(&a), a.clone()),
-            (a.intersection(&a), a.clone()),
-            (a.union(&b), b.union(&a)),
-            (a.intersection(&b), b.intersection(&a)),
-            (a.union(&b.union(&c)), a.union(&b).union(&c)),
-            (a.intersection(&b.intersection(&c)), a.intersection(&b).intersection(&c)),
-            (a.intersection(&b.union(&c)), a.intersection(&b).union(&a.intersection(&c))),
-            (a.union(&b.intersection(&c)), a.union(&b).intersection(&a.union(&c))),
-            (a.union(&a.intersection(&b)), a.clone()),
-        ] {
-            prop_assert!(left.to_index().is_same_set(&right.to_index(), &mut Budget::new(1_000_000)).expect("small"));
-            prop_assert!(is_same_set(&left, &right));
-        }
-        for point in window(a.rank(), 3) {
-            prop_assert_eq!(a.union(&b).contains(&point), a.contains(&point) || b.contains(&point));
-            prop_assert_eq!(a.intersection(&b).contains(&point), a.contains(&point) && b.contains(&point));
-        }
-    }
 
     #[test]
     fn an_uncovered_part_is_found_if_there_is_one((a, b) in (1usize..=3).prop_flat_map(|rank| (specification(rank, 4), reads(rank, 8)))) {
@@ -172,10 +149,14 @@ proptest! {
     fn subsumption_is_inclusion((a, b) in (1usize..=3).prop_flat_map(|rank| (product(rank), product(rank)))) {
         let (left, right) = (UnionNormalForm::new(a.rank(), [a.clone()]), UnionNormalForm::new(a.rank(), [b.clone()]));
         prop_assert_eq!(a.is_subset(&b), is_subset(&left, &right));
-        prop_assert_eq!(a.is_subset(&b), a.to_index().is_subset(&b.to_index()));
+        prop_assert_eq!(a.is_subset(&b), a.map(Interval::to_integers).is_subset(&b.map(Interval::to_integers)));
         prop_assert_eq!(a.intersection(&b), b.intersection(&a));
         prop_assert_eq!(a.overlaps(&b), a.intersection(&b).is_some());
         prop_assert_eq!(a.is_subset(&b), a.intersection(&b).as_ref() == Some(&a));
+        let common = UnionNormalForm::new(a.rank(), a.intersection(&b));
+        for point in window(a.rank(), 3) {
+            prop_assert_eq!(common.contains(&point), a.contains(&point) && b.contains(&point));
+        }
     }
 
     #[test]
