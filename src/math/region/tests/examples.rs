@@ -1,27 +1,15 @@
 //! Tests region inference on the example stencils of the paper, whose specifications are known.
 
-use super::{read, text};
+use super::{has_sound_upper_bound, inferred_text, points, pseudo_random, read, text};
 use crate::region::Direction::Usual;
-use crate::region::{
-    Component, InferredRegions, Interval, RegionLanguage, Scheme, UnionNormalForm, infer_regions, shortest_cover,
-};
+use crate::region::{Component, Interval, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, shortest_cover};
 
-fn points<const N: usize>(offsets: &[[i64; N]]) -> Vec<crate::region::SubscriptScheme> {
-    offsets.iter().map(|point| read(&point.map(Some))).collect()
-}
-
-fn inferred(reads: &[crate::region::SubscriptScheme]) -> String {
-    match infer_regions(reads, RegionLanguage::Paper) {
-        InferredRegions::Exact(union) => text(&union),
-        InferredRegions::Bounds { at_least, at_most } => {
-            format!("{} <= {}", at_least.as_ref().map(text).unwrap_or_default(), text(&at_most))
-        }
-        InferredRegions::Nothing => "nothing".to_owned(),
-    }
+fn inferred(reads: &[SubscriptScheme]) -> String {
+    inferred_text(reads, RegionLanguage::Paper)
 }
 
 fn one_dimension(offsets: &[i64]) -> String {
-    inferred(&points(&offsets.iter().map(|offset| [*offset]).collect::<Vec<_>>()))
+    inferred(&offsets.iter().map(|offset| read(&[Some(*offset)])).collect::<Vec<_>>())
 }
 
 #[test]
@@ -113,17 +101,6 @@ fn shortest_joins_and_drops() {
     assert_eq!(shortest_cover(&UnionNormalForm::empty(1)), None);
 }
 
-/// A sequence of numbers that looks random and is the same on every run.
-fn pseudo_random(seed: u64) -> impl FnMut(u64) -> i64 {
-    let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1;
-    move |limit| {
-        state ^= state << 13;
-        state ^= state >> 7;
-        state ^= state << 17;
-        (state % limit) as i64
-    }
-}
-
 #[test]
 fn irregular_reads_get_sound_bounds() {
     let _limit = super::timeout::time_limit();
@@ -133,19 +110,7 @@ fn irregular_reads_get_sound_bounds() {
             let mut offset =
                 || if next(20) < absolute_share as i64 { None } else { Some(next(2 * reach + 1) - reach as i64) };
             let reads: Vec<_> = (0..count).map(|_| read(&(0..rank).map(|_| offset()).collect::<Vec<_>>())).collect();
-            let inferred = infer_regions(&reads, RegionLanguage::Paper);
-            let (InferredRegions::Exact(upper_bound) | InferredRegions::Bounds { at_most: upper_bound, .. }) =
-                &inferred
-            else {
-                continue;
-            };
-            let point = |read: &crate::region::SubscriptScheme| -> Vec<i64> {
-                read.components
-                    .iter()
-                    .map(|component| if let Component::Within(offset) = component { *offset } else { 99_999 })
-                    .collect()
-            };
-            assert!(reads.iter().all(|read| upper_bound.contains(&point(read))), "{rank} {count} {reach}");
+            assert!(has_sound_upper_bound(&reads, RegionLanguage::Paper), "{rank} {count} {reach}");
         }
     }
 }

@@ -1,14 +1,12 @@
 //! Tests the extended specification language: offsets away from the origin, offsets with gaps, offsets from several
 //! loop variables, and fixed indices.
 
-use super::{read, text};
+use super::{Window, has_sound_upper_bound, inferred_text, paper_intervals, points, pseudo_random, read, text};
 use crate::Budget;
 use crate::region::DecodedIndex::{Fixed, Offset, UnknownFixed};
-use crate::region::simplify::combinations;
 use crate::region::{
-    Component, DecodedIndex, Direction, Extent, InferredRegions, IntegerSet, Interval, IntervalScheme,
-    MAX_ENCODED_MAGNITUDE, MAX_RANK, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, coalesce, infer_regions,
-    join, shortest_cover, split,
+    Component, DecodedIndex, Direction, Extent, InferredRegions, IntegerSet, Interval, MAX_ENCODED_MAGNITUDE, MAX_RANK,
+    RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, infer_regions, shortest_cover,
 };
 use proptest::prelude::*;
 
@@ -24,23 +22,17 @@ fn free(offset: i64) -> Option<DecodedIndex> {
     Some(Offset(Direction::Free, offset))
 }
 
-fn reads_from_indices(reads: &[&[Option<DecodedIndex>]]) -> Vec<SubscriptScheme> {
+fn reads_from_indices(reads: &[impl AsRef<[Option<DecodedIndex>]>]) -> Vec<SubscriptScheme> {
     let code = |index: &Option<DecodedIndex>| index.map(|index| index.encode().expect("it has an integer"));
-    reads.iter().map(|indices| read(&indices.iter().map(code).collect::<Vec<_>>())).collect()
+    reads.iter().map(|indices| read(&indices.as_ref().iter().map(code).collect::<Vec<_>>())).collect()
 }
 
-fn inferred(reads: &[SubscriptScheme]) -> String {
-    match infer_regions(reads, RegionLanguage::Extended) {
-        InferredRegions::Exact(union) => text(&union),
-        InferredRegions::Bounds { at_least, at_most } => {
-            format!("{} <= {}", at_least.as_ref().map(text).unwrap_or_default(), text(&at_most))
-        }
-        InferredRegions::Nothing => "nothing".to_owned(),
-    }
+fn inferred<const N: usize>(reads: &[[Option<DecodedIndex>; N]]) -> String {
+    inferred_text(&reads_from_indices(reads), RegionLanguage::Extended)
 }
 
 fn offsets(offsets: &[i64]) -> String {
-    inferred(&offsets.iter().map(|offset| read(&[Some(*offset)])).collect::<Vec<_>>())
+    inferred_text(&offsets.iter().map(|offset| read(&[Some(*offset)])).collect::<Vec<_>>(), RegionLanguage::Extended)
 }
 
 #[test]
@@ -65,7 +57,7 @@ fn runs_away_from_the_origin_are_shifted() {
 
 #[test]
 fn boxes_are_as_large_as_can_be() {
-    let points = |points: &[[i64; 2]]| inferred(&points.iter().map(|point| read(&point.map(Some))).collect::<Vec<_>>());
+    let points = |offsets: &[[i64; 2]]| inferred_text(&points(offsets), RegionLanguage::Extended);
     assert_eq!(points(&[[0, 2], [0, -2], [2, 0], [-2, 0]]), "PS(-2) + PS(2) + S(-2)P + S(2)P");
     assert_eq!(points(&[[0, 0], [2, -2], [3, -2], [2, -3], [3, -3]]), "PP + S(2,1)S(-2,1)");
     assert_eq!(points(&[[2, 0], [2, 2], [2, 3]]), "S(2)P + S(2)S(2,1)");
@@ -74,24 +66,18 @@ fn boxes_are_as_large_as_can_be() {
 
 #[test]
 fn directions_and_fixed_indices_stand_by_themselves() {
-    assert_eq!(inferred(&reads_from_indices(&[&[usual(0)], &[free(0)], &[along(2, 0)]])), "P + P>2 + P>");
-    assert_eq!(inferred(&reads_from_indices(&[&[usual(-1)], &[along(2, 1)], &[along(2, 0)]])), "B1o + F1>2");
-    assert_eq!(inferred(&reads_from_indices(&[&[usual(0)], &[Some(Fixed(1))], &[Some(Fixed(2))]])), "P + X(1) + X(2)");
-    assert_eq!(inferred(&reads_from_indices(&[&[usual(0)], &[Some(Fixed(1))], &[Some(UnknownFixed)]])), "P + X?");
-    assert_eq!(
-        inferred(&reads_from_indices(&[&[Some(Fixed(-3))], &[Some(Fixed(0))], &[Some(Fixed(1))]])),
-        "X(-3) + X(0) + X(1)"
-    );
-    assert_eq!(
-        inferred(&reads_from_indices(&[&[along(3, 3), along(1, 0)], &[along(3, 2), along(1, 0)]])),
-        "S(2,1)>3P>1"
-    );
+    assert_eq!(inferred(&[[usual(0)], [free(0)], [along(2, 0)]]), "P + P>2 + P>");
+    assert_eq!(inferred(&[[usual(-1)], [along(2, 1)], [along(2, 0)]]), "B1o + F1>2");
+    assert_eq!(inferred(&[[usual(0)], [Some(Fixed(1))], [Some(Fixed(2))]]), "P + X(1) + X(2)");
+    assert_eq!(inferred(&[[usual(0)], [Some(Fixed(1))], [Some(UnknownFixed)]]), "P + X?");
+    assert_eq!(inferred(&[[Some(Fixed(-3))], [Some(Fixed(0))], [Some(Fixed(1))]]), "X(-3) + X(0) + X(1)");
+    assert_eq!(inferred(&[[along(3, 3), along(1, 0)], [along(3, 2), along(1, 0)]]), "S(2,1)>3P>1");
     let reads = [[usual(0), Some(Fixed(1))], [usual(0), usual(0)], [Some(UnknownFixed), usual(0)]];
-    assert_eq!(inferred(&reads_from_indices(&reads.each_ref().map(|read| read.as_slice()))), "PP + PX(1) + X?P");
+    assert_eq!(inferred(&reads), "PP + PX(1) + X?P");
     let reads = [[usual(0), Some(Fixed(1))], [usual(1), Some(UnknownFixed)], [usual(2), Some(UnknownFixed)]];
-    assert_eq!(inferred(&reads_from_indices(&reads.each_ref().map(|read| read.as_slice()))), "F2X(1) + F2oX?");
+    assert_eq!(inferred(&reads), "F2X(1) + F2oX?");
     let highest = Some(Offset(Direction::Along(MAX_RANK), -1));
-    assert_eq!(inferred(&reads_from_indices(&[&[highest]])), format!("B1o>{MAX_RANK}"));
+    assert_eq!(inferred(&[[highest]]), format!("B1o>{MAX_RANK}"));
 }
 
 #[test]
@@ -101,12 +87,10 @@ fn a_set_that_needs_too_many_constants_gets_bounds() {
     let symmetric_offsets: Vec<i64> = irregular.iter().flat_map(|offset| [*offset, -offset]).collect();
     assert_eq!(offsets(&symmetric_offsets), format!("C1 <= C{}", 29 * 29));
     let transposed_reads: Vec<_> = irregular.iter().map(|offset| [along(2, *offset)]).chain([[usual(-1)]]).collect();
-    let transposed_reads: Vec<&[Option<DecodedIndex>]> = transposed_reads.iter().map(|read| read.as_slice()).collect();
-    assert_eq!(inferred(&reads_from_indices(&transposed_reads)), format!("B1o + F1>2 <= B1o + F{}>2", 29 * 29));
+    assert_eq!(inferred(&transposed_reads), format!("B1o + F1>2 <= B1o + F{}>2", 29 * 29));
     let fixed_reads: Vec<_> = irregular.iter().map(|index| [Some(Fixed(*index))]).chain([[usual(-1)]]).collect();
-    let fixed_reads: Vec<&[Option<DecodedIndex>]> = fixed_reads.iter().map(|read| read.as_slice()).collect();
-    assert_eq!(inferred(&reads_from_indices(&fixed_reads)), "B1o <= B1o + X?");
-    assert_eq!(inferred(&reads_from_indices(&fixed_reads[..24])).split(" + ").count(), 24);
+    assert_eq!(inferred(&fixed_reads), "B1o <= B1o + X?");
+    assert_eq!(inferred(&fixed_reads[..24]).split(" + ").count(), 24);
 }
 
 #[test]
@@ -128,11 +112,7 @@ fn shortest_writes_runs_as_one() {
 fn irregular_reads_get_sound_bounds() {
     let _limit = super::timeout::time_limit();
     for (rank, count, reach) in [(1, 3000, 5000), (2, 60, 4), (2, 600, 40), (3, 64, 3), (4, 200, 2), (15, 100, 2)] {
-        let mut state = 0x9e37_79b9_7f4a_7c15_u64;
-        let mut next = |limit: u64| {
-            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            ((state >> 33) % limit) as i64
-        };
+        let mut next = pseudo_random(rank + count);
         let mut random_index = || match next(16) {
             0 => None,
             1 => Some(Fixed(next(5))),
@@ -140,19 +120,7 @@ fn irregular_reads_get_sound_bounds() {
             _ => usual(next(2 * reach + 1) - reach as i64),
         };
         let reads: Vec<Vec<_>> = (0..count).map(|_| (0..rank).map(|_| random_index()).collect()).collect();
-        let reads = reads_from_indices(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>());
-        let inferred = infer_regions(&reads, RegionLanguage::Extended);
-        let (InferredRegions::Exact(upper_bound) | InferredRegions::Bounds { at_most: upper_bound, .. }) = &inferred
-        else {
-            continue;
-        };
-        let point = |read: &SubscriptScheme| -> Vec<i64> {
-            read.components
-                .iter()
-                .map(|component| if let Component::Within(code) = component { *code } else { 99_999 })
-                .collect()
-        };
-        assert!(reads.iter().all(|read| upper_bound.contains(&point(read))), "{rank} {count} {reach}");
+        assert!(has_sound_upper_bound(&reads_from_indices(&reads), RegionLanguage::Extended), "{rank} {count} {reach}");
     }
 }
 
@@ -170,20 +138,14 @@ fn read_index() -> impl Strategy<Value = Option<DecodedIndex>> {
 
 fn reads(rank: usize, max_count: usize) -> impl Strategy<Value = Vec<SubscriptScheme>> {
     prop::collection::vec(prop::collection::vec(read_index(), rank), 1..=max_count)
-        .prop_map(|reads| reads_from_indices(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>()))
+        .prop_map(|reads| reads_from_indices(&reads))
 }
 
-/// Returns the encoded index vectors on which the tests compare sets. Two generated sets that differ must differ on one
-/// of these vectors.
-fn window(rank: usize) -> Vec<Vec<i64>> {
+/// Returns a window in which any two generated sets differ, unless they are equal.
+fn window() -> Window {
     let offsets = (-4..=4).map(usual).chain((-3..=3).map(|offset| along(2, offset))).chain((-1..=1).map(free));
     let fixed_indices = [Fixed(1), Fixed(2), DecodedIndex::named("wall"), UnknownFixed].map(Some);
-    let codes: Vec<i64> = offsets.chain(fixed_indices).filter_map(|index| index?.encode()).collect();
-    combinations(std::iter::repeat_n(codes, rank))
-}
-
-fn is_same_set<A: Extent, B: Extent>(left: &UnionNormalForm<A>, right: &UnionNormalForm<B>) -> bool {
-    window(left.rank()).iter().all(|point| left.contains(point) == right.contains(point))
+    Window(offsets.chain(fixed_indices).filter_map(|index| index?.encode()).collect())
 }
 
 fn is_covered(left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> bool {
@@ -192,13 +154,10 @@ fn is_covered(left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<Intege
 
 /// Returns all intervals that these tests can produce and that one region constant denotes.
 fn printable_intervals() -> Vec<Interval> {
-    let origin_bounds = (0..=3i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
-    let origin_intervals = origin_bounds
-        .flat_map(|(lower, upper)| [true, false].map(|contains_zero| Interval::new(lower, upper, contains_zero)));
     let shifts = [(2, 0), (2, 1), (3, 0)].into_iter();
     let shifted_intervals =
         shifts.flat_map(|(offset, depth)| [Interval::shifted(offset, depth), Interval::shifted(-offset, depth)]);
-    let offsets: Vec<Interval> = origin_intervals.chain(shifted_intervals).flatten().collect();
+    let offsets: Vec<Interval> = paper_intervals(3).into_iter().chain(shifted_intervals.flatten()).collect();
     let directions = [Direction::Usual, Direction::Along(2), Direction::Free];
     let directed_intervals = directions
         .iter()
@@ -216,29 +175,6 @@ fn specification(rank: usize, max_terms: usize) -> impl Strategy<Value = UnionNo
     prop::collection::vec(product, 1..=max_terms).prop_map(move |terms| UnionNormalForm::new(rank, terms))
 }
 
-/// Returns the maximal products of printable intervals inside a set.
-fn products_inside(union: &UnionNormalForm<Interval>) -> Vec<IntervalScheme> {
-    let components: Vec<_> =
-        printable_intervals().into_iter().map(Component::Within).chain([Component::Unconstrained]).collect();
-    let products = combinations(std::iter::repeat_n(components, union.rank()));
-    let outside_points: Vec<_> = window(union.rank()).into_iter().filter(|point| !union.contains(point)).collect();
-    let is_inside = |product: &IntervalScheme| !outside_points.iter().any(|point| product.contains(point));
-    let contained_products = products.into_iter().map(Scheme::new).filter(is_inside);
-    UnionNormalForm::new(union.rank(), contained_products).drop_subsumed().schemes().to_vec()
-}
-
-/// Returns the fewest region constants with which `count` of the given products cover all `points`, or `None` if there
-/// is no such cover.
-fn fewest_constants(points: &[Vec<i64>], products: &[IntervalScheme], count: usize) -> Option<usize> {
-    let Some(first) = points.first() else { return Some(0) };
-    let next = count.checked_sub(1)?;
-    let constants_with = |product: &IntervalScheme| {
-        let rest: Vec<_> = points.iter().filter(|point| !product.contains(point)).cloned().collect();
-        Some(fewest_constants(&rest, products, next)? + product.constant_count())
-    };
-    products.iter().filter(|product| product.contains(first)).filter_map(constants_with).min()
-}
-
 proptest! {
     // All products of all constants are tried.
     #![proptest_config(ProptestConfig::with_cases(40))]
@@ -249,16 +185,10 @@ proptest! {
         let code = UnionNormalForm::new(rank, reads.clone());
         match infer_regions(&reads, RegionLanguage::Extended) {
             InferredRegions::Exact(regions) => {
-                prop_assert!(is_same_set(&regions, &code), "{}", text(&regions));
+                prop_assert!(window().is_same_set(&regions, &code), "{}", text(&regions));
                 prop_assert!(is_covered(&regions.to_index(), &code.to_index()));
                 prop_assert!(is_covered(&code.to_index(), &regions.to_index()));
-                let products = products_inside(&regions);
-                let points: Vec<_> = window(rank).into_iter().filter(|point| regions.contains(point)).collect();
-                let count = regions.schemes().len();
-                let constant_count = regions.schemes().iter().map(IntervalScheme::constant_count).sum();
-                let fewest = |count| fewest_constants(&points, &products, count);
-                prop_assert_eq!(fewest(count - 1), None, "{} is too long", text(&regions));
-                prop_assert_eq!(fewest(count), Some(constant_count), "{}", text(&regions));
+                window().assert_minimal(&regions, printable_intervals());
             }
             InferredRegions::Nothing => prop_assert!(reads.iter().any(Scheme::is_unconstrained)),
             result => prop_assert!(false, "{:?}", result),
@@ -289,7 +219,7 @@ proptest! {
     #[test]
     fn bounds_of_many_reads_hold(reads in prop::collection::vec((-9i64..=9, read_index()), 20..40)) {
         let reads = reads.into_iter().map(|(offset, index)| [usual(offset), index]).collect::<Vec<_>>();
-        let reads = reads_from_indices(&reads.iter().map(|read| read.as_slice()).collect::<Vec<_>>());
+        let reads = reads_from_indices(&reads);
         let code = UnionNormalForm::new(2, reads.clone()).to_index();
         let (at_least, at_most) = match infer_regions(&reads, RegionLanguage::Extended) {
             InferredRegions::Exact(regions) => (regions.clone(), regions),
@@ -303,7 +233,7 @@ proptest! {
     fn shortest_keeps_the_set(union in prop_oneof![specification(1, 5), specification(2, 4)]) {
         match shortest_cover(&union) {
             Some(cover) => {
-                prop_assert!(is_same_set(&cover, &union));
+                prop_assert!(window().is_same_set(&cover, &union));
                 prop_assert!(cover.schemes().len() <= union.schemes().len());
                 prop_assert_eq!(shortest_cover(&cover), Some(cover));
             }
@@ -313,13 +243,7 @@ proptest! {
 
     #[test]
     fn normal_forms_keep_the_set(union in prop_oneof![specification(1, 5), specification(2, 4)]) {
-        prop_assert!(is_same_set(&union, &union.to_index()));
-        prop_assert!(is_same_set(&union, &union.clone().drop_subsumed()));
-        prop_assert!(is_same_set(&union, &join(union.clone())));
-        prop_assert!(is_same_set(&union, &coalesce(union.to_index())));
-        let split_union = UnionNormalForm::new(union.rank(), join(union.clone()).schemes().iter().flat_map(split));
-        prop_assert!(is_same_set(&union, &split_union));
-        prop_assert!(super::laws::all_printable(&split_union));
+        window().assert_normal_forms_keep(&union);
     }
 
     #[test]
@@ -332,8 +256,8 @@ proptest! {
             prop_assert_eq!(hull.to_integers(), left_set.union(&right_set));
             prop_assert_eq!(right.hull(&left), Some(hull));
         }
-        for point in window(1) {
-            prop_assert_eq!(left.contains_value(point[0]), left_set.contains(point[0]));
+        for code in window().0 {
+            prop_assert_eq!(left.contains_value(code), left_set.contains(code));
         }
     }
 }

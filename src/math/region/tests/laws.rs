@@ -1,17 +1,16 @@
 //! Tests the laws of inclusion, intersection and inference against brute force on a small range of offsets.
 
-use super::{read, text};
+use super::{Window, paper_intervals, read, text};
 use crate::Budget;
-use crate::region::simplify::combinations;
 use crate::region::{
     Component, DecodedIndex, InferredRegions, Interval, IntervalScheme, RegionLanguage, Scheme, SubscriptScheme,
-    UnionNormalForm, coalesce, infer_regions, join, shortest_cover, split,
+    UnionNormalForm, infer_regions, shortest_cover,
 };
 use proptest::prelude::*;
 
-/// Every vector with components in `-reach..=reach`.
-pub(crate) fn window(rank: usize, reach: i64) -> Vec<Vec<i64>> {
-    combinations(std::iter::repeat_n(Vec::from_iter(-reach..=reach), rank))
+/// Returns a window that extends one step beyond the generated offsets.
+fn window() -> Window {
+    Window(Vec::from_iter(-3..=3))
 }
 
 /// Extends a read to the origin in each dimension, so that offset 3 becomes the interval `[1..3]`.
@@ -36,7 +35,7 @@ fn product(rank: usize) -> impl Strategy<Value = IntervalScheme> {
     prop::collection::vec(component, rank).prop_map(Scheme::new)
 }
 
-pub(crate) fn specification(rank: usize, max_terms: usize) -> impl Strategy<Value = UnionNormalForm<Interval>> {
+fn specification(rank: usize, max_terms: usize) -> impl Strategy<Value = UnionNormalForm<Interval>> {
     prop::collection::vec(product(rank), 1..=max_terms).prop_map(move |terms| UnionNormalForm::new(rank, terms))
 }
 
@@ -51,7 +50,7 @@ pub(crate) fn reads(rank: usize, max_count: usize) -> impl Strategy<Value = Vec<
 fn reads_of(union: &UnionNormalForm<Interval>) -> Vec<SubscriptScheme> {
     let mut reads = Vec::new();
     for scheme in union.schemes() {
-        for point in window(scheme.rank(), 3).iter().filter(|point| scheme.contains(point)) {
+        for point in window().points(scheme.rank()).iter().filter(|point| scheme.contains(point)) {
             let offsets: Vec<_> = scheme
                 .components
                 .iter()
@@ -62,55 +61,6 @@ fn reads_of(union: &UnionNormalForm<Interval>) -> Vec<SubscriptScheme> {
         }
     }
     reads
-}
-
-fn is_same_set<A: crate::region::Extent, B: crate::region::Extent>(
-    left: &UnionNormalForm<A>,
-    right: &UnionNormalForm<B>,
-) -> bool {
-    window(left.rank(), 3).iter().all(|point| left.contains(point) == right.contains(point))
-}
-
-fn is_subset<A: crate::region::Extent, B: crate::region::Extent>(
-    left: &UnionNormalForm<A>,
-    right: &UnionNormalForm<B>,
-) -> bool {
-    window(left.rank(), 3).iter().all(|point| !left.contains(point) || right.contains(point))
-}
-
-pub(crate) fn all_printable(union: &UnionNormalForm<Interval>) -> bool {
-    let printable = |component: &Component<Interval>| match component {
-        Component::Within(interval) => interval.is_printable(),
-        Component::Unconstrained => true,
-    };
-    union.schemes().iter().all(|scheme| scheme.components.iter().all(printable))
-}
-
-/// Returns the products that lie inside the set that `contains` defines, using only intervals that a region constant of
-/// depth at most 2 denotes.
-fn products_inside(rank: usize, contains: impl Fn(&[i64]) -> bool) -> Vec<IntervalScheme> {
-    let bounds = (0..=2i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
-    let intervals = bounds
-        .flat_map(|(lower, upper)| [true, false].map(|contains_zero| Interval::new(lower, upper, contains_zero)))
-        .flatten();
-    let components: Vec<_> = intervals.map(Component::Within).chain([Component::Unconstrained]).collect();
-    let products = combinations(std::iter::repeat_n(components, rank));
-    let points = window(rank, 3);
-    let lies_inside = |product: &IntervalScheme| points.iter().all(|point| !product.contains(point) || contains(point));
-    let mut contained_products: Vec<_> = products.into_iter().map(Scheme::new).filter(lies_inside).collect();
-    contained_products.sort();
-    contained_products.dedup();
-    contained_products
-}
-
-/// Whether `count` products can cover the points, found by trying every candidate for the first uncovered point.
-fn is_coverable(points: &[Vec<i64>], products: &[IntervalScheme], count: usize) -> bool {
-    let Some(first) = points.first() else { return true };
-    count > 0
-        && products.iter().filter(|product| product.contains(first)).any(|product| {
-            let rest: Vec<_> = points.iter().filter(|point| !product.contains(point)).cloned().collect();
-            is_coverable(&rest, products, count - 1)
-        })
 }
 
 fn spec_of_any_rank() -> impl Strategy<Value = UnionNormalForm<Interval>> {
@@ -126,46 +76,41 @@ proptest! {
         let (left, right) = (a.to_index(), UnionNormalForm::new(a.rank(), b).to_index());
         for (minuend, subtrahend) in [(&left, &right), (&right, &left), (&left, &left)] {
             let uncovered = minuend.find_uncovered(subtrahend, &mut Budget::new(1_000_000)).expect("small");
-            for point in window(a.rank(), 3) {
+            for point in window().points(a.rank()) {
                 let is_reported = uncovered.as_ref().is_some_and(|part| part.contains(&point));
                 prop_assert!(!is_reported || minuend.contains(&point) && !subtrahend.contains(&point));
             }
-            prop_assert_eq!(uncovered.is_none(), is_subset(minuend, subtrahend));
+            prop_assert_eq!(uncovered.is_none(), window().is_subset(minuend, subtrahend));
         }
     }
 
     #[test]
     fn normal_forms_keep_the_set(union in spec_of_any_rank()) {
-        prop_assert!(is_same_set(&union, &union.to_index()));
-        prop_assert!(is_same_set(&union, &union.clone().drop_subsumed()));
-        prop_assert!(is_same_set(&union, &join(union.clone())));
-        prop_assert!(is_same_set(&union, &coalesce(union.to_index())));
-        let split_union = UnionNormalForm::new(union.rank(), join(union.clone()).schemes().iter().flat_map(split));
-        prop_assert!(is_same_set(&union, &split_union) && all_printable(&split_union));
-        prop_assert!(coalesce(union.to_index()).schemes().len() <= union.schemes().len());
+        window().assert_normal_forms_keep(&union);
     }
 
     #[test]
     fn subsumption_is_inclusion((a, b) in (1usize..=3).prop_flat_map(|rank| (product(rank), product(rank)))) {
         let (left, right) = (UnionNormalForm::new(a.rank(), [a.clone()]), UnionNormalForm::new(a.rank(), [b.clone()]));
-        prop_assert_eq!(a.is_subset(&b), is_subset(&left, &right));
+        prop_assert_eq!(a.is_subset(&b), window().is_subset(&left, &right));
         prop_assert_eq!(a.is_subset(&b), a.map(Interval::to_integers).is_subset(&b.map(Interval::to_integers)));
         prop_assert_eq!(a.intersection(&b), b.intersection(&a));
         prop_assert_eq!(a.overlaps(&b), a.intersection(&b).is_some());
         prop_assert_eq!(a.is_subset(&b), a.intersection(&b).as_ref() == Some(&a));
         let common = UnionNormalForm::new(a.rank(), a.intersection(&b));
-        for point in window(a.rank(), 3) {
+        for point in window().points(a.rank()) {
             prop_assert_eq!(common.contains(&point), a.contains(&point) && b.contains(&point));
         }
     }
 
     #[test]
     fn elongation_is_the_least_product_around(read in reads(2, 1), other_product in product(2)) {
-        let point = read[0].map(|offset| *offset);
-        let read_set = UnionNormalForm::new(2, [point]);
         let product = elongate(&read[0]);
-        prop_assert!(is_subset(&read_set, &UnionNormalForm::new(2, [product.clone()])));
-        prop_assert!(!is_subset(&read_set, &UnionNormalForm::new(2, [other_product.clone()])) || product.is_subset(&other_product));
+        let read_set = UnionNormalForm::new(2, read);
+        let is_around =
+            |product: &IntervalScheme| window().is_subset(&read_set, &UnionNormalForm::new(2, [product.clone()]));
+        prop_assert!(is_around(&product));
+        prop_assert!(!is_around(&other_product) || product.is_subset(&other_product));
     }
 
     #[test]
@@ -173,7 +118,7 @@ proptest! {
         let reads = reads_of(&union);
         match infer_regions(&reads, RegionLanguage::Paper) {
             InferredRegions::Exact(regions) => {
-                prop_assert!(is_same_set(&regions, &union));
+                prop_assert!(window().is_same_set(&regions, &union));
                 prop_assert!(regions.schemes().len() <= union.schemes().len());
                 prop_assert_eq!(shortest_cover(&union), Some(regions));
             }
@@ -188,16 +133,17 @@ proptest! {
         let code = UnionNormalForm::new(rank, reads.clone());
         let unions = match infer_regions(&reads, RegionLanguage::Paper) {
             InferredRegions::Exact(regions) => {
-                prop_assert!(is_same_set(&regions, &code));
+                prop_assert!(window().is_same_set(&regions, &code));
                 vec![regions]
             }
             InferredRegions::Bounds { at_least, at_most } => {
                 let lower_bound = at_least.unwrap_or(UnionNormalForm::empty(rank));
-                prop_assert!(is_subset(&lower_bound, &code) && is_subset(&code, &at_most) && !is_same_set(&lower_bound, &at_most));
+                prop_assert!(window().is_subset(&lower_bound, &code) && window().is_subset(&code, &at_most));
+                prop_assert!(!window().is_same_set(&lower_bound, &at_most));
                 // The bounds are tight. The lower bound contains every printable product inside the code, and the upper
                 // bound is the union of the elongated reads.
-                prop_assert!(products_inside(rank, |point| code.contains(point)).iter().all(|product| is_subset(&UnionNormalForm::new(rank, [product.clone()]), &lower_bound)));
-                prop_assert!(is_same_set(&at_most, &UnionNormalForm::new(rank, reads.iter().map(elongate))));
+                prop_assert!(window().is_subset(&window().products_inside(&code, paper_intervals(2)), &lower_bound));
+                prop_assert!(window().is_same_set(&at_most, &UnionNormalForm::new(rank, reads.iter().map(elongate))));
                 vec![lower_bound, at_most]
             }
             InferredRegions::Nothing => {
@@ -206,11 +152,8 @@ proptest! {
             }
         };
         for regions in unions {
-            prop_assert!(all_printable(&regions));
-            let products = products_inside(rank, |point| regions.contains(point));
-            let points: Vec<_> = window(rank, 3).into_iter().filter(|point| regions.contains(point)).collect();
-            let count = regions.schemes().len();
-            prop_assert!(count == 0 || !is_coverable(&points, &products, count - 1), "{} is too long", text(&regions));
+            prop_assert!(regions.constraints().all(Interval::is_printable));
+            window().assert_minimal(&regions, paper_intervals(2));
         }
     }
 
