@@ -27,7 +27,7 @@ struct CoverSearch<'a> {
     covered_elements: Vec<FixedBitSet>,
     /// For each element to be covered, the indices of the products that contain it.
     candidates: Vec<Vec<usize>>,
-    best: Option<Cost>,
+    best: Cost,
     budget: Budget,
 }
 
@@ -41,41 +41,26 @@ pub(super) fn minimal_cover(
     budget: &mut Budget,
 ) -> Result<Vec<IntervalScheme>, BudgetExhausted> {
     budget.spend(products.len() * element_count)?;
-    let holders = |element| -> FixedBitSet {
-        let mut holders = FixedBitSet::with_capacity(products.len());
-        (0..products.len()).filter(|product| covers(*product, element)).for_each(|product| holders.insert(product));
-        holders
-    };
-    let hardest_elements = essential_elements((0..element_count).map(holders).collect(), budget)?;
-    let coverage = |product: usize| -> FixedBitSet {
-        let mut covered_elements = FixedBitSet::with_capacity(hardest_elements.len());
-        (0..hardest_elements.len())
-            .filter(|element| hardest_elements[*element].contains(product))
-            .for_each(|element| covered_elements.insert(element));
-        covered_elements
-    };
-    let covered_by = (0..products.len()).map(coverage).collect();
-    let candidates = hardest_elements.iter().map(|holders| holders.ones().collect()).collect();
-    let mut search = CoverSearch {
-        products,
-        covered_elements: covered_by,
-        candidates,
-        best: None,
-        budget: Budget::new(MAX_COVER_STEPS),
-    };
-    let mut uncovered_elements = FixedBitSet::with_capacity(hardest_elements.len());
+    let holders = |element| (0..products.len()).filter(|&product| covers(product, element)).collect();
+    let candidates = essential_elements((0..element_count).map(holders).collect(), budget)?;
+    let mut covered_elements = vec![FixedBitSet::with_capacity(candidates.len()); products.len()];
+    for (element, holders) in candidates.iter().enumerate() {
+        holders.iter().for_each(|&product| covered_elements[product].insert(element));
+    }
+
+    let mut uncovered_elements = FixedBitSet::with_capacity(candidates.len());
     uncovered_elements.insert_range(..);
-    search.best = Some(search.greedy_cost(uncovered_elements.clone()));
+    let best = cost(products, greedy_cover(&covered_elements, uncovered_elements.clone()));
+    let mut search = CoverSearch { products, covered_elements, candidates, best, budget: Budget::new(MAX_COVER_STEPS) };
     search.branch(&uncovered_elements, &mut Vec::new());
-    let selection = search.best.map(|(_, _, _, selection)| selection).unwrap_or_default();
+    let (.., selection) = search.best;
     Ok(selection.into_iter().map(|product| products[product].clone()).collect())
 }
 
 /// Drops the elements that need not be covered explicitly, because covering another element always covers them too.
 /// Each element is given as the set of products that contain it.
-fn essential_elements(elements: Vec<FixedBitSet>, budget: &mut Budget) -> Result<Vec<FixedBitSet>, BudgetExhausted> {
-    let distinct_sets: BTreeSet<Vec<usize>> = elements.iter().map(|holders| holders.ones().collect()).collect();
-    let mut fewest_first: Vec<Vec<usize>> = distinct_sets.into_iter().collect();
+fn essential_elements(elements: BTreeSet<Vec<usize>>, budget: &mut Budget) -> Result<Vec<Vec<usize>>, BudgetExhausted> {
+    let mut fewest_first = Vec::from_iter(elements);
     fewest_first.sort_by_key(Vec::len);
     let mut minimal_sets: Vec<FixedBitSet> = Vec::new();
     for holders in fewest_first {
@@ -85,37 +70,29 @@ fn essential_elements(elements: Vec<FixedBitSet>, budget: &mut Budget) -> Result
             minimal_sets.push(holders);
         }
     }
-    Ok(minimal_sets)
+    Ok(minimal_sets.iter().map(|holders| holders.ones().collect()).collect())
+}
+
+fn cost(products: &[IntervalScheme], mut selection: Vec<usize>) -> Cost {
+    selection.sort_unstable();
+    let selected = || selection.iter().map(|product| &products[*product]);
+    let constant_count = selected().map(IntervalScheme::constant_count).sum();
+    let size = selected().fold(0u128, |sum, product| sum.saturating_add(product.size()));
+    (selection.len(), constant_count, Reverse(size), selection)
+}
+
+/// Builds a cover greedily, by repeatedly taking the first product that contains the most uncovered elements.
+fn greedy_cover(covered_elements: &[FixedBitSet], mut uncovered_elements: FixedBitSet) -> Vec<usize> {
+    let mut selection = Vec::new();
+    loop {
+        let gains = covered_elements.iter().map(|elements| elements.intersection_count(&uncovered_elements));
+        let Some((next, 1..)) = gains.enumerate().min_by_key(|&(_, gain)| Reverse(gain)) else { return selection };
+        uncovered_elements.difference_with(&covered_elements[next]);
+        selection.push(next);
+    }
 }
 
 impl CoverSearch<'_> {
-    fn cost(&self, selection: &[usize]) -> Cost {
-        let mut sorted_selection = selection.to_vec();
-        sorted_selection.sort_unstable();
-        let products = || sorted_selection.iter().map(|product| &self.products[*product]);
-        let constant_count = products().map(IntervalScheme::constant_count).sum();
-        let size = products().fold(0u128, |sum, product| sum.saturating_add(product.size()));
-        (sorted_selection.len(), constant_count, Reverse(size), sorted_selection)
-    }
-
-    /// Builds a cover greedily, by repeatedly taking the product that contains the most uncovered elements, and returns
-    /// the cover's cost.
-    fn greedy_cost(&self, mut uncovered_elements: FixedBitSet) -> Cost {
-        let mut selection = Vec::new();
-        while !uncovered_elements.is_clear() {
-            let gain = |product: &usize| self.covered_elements[*product].intersection_count(&uncovered_elements);
-            let Some(next) = (0..self.products.len()).max_by_key(|product| (gain(product), Reverse(*product))) else {
-                break;
-            };
-            if gain(&next) == 0 {
-                break;
-            }
-            uncovered_elements.difference_with(&self.covered_elements[next]);
-            selection.push(next);
-        }
-        self.cost(&selection)
-    }
-
     /// Picks the uncovered element that is in the fewest products, and tries each of those products.
     fn branch(&mut self, uncovered_elements: &FixedBitSet, selection: &mut Vec<usize>) {
         // The lower bound below visits each uncovered element and its candidates.
@@ -124,13 +101,13 @@ impl CoverSearch<'_> {
         }
         let Some(hardest_element) = uncovered_elements.ones().min_by_key(|element| self.candidates[*element].len())
         else {
-            let cost = self.cost(selection);
-            if self.best.as_ref().is_none_or(|best| cost < *best) {
-                self.best = Some(cost);
+            let cost = cost(self.products, selection.clone());
+            if cost < self.best {
+                self.best = cost;
             }
             return;
         };
-        if self.best.as_ref().is_some_and(|best| selection.len() + self.lower_bound(uncovered_elements) > best.0) {
+        if selection.len() + self.lower_bound(uncovered_elements) > self.best.0 {
             return;
         }
         let mut candidates = self.candidates[hardest_element].clone();
