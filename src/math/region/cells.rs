@@ -37,8 +37,8 @@ struct CellNode {
 /// The division of one dimension into *blocks*: ranges of indices that the union of reads does not distinguish.
 #[derive(Debug)]
 struct CellAxis {
-    /// The first and last index of each block, in order.
-    blocks: Vec<(DecodedIndex, DecodedIndex)>,
+    /// The first index of each block, in order. It represents the whole block.
+    blocks: Vec<DecodedIndex>,
     /// The intervals that are unions of blocks.
     intervals: Vec<Interval>,
 }
@@ -57,7 +57,7 @@ pub(super) fn minimal_products(
 
 /// The interned nodes of the decision diagrams, with the blocks (ranges of indices) into which each dimension is
 /// divided.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct CellDiagrams {
     dimensions: Vec<CellAxis>,
     /// The nodes, indexed by their id minus 2, because the leaves `EMPTY` and `UNIT` have no node.
@@ -75,13 +75,7 @@ impl CellDiagrams {
             CellAxis::new(ranges.copied(), budget)
         };
         let dimensions = (0..union.rank()).map(dimension).collect::<Result<Vec<_>, _>>()?;
-        let mut cells = CellDiagrams {
-            dimensions,
-            nodes: Vec::new(),
-            id_by_node: FxHashMap::default(),
-            intersections: FxHashMap::default(),
-            differences: FxHashMap::default(),
-        };
+        let mut cells = CellDiagrams { dimensions, ..CellDiagrams::default() };
         let tails = union.schemes().iter().map(|scheme| scheme.components.as_slice()).collect();
         let union_set = cells.union_of(0, tails, &mut FxHashMap::default(), budget)?;
         Ok((cells, union_set))
@@ -123,7 +117,7 @@ impl CellDiagrams {
         if let Some(set) = cache.get(&tails) {
             return Ok(*set);
         }
-        let codes = self.dimensions[dimension].blocks.iter().map(|(first, _)| first.encode());
+        let codes = self.dimensions[dimension].blocks.iter().map(|first| first.encode());
         let mut children = Vec::new();
         for code in codes.chain([None]).collect::<Vec<_>>() {
             budget.spend(tails.len())?;
@@ -191,21 +185,17 @@ impl CellDiagrams {
         let Some(node) = self.node(set).cloned() else {
             return Ok(if set == UNIT { vec![Vec::new()] } else { Vec::new() });
         };
-        let blocks = self.dimensions[node.dimension].blocks.len();
         let any_fixed =
-            self.dimensions[node.dimension].blocks.iter().position(|(first, _)| *first == DecodedIndex::UnknownFixed);
+            self.dimensions[node.dimension].blocks.iter().position(|first| *first == DecodedIndex::UnknownFixed);
+        let outside = node.children.len() - 1;
         let mut cells = Vec::new();
-        for (position, child) in node.children.iter().enumerate() {
-            let is_fixed = |block: &(DecodedIndex, DecodedIndex)| block.0.direction().is_none();
-            let is_known_fixed = self.dimensions[node.dimension].blocks.get(position).is_some_and(is_fixed);
-            let general_position = any_fixed
-                .filter(|any_fixed_position| *any_fixed_position != position && is_known_fixed)
-                .unwrap_or(blocks);
-            let exclusive_set = if position == blocks {
-                *child
-            } else {
-                self.difference(*child, node.children[general_position], budget)?
+        for (position, &child) in node.children.iter().enumerate() {
+            let general_set = match (self.dimensions[node.dimension].blocks.get(position), any_fixed) {
+                (None, _) => EMPTY,
+                (Some(DecodedIndex::Fixed(_) | DecodedIndex::Named(_)), Some(any_fixed)) => node.children[any_fixed],
+                (Some(_), _) => node.children[outside],
             };
+            let exclusive_set = self.difference(child, general_set, budget)?;
             let tails = self.representative_cells(exclusive_set, budget)?;
             budget.spend(tails.len() * self.dimensions.len())?;
             cells.extend(tails.iter().map(|tail| [&[position], tail.as_slice()].concat()));
@@ -216,9 +206,7 @@ impl CellDiagrams {
     fn contains_cell(&self, product: &IntervalScheme, cell: &[usize]) -> bool {
         product.components.iter().zip(cell).zip(&self.dimensions).all(|((component, &number), dimension)| {
             let block = dimension.blocks.get(number);
-            component
-                .constraint()
-                .is_none_or(|interval| block.is_some_and(|(first, _)| interval.contains_index(*first)))
+            component.constraint().is_none_or(|interval| block.is_some_and(|first| interval.contains_index(*first)))
         })
     }
 }
@@ -248,8 +236,7 @@ impl Sections for CellDiagrams {
         let blocks = &self.dimensions[node.dimension].blocks;
         budget.spend(blocks.len() / 8 + 1)?;
         let Component::Within(interval) = component else { return Ok(node.children[blocks.len()]) };
-        let contained_blocks =
-            blocks.iter().zip(&node.children).filter(|((first, _), _)| interval.contains_index(*first));
+        let contained_blocks = blocks.iter().zip(&node.children).filter(|(first, _)| interval.contains_index(**first));
         let mut sections: Vec<SetId> = contained_blocks.map(|(_, child)| *child).collect();
         sections.sort_unstable();
         sections.dedup();
@@ -284,10 +271,9 @@ impl CellAxis {
             let blocks = blocks(ranges);
             budget.spend(blocks.len() * blocks.len())?;
             dimension.intervals.extend(intervals(direction, &blocks));
-            let offset_index = |value| DecodedIndex::Offset(direction, value);
-            dimension.blocks.extend(blocks.into_iter().map(|(first, last)| (offset_index(first), offset_index(last))));
+            dimension.blocks.extend(blocks.into_iter().map(|(first, _)| DecodedIndex::Offset(direction, first)));
         }
-        dimension.blocks.extend(fixed.iter().map(|index| (*index, *index)));
+        dimension.blocks.extend(&fixed);
         dimension.intervals.extend(fixed.into_iter().map(Interval::from_index));
         Ok(dimension)
     }
@@ -306,16 +292,12 @@ fn blocks(ranges: Vec<(i64, i64)>) -> Vec<(i64, i64)> {
 
 /// Returns the intervals along a direction that consist of whole blocks and that one region constant can denote.
 fn intervals(direction: Direction, blocks: &[(i64, i64)]) -> Vec<Interval> {
-    let side = |is_above: bool| {
-        blocks.iter().copied().filter(move |(first, _)| if is_above { *first > 0 } else { *first < 0 })
-    };
+    // The origin is a block of its own, so without it no run of blocks has both signs.
+    let side_blocks: Vec<(i64, i64)> = blocks.iter().copied().filter(|(first, _)| *first != 0).collect();
     let mut intervals = BTreeSet::new();
-    for is_above in [true, false] {
-        let blocks: Vec<(i64, i64)> = side(is_above).collect();
-        for run in blocks.chunk_by(|previous, next| previous.1 + 1 == next.0) {
-            let bounds = (0..run.len())
-                .flat_map(|start| run[start..].iter().map(move |last_block| (run[start].0, last_block.1)));
-            intervals.extend(bounds.map(|(lower, upper)| Interval::from_offsets(direction, lower, upper)));
+    for run in side_blocks.chunk_by(|previous, next| previous.1 + 1 == next.0) {
+        for (start, &(lower, _)) in run.iter().enumerate() {
+            intervals.extend(run[start..].iter().map(|&(_, upper)| Interval::from_offsets(direction, lower, upper)));
         }
     }
     let adjacent_intervals: Vec<Interval> =
