@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 use smallvec::{SmallVec, smallvec};
 
 /// A sum of atoms of type `A`, each with its coefficient, and a constant.
@@ -10,24 +10,10 @@ use smallvec::{SmallVec, smallvec};
 /// The form is canonical: atoms are in ascending order, each occurs once, and no coefficient is 0. So two sums are
 /// equal as functions of their atoms exactly if they are identical. Up to `N` terms are stored without a heap
 /// allocation. Most subscripts, such as `i + 1`, have one term.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Affine<A, const N: usize = 1> {
     terms: SmallVec<[(A, i64); N]>,
     constant: i64,
-}
-
-impl<A: Serialize, const N: usize> Serialize for Affine<A, N> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        (self.terms.as_slice(), self.constant).serialize(serializer)
-    }
-}
-
-/// Reads a sum that was serialised by this program, and is therefore canonical.
-impl<'de, A: Deserialize<'de>, const N: usize> Deserialize<'de> for Affine<A, N> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (terms, constant) = <(Vec<(A, i64)>, i64)>::deserialize(deserializer)?;
-        Ok(Affine { terms: terms.into_iter().collect(), constant })
-    }
 }
 
 /// Returns the greatest common divisor. `gcd(n, 0)` is `n`.
@@ -91,7 +77,7 @@ impl<A, const N: usize> Affine<A, N> {
         i64::try_from(divisor).ok()
     }
 
-    /// Divides the sum by a positive common divisor of its coefficients, rounding the constant down.
+    /// Divides the sum by a common divisor of its coefficients. A positive divisor rounds the constant down.
     #[must_use]
     pub fn divided_by(mut self, divisor: i64) -> Self {
         if divisor == 1 {

@@ -54,7 +54,7 @@ pub type Term = Affine<Atom>;
 impl Term {
     /// Returns the variable if the term is only a variable.
     pub fn as_variable(&self) -> Option<SymbolicVariable> {
-        self.shifted_variable().filter(|_| self.constant_term() == 0)
+        if self.constant_term() == 0 { self.shifted_variable() } else { None }
     }
 
     /// Returns the variable if the term is a variable plus a constant, which may be 0.
@@ -152,11 +152,7 @@ pub fn quotient(left: &Term, right: &Term) -> Option<Term> {
         }
         let is_divisible = left.constant_term() % divisor == 0 && left.terms().all(|(_, factor)| factor % divisor == 0);
         if is_divisible {
-            let mut result = constant(left.constant_term().checked_div(divisor)?);
-            for (atom, factor) in left.terms() {
-                result = result.checked_add_multiple(&Affine::atom(atom.clone()), factor.checked_div(divisor)?)?;
-            }
-            return Some(result);
+            return Some(left.clone().divided_by(divisor));
         }
     }
     unsimplified_application(Operation::Quotient, vec![left.clone(), right.clone()])
