@@ -1,25 +1,10 @@
-//! A solver that runs both Z3 and the native procedure, and checks that they agree.
+//! Combines the answers of Z3 and the native procedure, and checks that they agree.
 
-use camfort_math::region::{IntegerSet, UnionNormalForm};
-
-use super::{Answer, Native, Solver, Z3};
-
-/// A solver that runs both Z3 and the native procedure. The answer is unknown if they disagree or if either gives up.
-#[derive(Clone, Debug, Default)]
-pub struct Both {
-    z3: Z3,
-    native: Native,
-}
-
-impl Solver for Both {
-    fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer {
-        agreed_answer(self.z3.difference(left, right), self.native.difference(left, right))
-    }
-}
+use super::Answer;
 
 /// Returns the answer on which Z3 and the native procedure agree, or `Unknown` if they disagree or either gives up.
 /// Witnesses need no comparison, because the Z3 solver reports the witness that the native procedure finds.
-fn agreed_answer(z3_answer: Answer, native_answer: Answer) -> Answer {
+pub(super) fn agreed_answer(z3_answer: Answer, native_answer: Answer) -> Answer {
     match (z3_answer, native_answer) {
         (Answer::Unknown(reason), _) | (_, Answer::Unknown(reason)) => Answer::Unknown(reason),
         (Answer::Empty, Answer::Empty) => Answer::Empty,

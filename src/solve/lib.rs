@@ -8,8 +8,8 @@
 //! There are two independent procedures. [`Z3`] searches for a model of a quantifier-free linear formula with one
 //! integer per dimension (paper, section 6.2.1). [`Native`] subtracts boxes, which are products of one integer set per
 //! dimension. They must agree wherever both answer within their limits: the tests compare both with brute force, and
-//! [`Both`] compares them with each other. [`AnswerCache`] caches the answers, because a code base has few distinct
-//! queries.
+//! [`DecisionProcedure::Both`] compares them with each other. [`AnswerCache`] caches the answers, because a code base
+//! has few distinct queries.
 //!
 //! Entry point: [`compare`], or [`Solver::difference`] for one direction. Results: [`Comparison`], [`Answer`].
 //! [`conditions`] decides the satisfiability of conditions over symbolic integers.
@@ -23,8 +23,9 @@ mod solver;
 mod tests;
 mod z3;
 
+use camfort_math::region::{IntegerSet, UnionNormalForm};
+
 pub use self::z3::Z3;
-pub use both::Both;
 pub use memo::{AnswerCache, CachingSolver};
 pub use native::Native;
 pub use solver::{Answer, Comparison, Solver, compare};
@@ -35,18 +36,19 @@ pub enum DecisionProcedure {
     #[default]
     Z3,
     Native,
-    /// Uses [`Both`], which runs Z3 and the native procedure and compares their answers.
+    /// Runs Z3 and the native procedure. The answer is unknown if they disagree or if either gives up.
     Both,
 }
 
-impl DecisionProcedure {
-    /// Creates the chosen solver with its default work limit. Any Z3 state of the solver belongs to the thread that
-    /// uses it.
-    pub fn solver(self) -> Box<dyn Solver> {
+/// Runs the chosen procedure with its default work limit.
+impl Solver for DecisionProcedure {
+    fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer {
+        let z3_answer = || Z3::default().difference(left, right);
+        let native_answer = || Native::default().difference(left, right);
         match self {
-            DecisionProcedure::Z3 => Box::new(Z3::default()),
-            DecisionProcedure::Native => Box::new(Native::default()),
-            DecisionProcedure::Both => Box::new(Both::default()),
+            DecisionProcedure::Z3 => z3_answer(),
+            DecisionProcedure::Native => native_answer(),
+            DecisionProcedure::Both => both::agreed_answer(z3_answer(), native_answer()),
         }
     }
 }

@@ -32,12 +32,6 @@ pub trait Solver {
     fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer;
 }
 
-impl Solver for Box<dyn Solver> {
-    fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer {
-        self.as_mut().difference(left, right)
-    }
-}
-
 /// Compares two sets for equality. If they differ, finds a witness: a vector that is in only one of the sets.
 pub fn compare(
     solver: &mut dyn Solver,

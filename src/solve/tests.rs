@@ -100,7 +100,7 @@ fn comparison_says_which_side_has_more() {
     for solver in [
         &mut Native::default() as &mut dyn Solver,
         &mut Z3::default(),
-        &mut Both::default(),
+        &mut DecisionProcedure::Both,
         &mut memo.wrap(Z3::default()),
     ] {
         assert_eq!(compare(solver, &reads(&[-1, 1, 0]), &centered(1)), Comparison::Same);

@@ -134,7 +134,7 @@ impl Stencils {
 
     /// Returns a solver that uses the run's cache.
     pub fn solver(&self) -> impl Solver + '_ {
-        self.solver_cache.wrap(self.options.solver.solver())
+        self.solver_cache.wrap(self.options.solver)
     }
 
     /// Finds the specification comments of a file, and the array computations that `depth` selects.
