@@ -22,30 +22,22 @@ impl<'p> Conjunction<'p> {
     /// Adds a constraint to the conjunction. Returns `false` if the conjunction is then evidently unsatisfiable.
     pub(super) fn assume(&mut self, constraint: &'p LinearConstraint) -> bool {
         match constraint {
-            LinearConstraint::All(conjuncts) => conjuncts.iter().all(|conjunct| self.assume(conjunct)),
+            LinearConstraint::All(conjuncts) => return conjuncts.iter().all(|conjunct| self.assume(conjunct)),
             LinearConstraint::Any(alternatives) => match alternatives.as_slice() {
-                [] => false,
-                [alternative] => self.assume(alternative),
-                _ => {
-                    self.disjunctions.push(alternatives.iter().collect());
-                    true
-                }
+                [] => return false,
+                [alternative] => return self.assume(alternative),
+                _ => self.disjunctions.push(alternatives.iter().collect()),
             },
             LinearConstraint::NotNegative(row) => match row.as_constant() {
-                Some(value) => value >= 0,
-                None => {
-                    self.inequalities.push(row);
-                    true
-                }
+                Some(value) => return value >= 0,
+                None => self.inequalities.push(row),
             },
             LinearConstraint::Zero(row) => match row.as_constant() {
-                Some(value) => value == 0,
-                None => {
-                    self.equalities.push(row);
-                    true
-                }
+                Some(value) => return value == 0,
+                None => self.equalities.push(row),
             },
         }
+        true
     }
 
     /// Splits the conjunction into independent conjunctions that share no variables, ordered by their first constraint.

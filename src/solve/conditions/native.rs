@@ -46,13 +46,12 @@ pub(super) fn decide(problem: &Problem, condition: &Condition, effort: Effort) -
     let mut search = ModelSearch::new(problem, condition, preference, most_cases);
     let outcome = search.start();
     let mut work = search.case_count;
-    let mut is_relaxed = false;
+    let is_relaxation_satisfiable = matches!(outcome, CaseOutcome::Solved);
     let answer = match outcome {
         CaseOutcome::Model(model) => Satisfiable::Model(model),
         CaseOutcome::Impossible => Satisfiable::No,
         CaseOutcome::GaveUp => Satisfiable::Unknown,
         CaseOutcome::Solved => {
-            is_relaxed = true;
             let mut solve_special_case = |first: bool| {
                 let special_case = problem.linearised(&search.values, first)?;
                 let mut search = ModelSearch::new(&special_case, condition, preference, most_cases);
@@ -65,7 +64,7 @@ pub(super) fn decide(problem: &Problem, condition: &Condition, effort: Effort) -
                 .map_or(Satisfiable::Unknown, Satisfiable::Model)
         }
     };
-    NativeDecision { answer, is_relaxation_satisfiable: is_relaxed, work }
+    NativeDecision { answer, is_relaxation_satisfiable, work }
 }
 
 /// Simplifies the disjunctions using the bounds of the variables. Returns `false` if the conjunction is unsatisfiable.
@@ -160,10 +159,7 @@ impl<'p> ModelSearch<'p> {
                 return CaseOutcome::Impossible;
             }
             let has_values = elimination == EliminationOutcome::Solved;
-            let is_broken = |disjunction: &Alternatives<'_>| {
-                !disjunction.iter().any(|alternative| holds(alternative, &self.values))
-            };
-            if !has_values || part.disjunctions.iter().any(is_broken) {
+            if !has_values || part.disjunctions.iter().any(|disjunction| is_violated(disjunction, &self.values)) {
                 unsolved_parts.push((part, has_values));
             }
         }
@@ -213,10 +209,12 @@ impl<'p> ModelSearch<'p> {
 /// Returns the index of the next disjunction to split into cases. This is the shortest disjunction that `values`
 /// violate, or the shortest of all if `values` is `None`.
 fn next_disjunction(disjunctions: &[Alternatives<'_>], values: Option<&[i64]>) -> Option<usize> {
-    let is_broken = |disjunction: &[&LinearConstraint]| {
-        values.is_some_and(|values| !disjunction.iter().any(|alternative| holds(alternative, values)))
-    };
-    (0..disjunctions.len()).min_by_key(|&index| (!is_broken(&disjunctions[index]), disjunctions[index].len()))
+    let is_broken = |index: usize| values.is_some_and(|values| is_violated(&disjunctions[index], values));
+    (0..disjunctions.len()).min_by_key(|&index| (!is_broken(index), disjunctions[index].len()))
+}
+
+fn is_violated(disjunction: &Alternatives<'_>, values: &[i64]) -> bool {
+    !disjunction.iter().any(|alternative| holds(alternative, values))
 }
 
 /// Whether a constraint holds for these values of its variables.

@@ -54,20 +54,9 @@ fn conditions() -> impl Strategy<Value = Condition> {
 
 /// Returns whether a condition holds for some small values. Values that cause a division by 0 do not count.
 fn holds_somewhere(condition: &Condition) -> bool {
-    let values = || VALUES.clone();
-    let booleans = || 0..2_i64;
-    values().any(|a| {
-        values().any(|b| {
-            values().any(|c| {
-                booleans().any(|p| {
-                    booleans().any(|q| {
-                        let assignment = [a, b, c, p, q];
-                        condition.evaluate(&|variable| assignment[variable.0 as usize]) == Some(true)
-                    })
-                })
-            })
-        })
-    })
+    let triples = VALUES.flat_map(|a| VALUES.flat_map(move |b| VALUES.map(move |c| (a, b, c))));
+    let mut assignments = triples.flat_map(|(a, b, c)| [(0, 0), (0, 1), (1, 0), (1, 1)].map(|(p, q)| [a, b, c, p, q]));
+    assignments.any(|assignment| condition.evaluate(&|variable| assignment[variable.0 as usize]) == Some(true))
 }
 
 proptest! {
