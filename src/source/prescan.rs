@@ -22,9 +22,9 @@ use super::directives::split_sentinel;
 use super::form::{form_of_extension, guess_form};
 use super::headers::{Header, HeaderCache};
 use super::notes::Notes;
-use super::preprocess::{IncludeCache, Preprocessor};
+use super::preprocess::{IncludeCache, Preprocessor, is_fypp, is_preprocessed};
 use super::prescanned::{Comment, Directive, Prescanned, SourceForm, SourceNote};
-use super::span::{FileBytes, SourceText, SourceTexts, Span};
+use super::span::{FileBytes, SourceText, Span};
 
 /// The way in which the source form of a file is chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
@@ -116,7 +116,7 @@ pub fn prescan(path: impl Into<PathBuf>, bytes: impl Into<FileBytes>, options: &
         FormChoice::Fixed => SourceForm::Fixed,
         FormChoice::Free => SourceForm::Free,
     };
-    let mut prescanner = Prescanner::new(form, bytes.len(), options);
+    let mut prescanner = Prescanner::new(&path, &bytes, form, options);
     if options.form == FormChoice::Auto && form_of_extension(&path).is_some_and(|suggested_form| suggested_form != form)
     {
         prescanner.notes.add(Span::default(), SourceNote::FormGuessed { used: form });
@@ -130,7 +130,7 @@ pub fn prescan(path: impl Into<PathBuf>, bytes: impl Into<FileBytes>, options: &
 /// The reading position in one open file.
 #[derive(Clone)]
 pub(super) struct ScanFrame {
-    /// The file's index in [`Prescanner::texts`].
+    /// The file's index in [`Prescanned::texts`].
     pub text_index: usize,
     /// The shared facts about the file, if it is an included one.
     pub header: Option<Arc<Header>>,
@@ -186,12 +186,11 @@ pub(super) struct Prescanner<'o> {
     pub options: &'o PrescanOptions,
     /// The source form of the file that is being read.
     pub form: SourceForm,
-    /// The source form of the main file.
-    root_form: SourceForm,
+    /// The result so far. The cooked text and the notes are added at the end.
+    pub output: Prescanned,
     pub cooker: Cooker,
     pub notes: Notes,
     pub preprocessor: Preprocessor,
-    pub texts: Vec<SourceText>,
     pub frames: Vec<ScanFrame>,
     pub include_cache: IncludeCache,
     /// The files that `#include` lines have requested, each with the span of its line.
@@ -212,15 +211,23 @@ pub(super) struct Prescanner<'o> {
 }
 
 impl<'o> Prescanner<'o> {
-    fn new(form: SourceForm, size: usize, options: &'o PrescanOptions) -> Self {
+    fn new(path: &Path, bytes: &[u8], form: SourceForm, options: &'o PrescanOptions) -> Self {
+        let is_fypp = is_fypp(path, bytes);
+        let output = Prescanned {
+            form,
+            is_preprocessed: is_fypp || is_preprocessed(path, bytes),
+            is_fypp,
+            columns: options.fixed_line_length,
+            type_macros: options.type_macros.iter().map(|name| name.to_ascii_lowercase()).collect(),
+            ..Prescanned::default()
+        };
         Prescanner {
             options,
             form,
-            root_form: form,
-            cooker: Cooker::new(form, size),
+            output,
+            cooker: Cooker::new(form, bytes.len()),
             notes: Notes::default(),
             preprocessor: Preprocessor::default(),
-            texts: Vec::new(),
             frames: Vec::new(),
             include_cache: IncludeCache::default(),
             included_by_directive: Vec::new(),
@@ -235,13 +242,14 @@ impl<'o> Prescanner<'o> {
 
     /// Pushes a file on the stack of open files. The caller has checked that the file fits into the offset space.
     pub(super) fn open(&mut self, mut text: SourceText, header: Option<Arc<Header>>, by_include_line: bool) {
-        text.base = self.texts.last().map_or(0, |last| last.base + last.bytes.len() as u32 + 1);
+        let texts = &mut self.output.texts.texts;
+        text.base = texts.last().map_or(0, |last| last.base + last.bytes.len() as u32 + 1);
         let SourceText { ref bytes, base, line_end, .. } = text;
         let byte_order_mark = if bytes.starts_with(b"\xef\xbb\xbf") { 3 } else { 0 };
         self.frames.push(ScanFrame {
             form: header.as_ref().map_or(self.form, |header| header.form(self.form)),
             header,
-            text_index: self.texts.len(),
+            text_index: texts.len(),
             c_comments: CommentState::new(bytes),
             bytes: Arc::clone(bytes),
             base,
@@ -253,14 +261,14 @@ impl<'o> Prescanner<'o> {
             conditionals_before: self.preprocessor.conditionals.len(),
             comment_continues: false,
         });
-        self.texts.push(text);
+        texts.push(text);
     }
 
     /// Reads all files on the stack to their ends.
     fn run(&mut self) {
         while let Some(mut frame) = self.frames.pop() {
             let bytes = Arc::clone(&frame.bytes);
-            self.preprocessor.enter_file(&self.texts[frame.text_index].path);
+            self.preprocessor.macros.set_file(&self.output.texts.all()[frame.text_index].path);
             self.change_form(frame.form);
             self.conditionals_before = frame.conditionals_before;
             while frame.position < bytes.len() && !self.has_includes() {
@@ -297,7 +305,7 @@ impl<'o> Prescanner<'o> {
         let (line, offset) = frame.next_line(bytes);
         let Some(line) = self.after_c_comment(line, frame) else { return };
         // Text from an INCLUDE line is not preprocessed.
-        let ends_in_backslash = self.is_certain_splice(&line) && !self.preprocessor.is_fypp && !frame.by_include_line;
+        let ends_in_backslash = self.is_certain_splice(&line) && !self.output.is_fypp && !frame.by_include_line;
         if std::mem::take(&mut frame.comment_continues) && self.is_lost_in_comment(&line, offset) {
             frame.comment_continues = ends_in_backslash;
             return;
@@ -343,7 +351,7 @@ impl<'o> Prescanner<'o> {
 
     /// Processes the statement text of one line, up to a trailing comment or continuation character.
     pub(super) fn feed(&mut self, text: &[u8], offset: u32) -> CookingEnd {
-        if self.cooker.awaits_arguments || self.preprocessor.uses_macro(text) {
+        if self.cooker.awaits_arguments || self.uses_macro(text) {
             return self.feed_expanded(text, offset);
         }
         self.cooker.cook(text, TextOrigin::Sequential(offset))
@@ -356,7 +364,7 @@ impl<'o> Prescanner<'o> {
         let directive_text = split_sentinel(&line[sign..]).map(|(_, text)| text);
         // In fixed form any character may follow the sentinel, as the continuation mark.
         if is_directive(&line[sign..]) || directive_text.is_some() && self.form == SourceForm::Fixed && sign == 0 {
-            let expansion = directive_text.and_then(|text| self.preprocessor.expansion(text));
+            let expansion = directive_text.and_then(|text| self.expansion(text));
             self.cooker.directives.push(Directive { span, statements_before, expansion });
         } else {
             self.cooker.comments.push(Comment { span, statements_before, has_own_line: true });
@@ -385,33 +393,11 @@ impl<'o> Prescanner<'o> {
     }
 
     fn into_result(self) -> Prescanned {
-        let Prescanner { cooker, options, notes, preprocessor, texts, root_form: form, .. } = self;
-        let texts = SourceTexts { texts };
-        let mut statements = cooker.statements;
+        let Cooker { cooked, origins, mut statements, comments, directives, .. } = self.cooker;
         for statement in &mut statements {
-            let origins = &cooker.origins[statement.start as usize..statement.end as usize];
-            statement.span = texts.clamp_to_text(statement.span, origins);
+            let origins = &origins[statement.start as usize..statement.end as usize];
+            statement.span = self.output.texts.clamp_to_text(statement.span, origins);
         }
-        Prescanned {
-            texts,
-            form,
-            is_preprocessed: preprocessor.is_preprocessed,
-            is_fypp: preprocessor.is_fypp,
-            columns: options.fixed_line_length,
-            type_macros: options.type_macros.iter().map(|name| name.to_ascii_lowercase()).collect(),
-            cooked: cooker.cooked,
-            origins: cooker.origins,
-            statements,
-            comments: cooker.comments,
-            directives: cooker.directives,
-            inactive_spans: preprocessor.inactive_spans,
-            template_directives: preprocessor.template_directives,
-            conditionals: preprocessor.closed_conditionals,
-            missing_includes: preprocessor.missing_includes,
-            defaulted_macros: preprocessor.defaulted_macros,
-            defined_macros: preprocessor.defined_macros,
-            macro_uses: preprocessor.macro_uses,
-            notes: notes.finish(),
-        }
+        Prescanned { cooked, origins, statements, comments, directives, notes: self.notes.finish(), ..self.output }
     }
 }

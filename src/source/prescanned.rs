@@ -22,12 +22,13 @@ use serde::{Deserialize, Serialize};
 use super::span::{SourceText, SourceTexts, Span};
 
 /// The two layouts of Fortran source (clauses 6.3.2 and 6.3.3 of the standard).
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Hash, Serialize, Deserialize)]
 pub enum SourceForm {
     /// Fixed form: the label is in columns 1 to 5, the continuation mark in column 6, and the statement starts in
     /// column 7.
     Fixed,
     /// Free form: columns are not significant, and a trailing `&` continues the statement on the next line.
+    #[default]
     Free,
 }
 
@@ -214,7 +215,7 @@ pub enum SourceNote {
 }
 
 /// The result of prescanning a file.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Prescanned {
     /// The source text of the main file, followed by that of its included files.
     pub texts: SourceTexts,

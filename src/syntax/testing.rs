@@ -28,7 +28,7 @@ pub(crate) fn cooked(form: SourceForm, text: &str) -> Prescanned {
         cooked: text.as_bytes().to_vec(),
         origins: (0..length).collect(),
         statements: vec![statement],
-        ..prescan("test.f90", Vec::new(), &PrescanOptions::default())
+        ..Prescanned::default()
     }
 }
 

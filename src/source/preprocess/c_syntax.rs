@@ -32,7 +32,7 @@ impl Prescanner<'_> {
     pub(crate) fn without_c_comments<'l>(&self, mut line: Cow<'l, [u8]>, frame: &mut ScanFrame) -> Cow<'l, [u8]> {
         if !frame.c_comments.may_have_comments
             || self.begins_as_comment(&line)
-            || !self.preprocessor.is_preprocessed && !c_comments::begins(&line)
+            || !self.output.is_preprocessed && !c_comments::begins(&line)
         {
             return line;
         }
@@ -100,6 +100,6 @@ impl Prescanner<'_> {
 
     /// Returns whether a text ends in a backslash and optional blanks, in a file that is known to be preprocessed.
     pub(crate) fn is_certain_splice(&self, text: &[u8]) -> bool {
-        self.preprocessor.is_preprocessed && trim_end(text).ends_with(b"\\")
+        self.output.is_preprocessed && trim_end(text).ends_with(b"\\")
     }
 }

@@ -15,26 +15,15 @@ pub(crate) struct Conditional {
     /// The span of the line that opened the conditional.
     span: Span,
     /// Whether the enclosing lines are active.
-    parent_active: bool,
+    pub(super) is_reachable: bool,
     /// Whether one of the conditional's branches has already been active.
     has_taken_branch: bool,
-    active: bool,
+    pub(super) is_active: bool,
     /// Whether no `#elif` or `#else` has been seen.
     is_first_branch: bool,
     has_else: bool,
     /// Whether the lines since the last directive are prose that stops the compiler.
     pub(super) is_in_prose: bool,
-}
-
-impl Conditional {
-    pub(crate) fn is_active(&self) -> bool {
-        self.active
-    }
-
-    /// Returns whether the lines around the conditional are active.
-    pub(super) fn is_reachable(&self) -> bool {
-        self.parent_active
-    }
 }
 
 /// Returns whether a line is meant to stop the compiler, like `#error`: it starts a statement, but holds only a
@@ -93,9 +82,9 @@ impl Prescanner<'_> {
                 let is_true = !was_skipping && self.condition_holds(name, rest, span);
                 self.preprocessor.conditionals.push(Conditional {
                     span,
-                    parent_active: !was_skipping,
+                    is_reachable: !was_skipping,
                     has_taken_branch: is_true,
-                    active: is_true,
+                    is_active: is_true,
                     is_first_branch: true,
                     has_else: false,
                     is_in_prose: false,
@@ -106,7 +95,7 @@ impl Prescanner<'_> {
                 if self.has_open_conditional()
                     && let Some(conditional) = self.preprocessor.conditionals.pop()
                 {
-                    self.preprocessor.closed_conditionals.push(Span::new(conditional.span.start, span.end));
+                    self.output.conditionals.push(Span::new(conditional.span.start, span.end));
                 } else {
                     self.report_unbalanced(span, "#endif without #if");
                 }
@@ -163,9 +152,7 @@ impl Prescanner<'_> {
     /// Returns the macro whose definition would disable the current branch, if that is obvious: X in `#ifndef X`, `#if
     /// !defined(X)`, and the `#else` of `#ifdef X` and `#if defined(X)`.
     fn disabling_macro(&self, conditional: &Conditional) -> Option<String> {
-        let text = self.texts.iter().rev().find(|text| text.base <= conditional.span.start)?;
-        let (start, end) = (conditional.span.start - text.base, conditional.span.end - text.base);
-        let directive = text.bytes.get(start as usize..end as usize)?.trim_ascii_start().strip_prefix(b"#")?;
+        let directive = self.output.texts.bytes(conditional.span).trim_ascii_start().strip_prefix(b"#")?;
         let (name, rest) = split_word(directive);
         let rest = rest.trim_ascii();
         let is_negated = name == b"ifndef" || rest.starts_with(b"!");
@@ -198,8 +185,7 @@ impl Prescanner<'_> {
 
     /// Returns whether a directive begins a branch of a conditional that is itself in active code.
     fn begins_reachable_branch(&self, name: &[u8]) -> bool {
-        matches!(name, b"elif" | b"else")
-            && self.preprocessor.conditionals.last().is_some_and(|last| last.parent_active)
+        matches!(name, b"elif" | b"else") && self.preprocessor.conditionals.last().is_some_and(|last| last.is_reachable)
     }
 
     fn next_branch(&mut self, name: &[u8], rest: &[u8], span: Span) {
@@ -208,13 +194,13 @@ impl Prescanner<'_> {
             return self.report_unbalanced(span, reason);
         }
         let Some(last) = self.preprocessor.conditionals.last() else { return };
-        let (has_else, may_be_active) = (last.has_else, last.parent_active && !last.has_taken_branch);
+        let (has_else, may_be_active) = (last.has_else, last.is_reachable && !last.has_taken_branch);
         if has_else {
             self.report_unbalanced(span, "Branch after #else");
         }
         let is_active = may_be_active && !has_else && (name == b"else" || self.condition_holds(b"if", rest, span));
         if let Some(last) = self.preprocessor.conditionals.last_mut() {
-            last.active = is_active;
+            last.is_active = is_active;
             last.is_first_branch = false;
             last.has_taken_branch |= is_active;
             last.has_else |= name == b"else";
@@ -237,7 +223,7 @@ impl Prescanner<'_> {
         if let Some(start) = self.preprocessor.inactive_from.take()
             && start < end
         {
-            self.preprocessor.inactive_spans.push(Span::new(start, end));
+            self.output.inactive_spans.push(Span::new(start, end));
         }
     }
 

@@ -30,7 +30,7 @@ impl Prescanner<'_> {
         frame: &mut ScanFrame,
     ) -> bool {
         let Some(first) = first_nonblank(line) else { return false };
-        let (is_fypp, is_pfunit) = (self.preprocessor.is_fypp, self.preprocessor.is_pfunit);
+        let (is_fypp, is_pfunit) = (self.output.is_fypp, self.preprocessor.is_pfunit);
         let makes_statements = match &line[first..] {
             [b'#', b':' | b'!', ..] if is_fypp => false,
             [b'$' | b'@', b':', ..] if is_fypp => true,
@@ -43,7 +43,7 @@ impl Prescanner<'_> {
             (last, last_offset) = frame.next_line(bytes);
         }
         if !is_comment {
-            self.preprocessor.template_directives.push(Span::new(offset, last_offset + last.len() as u32));
+            self.output.template_directives.push(Span::new(offset, last_offset + last.len() as u32));
         }
         if let Some(directive) = line[first..].strip_prefix(b"#:") {
             self.track_fypp_conditional(directive.trim_ascii_start());
@@ -79,7 +79,7 @@ impl Prescanner<'_> {
     /// Replaces each inline fypp expression, such as `${kind}$`, in a line of code by a name of the same length.
     pub(crate) fn replace_inline_expressions<'l>(&mut self, line: Cow<'l, [u8]>) -> Cow<'l, [u8]> {
         self.cooker.is_line_fypp_generated = false;
-        if !self.preprocessor.is_fypp || self.begins_as_comment(&line) {
+        if !self.output.is_fypp || self.begins_as_comment(&line) {
             return line;
         }
         let mut line = line;

@@ -22,7 +22,7 @@ impl Prescanner<'_> {
     pub(super) fn skip_inactive_text(&mut self, bytes: &[u8], frame: &mut ScanFrame) {
         let preprocessor = &self.preprocessor;
         // Other preprocessors have directives of their own.
-        if !preprocessor.is_skipping() || frame.c_comments.is_open || preprocessor.is_fypp || preprocessor.is_pfunit {
+        if !preprocessor.is_skipping() || frame.c_comments.is_open || self.output.is_fypp || preprocessor.is_pfunit {
             return;
         }
         let find = || self.inactive_text(bytes, frame.clone()).map(Arc::new);
@@ -31,7 +31,7 @@ impl Prescanner<'_> {
         let Some(text) = text else { return };
         (frame.position, frame.line) = (text.end, frame.line + text.line_count);
         let in_unit = |span: &Span| Span::new(frame.base + span.start, frame.base + span.end);
-        self.preprocessor.closed_conditionals.extend(text.conditionals.iter().map(in_unit));
+        self.output.conditionals.extend(text.conditionals.iter().map(in_unit));
     }
 
     /// Returns the inactive text at the position of a frame, or `None` if its conditionals are not balanced.

@@ -57,23 +57,19 @@ impl Prescanner<'_> {
 
     fn include(&mut self, name: &[u8], span: Span, by_include_line: bool) {
         let name = String::from_utf8_lossy(name).trim().to_owned();
-        let includer = self.frames.last().and_then(|frame| self.texts.get(frame.text_index));
-        let includer = includer.map_or(Path::new(""), |text| &text.path);
+        let texts = self.output.texts.all();
+        let includer = self.frames.last().map_or(Path::new(""), |frame| &texts[frame.text_index].path);
         let IncludedText { path, header, alternatives } =
             match find_included(includer, &name, self.options, &mut self.include_cache) {
                 Ok(included_text) => included_text,
                 Err(obstacle) => return self.report_not_included(name, span, obstacle),
             };
-        if self
-            .frames
-            .iter()
-            .any(|frame| self.texts.get(frame.text_index).is_some_and(|text| normalise_path(&text.path) == path))
-        {
+        if self.frames.iter().any(|frame| normalise_path(&texts[frame.text_index].path) == path) {
             return self.report_not_included(name, span, IncludeObstacle::IncludesItself);
         }
-        let base = self.texts.last().map_or(0, |last| last.base as usize + last.bytes.len());
+        let base = texts.last().map_or(0, |last| last.base as usize + last.bytes.len());
         let fits = base + header.text.bytes.len() + 2 < u32::MAX as usize;
-        if self.frames.len() >= MAX_INCLUDE_DEPTH || self.texts.len() >= MAX_INCLUDED_FILES || !fits {
+        if self.frames.len() >= MAX_INCLUDE_DEPTH || texts.len() >= MAX_INCLUDED_FILES || !fits {
             return self.report_not_included(name, span, IncludeObstacle::TooManyIncluded);
         }
         self.included_bytes += header.text.bytes.len();
@@ -83,7 +79,7 @@ impl Prescanner<'_> {
         let is_template = path.file_name() != Path::new(&name).file_name();
         self.open(header.text.clone(), Some(header), by_include_line);
         if (is_template || !alternatives.is_empty()) && self.preprocessor.reported_files.insert(name.clone()) {
-            let start = self.texts.last().map_or(0, |text| text.base);
+            let start = self.output.texts.all().last().map_or(0, |text| text.base);
             self.notes.add(Span::new(start, start), SourceNote::AmbiguousInclude { file: name, alternatives });
         }
     }
@@ -91,7 +87,7 @@ impl Prescanner<'_> {
     /// Reports that a file could not be included. Each file name is reported once.
     fn report_not_included(&mut self, file: String, span: Span, obstacle: IncludeObstacle) {
         if obstacle != IncludeObstacle::IncludesItself {
-            self.preprocessor.missing_includes.push((span, file.clone()));
+            self.output.missing_includes.push((span, file.clone()));
         }
         if self.preprocessor.reported_files.insert(file.clone()) {
             self.notes.add(span, SourceNote::NotIncluded { file, obstacle });

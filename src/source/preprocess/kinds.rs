@@ -11,7 +11,7 @@ use crate::form::form_of_extension;
 pub const UNKNOWN_STATEMENT: &[u8] = b"__hidden__";
 
 /// Returns whether a file is fypp input, judging by its name or by a line that begins with `#:`.
-pub(super) fn is_fypp(path: &Path, bytes: &[u8]) -> bool {
+pub(crate) fn is_fypp(path: &Path, bytes: &[u8]) -> bool {
     has_extension(path, "fypp") || memmem::find_iter(bytes, b"#:").any(|position| begins_line(bytes, position))
 }
 

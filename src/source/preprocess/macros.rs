@@ -138,7 +138,7 @@ fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
 }
 
 /// The macros that are defined.
-pub(super) struct MacroTable {
+pub(crate) struct MacroTable {
     macros: FxHashMap<Vec<u8>, Rc<Macro>>,
     /// The macros that have a value in `#if` conditions only, and are not expanded in Fortran text.
     examples: FxHashMap<Vec<u8>, i64>,
@@ -208,7 +208,7 @@ impl MacroTable {
     }
 
     /// Sets the value of `__FILE__`.
-    pub(super) fn set_file(&mut self, path: &Path) {
+    pub(crate) fn set_file(&mut self, path: &Path) {
         self.file = path.to_string_lossy().replace('"', "\"\"").into_bytes();
     }
 

@@ -27,6 +27,7 @@ pub use super::preprocess::branches::{
 pub(crate) use super::preprocess::inactive::InactiveText;
 pub(crate) use super::preprocess::includes::IncludeCache;
 pub use super::preprocess::includes::include_candidates;
+pub(crate) use super::preprocess::kinds::is_fypp;
 pub use super::preprocess::kinds::{UNKNOWN_STATEMENT, is_preprocessed};
 
 use std::borrow::Cow;
@@ -40,21 +41,17 @@ use super::classes::{first_nonblank, trim_end};
 use super::configuration::MacroSetting;
 use super::preprocess::conditionals::Conditional;
 use super::preprocess::identifier::split_word;
-use super::preprocess::kinds::{is_cuda, is_fypp, is_pfunit};
-use super::preprocess::macros::{Macro, MacroTable};
+use super::preprocess::kinds::{is_cuda, is_pfunit};
+use super::preprocess::macros::{Macro, MacroTable, trim};
 use super::preprocess::uses::PendingUse;
 use super::prescan::{PrescanOptions, Prescanner, ScanFrame};
-use super::prescanned::{MacroUse, SourceForm, SourceNote};
+use super::prescanned::{SourceForm, SourceNote};
 use super::span::Span;
 
 /// The state of the preprocessor.
 #[derive(Default)]
 pub(super) struct Preprocessor {
-    macros: MacroTable,
-    /// Whether the file is preprocessed, judging by its name (`.F90`, `.fpp`) or by a line that begins with `#`.
-    pub is_preprocessed: bool,
-    /// Whether the file is fypp input.
-    pub is_fypp: bool,
+    pub macros: MacroTable,
     /// Whether the file is pFUnit input.
     is_pfunit: bool,
     /// Whether the file's name enables CUDA Fortran, so that its `!@cuf` lines are statements.
@@ -64,19 +61,6 @@ pub(super) struct Preprocessor {
     fypp_conditionals: Vec<bool>,
     /// The conditionals that are open, outermost first.
     pub conditionals: Vec<Conditional>,
-    /// The spans of the conditionals that have reached their `#endif`.
-    pub closed_conditionals: Vec<Span>,
-    /// The spans of the inactive branches found so far.
-    pub inactive_spans: Vec<Span>,
-    /// The spans of the fypp and pFUnit directives found so far.
-    pub template_directives: Vec<Span>,
-    /// Every include line whose file could not be read, with the name of the file.
-    pub missing_includes: Vec<(Span, String)>,
-    /// The macros that get a value only if the build has not defined them.
-    pub defaulted_macros: Vec<Vec<u8>>,
-    /// The names of all macros that a directive has defined.
-    pub defined_macros: Vec<Vec<u8>>,
-    pub macro_uses: Vec<MacroUse>,
     /// The start of the current run of inactive lines.
     inactive_from: Option<u32>,
     /// The text of a macro call whose arguments continue on the next line.
@@ -88,10 +72,8 @@ pub(super) struct Preprocessor {
 impl Preprocessor {
     /// Initialises the state before the first line.
     pub(super) fn prepare(&mut self, path: &Path, bytes: &[u8], options: &PrescanOptions) {
-        self.is_fypp = is_fypp(path, bytes);
         self.is_cuda = is_cuda(path);
         self.is_pfunit = is_pfunit(path, bytes);
-        self.is_preprocessed = self.is_fypp || is_preprocessed(path, bytes);
         for definition in &options.defines {
             let (name, value) = definition.split_once('=').unwrap_or((definition, "1"));
             self.macros.define(Macro::object_like(name.trim().as_bytes(), value.as_bytes()));
@@ -118,19 +100,16 @@ impl Preprocessor {
         self.macros.set_fuel(bytes.len());
     }
 
-    /// Records that the following lines belong to the file at `path`.
-    pub(super) fn enter_file(&mut self, path: &Path) {
-        self.macros.set_file(path);
-    }
-
     /// Returns whether the current lines are inactive.
     fn is_skipping(&self) -> bool {
-        self.conditionals.last().is_some_and(|conditional| !conditional.is_active())
+        self.conditionals.last().is_some_and(|conditional| !conditional.is_active)
     }
+}
 
+impl Prescanner<'_> {
     /// Returns whether a piece of text may use a macro, or has words to join.
     pub(super) fn uses_macro(&self, text: &[u8]) -> bool {
-        self.macros.is_used_in(text) || self.is_preprocessed && text.contains(&c_syntax::JOINT)
+        self.preprocessor.macros.is_used_in(text) || self.output.is_preprocessed && text.contains(&c_syntax::JOINT)
     }
 
     /// Returns `text` with its macros expanded, or `None` if it uses no macros or they cannot be expanded.
@@ -138,14 +117,12 @@ impl Preprocessor {
         if !self.uses_macro(text) {
             return None;
         }
-        self.macros.expand_text(text).ok().filter(|expansion| expansion != text)
+        self.preprocessor.macros.expand_text(text).ok().filter(|expansion| expansion != text)
     }
-}
 
-impl Prescanner<'_> {
     /// Consumes a line if it is a preprocessor directive or lies in an inactive branch, and returns whether it did.
     pub(super) fn preprocess(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) -> bool {
-        if (self.preprocessor.is_fypp || self.preprocessor.is_pfunit)
+        if (self.output.is_fypp || self.preprocessor.is_pfunit)
             && self.process_foreign_directive(line, offset, bytes, frame)
         {
             return true;
@@ -169,21 +146,20 @@ impl Prescanner<'_> {
     fn is_overridden_option(&self, offset: u32, frame: &ScanFrame) -> bool {
         let mut skipped_options =
             self.options.configuration.overrides.iter().flat_map(|macro_override| &macro_override.skipped_options);
-        skipped_options.any(|(path, start)| *start == offset && *path == self.texts[frame.text_index].path)
+        skipped_options.any(|(path, start)| *start == offset && *path == self.output.texts.all()[frame.text_index].path)
     }
 
     fn process_directive(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) {
         let span = Span::new(offset, offset + line.len() as u32);
         let text = join_lines(line, bytes, frame);
         let (name, rest) = directive_parts(&text, frame);
-        let rest = trim_end(&rest);
-        let rest = &rest[first_nonblank(rest).unwrap_or(rest.len())..];
+        let rest = trim(&rest);
         let next_line = frame.base + frame.position.min(bytes.len()) as u32;
         self.preprocessor.macros.set_line(frame.line);
         self.preprocessor.macros.enable_location_macros();
         if self.process_conditional(name, rest, span, next_line) {
             // Trying again at each nested conditional could take quadratic time.
-            if name != b"endif" && self.preprocessor.conditionals.last().is_some_and(Conditional::is_reachable) {
+            if name != b"endif" && self.preprocessor.conditionals.last().is_some_and(|last| last.is_reachable) {
                 self.skip_inactive_text(bytes, frame);
             }
             return;
@@ -202,9 +178,9 @@ impl Prescanner<'_> {
                 }
                 Ok(definition) => {
                     if self.is_default_definition(&definition) {
-                        self.preprocessor.defaulted_macros.push(definition.name.clone());
+                        self.output.defaulted_macros.push(definition.name.clone());
                     }
-                    self.preprocessor.defined_macros.push(definition.name.clone());
+                    self.output.defined_macros.push(definition.name.clone());
                     self.preprocessor.macros.define(definition);
                 }
                 Err(reason) => self.report_preprocessor_problem(span, reason.to_owned()),

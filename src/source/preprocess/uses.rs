@@ -68,7 +68,7 @@ impl Prescanner<'_> {
         if !self.cooker.awaits_arguments || pending.quote.is_some() || pending.text.len() > MAX_PENDING_BYTES {
             return false;
         }
-        let Some(text) = self.texts.iter().rfind(|text| text.base < offset) else { return false };
+        let Some(text) = self.output.texts.all().iter().rfind(|text| text.base < offset) else { return false };
         let rest = text.bytes.get((offset - text.base) as usize..).unwrap_or_default();
         let rest = &rest[..rest.len().min(MAX_PENDING_BYTES)];
         let (mut scan, mut quote) = (pending.argument_scan, None);
@@ -129,7 +129,7 @@ impl Prescanner<'_> {
                     let use_span = Span::new(name_span.start, origin.source_offset(arguments_end - 1) + 1);
                     let blanks = blanks_around_arguments(&code[..arguments_end], end);
                     let growth = (expansion.len() + blanks) as i32 - (arguments_end - position) as i32;
-                    self.preprocessor.macro_uses.push(MacroUse {
+                    self.output.macro_uses.push(MacroUse {
                         name: name_span,
                         has_arguments: arguments_end > end,
                         growth,
