@@ -49,9 +49,10 @@ impl<'a> TextOrigin<'a> {
 }
 
 /// The lexical context of the next byte of statement text.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) enum LexicalContext {
     /// Anything outside character and Hollerith constants.
+    #[default]
     Code,
     /// A character constant with this delimiter.
     Quoted(u8),
@@ -74,6 +75,7 @@ pub(super) enum CookingEnd {
 const CHUNK_SIZE: usize = 1024;
 
 /// The cooked text so far, and the state of the statement that is being built.
+#[derive(Default)]
 pub(super) struct Cooker {
     pub cooked: Vec<u8>,
     pub origins: Vec<u32>,
@@ -116,22 +118,9 @@ impl Cooker {
             origins: Vec::with_capacity(size.min(1 << 24)),
             statements: Vec::with_capacity(size / 48),
             comments: Vec::with_capacity(size / 128),
-            directives: Vec::new(),
-            includes: Vec::new(),
-            unterminated_constants: Vec::new(),
-            context: LexicalContext::Code,
-            pending_blank: false,
-            is_fypp_generated: false,
-            is_line_fypp_generated: false,
-            is_fragment: false,
-            awaits_arguments: false,
             keep_blanks: form == SourceForm::Free,
-            statement_start: 0,
-            label: None,
             closing_quote_end: usize::MAX,
-            opening_quote_index: 0,
-            position_on_line: 0,
-            from_macro: false,
+            ..Cooker::default()
         }
     }
 
@@ -448,10 +437,7 @@ impl Cooker {
     /// Appends bytes to the cooked text unchanged.
     fn copy(&mut self, bytes: &[u8], start: usize, origin: TextOrigin) {
         self.cooked.extend_from_slice(bytes);
-        self.copy_origins(bytes.len(), start, origin);
-    }
-
-    fn copy_origins(&mut self, count: usize, start: usize, origin: TextOrigin) {
+        let count = bytes.len();
         match origin {
             TextOrigin::Sequential(base) => {
                 let first = base + start as u32;
@@ -472,23 +458,17 @@ impl Cooker {
         self.origins.push(origin);
     }
 
-    /// Appends a single blank in place of the source blanks between the last cooked byte and the byte at offset `next`.
-    fn push_blank(&mut self, next: u32) {
-        self.push(b' ', self.origins.last().map_or(next, |&last| blank_origin(last, next)));
-    }
-
     /// Handles a quote in code, which opens a constant or completes a doubled quote.
     fn handle_quote(&mut self, quote: u8, origin: u32) {
-        let adjoins_constant = self.closing_quote_end == self.cooked.len();
-        let is_doubled = adjoins_constant && !self.pending_blank && self.cooked.last() == Some(&quote);
-        if !is_doubled {
+        if !self.is_closed_by(quote) {
             if is_record_marker(quote, &self.cooked[self.statement_start..]) {
                 self.pending_blank = false;
                 self.push(quote, origin);
                 return;
             }
-            if adjoins_constant && self.pending_blank {
-                self.push_blank(origin);
+            // A blank separates adjacent constants, which would otherwise merge.
+            if self.closing_quote_end == self.cooked.len() && self.pending_blank {
+                self.push(b' ', self.origins.last().map_or(origin, |&last| blank_origin(last, origin)));
             }
             self.opening_quote_index = self.cooked.len();
         }

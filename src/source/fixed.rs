@@ -158,23 +158,10 @@ impl Prescanner<'_> {
         self.finish_statement();
     }
 
-    /// Reads the label field, in which blanks are ignored.
+    /// Reads the label field, which has only digits and blanks.
     fn read_label(&mut self, field: &[u8], offset: u32) {
-        let mut digits = [0; 5];
-        let mut count = 0;
-        let mut span = Span::default();
-        for (index, &byte) in field.iter().enumerate().filter(|(_, byte)| byte.is_ascii_digit()) {
-            if count == 0 {
-                span.start = offset + index as u32;
-            }
-            if let Some(digit) = digits.get_mut(count) {
-                *digit = byte;
-                count += 1;
-            }
-            span.end = offset + index as u32 + 1;
-        }
-        if count > 0 {
-            self.cooker.set_label(label_value(&digits[..count]), span);
-        }
+        let Some(start) = first_nonblank(field) else { return };
+        let span = Span::new(offset + start as u32, offset + trim_end(field).len() as u32);
+        self.cooker.set_label(label_value(field), span);
     }
 }

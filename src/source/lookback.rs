@@ -5,9 +5,10 @@
 
 use super::prescanned::is_name_byte;
 
-/// Returns the value of a statement label. The value saturates if the label has more than five digits.
-pub(super) fn label_value(digits: &[u8]) -> u32 {
-    digits.iter().fold(0, |value: u32, digit| (value * 10 + u32::from(digit - b'0')).min(99_999))
+/// Returns the value of a statement label, ignoring blanks. The value saturates if the label has more than five digits.
+pub(super) fn label_value(label: &[u8]) -> u32 {
+    let digits = label.iter().filter(|byte| byte.is_ascii_digit());
+    digits.fold(0, |value: u32, digit| (value * 10 + u32::from(digit - b'0')).min(99_999))
 }
 
 /// Returns the file name, if the cooked text is an INCLUDE line.
