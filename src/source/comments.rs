@@ -1,10 +1,29 @@
-//! Recognises the comment lines that are directives or conditional compilation lines.
+//! Recognises comments, and the comment lines that are directives or conditional compilation lines.
 
 /// The sentinels that follow the comment character in a directive line, in lower case.
 const DIRECTIVE_PREFIXES: [&[u8]; 20] = [
     b"$omp", b"$acc", b"$omx", b"$ompx", b"$acx", b"$pgi", b"$dir", b"$sgi", b"$par", b"dir$", b"dec$", b"gcc$",
     b"ms$", b"pgi$", b"nec$", b"amd$", b"cray$", b"ibm*", b"$dvm", b"$cuf",
 ];
+
+/// Returns whether the character in column 1 makes a fixed-form line a comment.
+pub fn is_comment_in_fixed_form(line: &[u8]) -> bool {
+    matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D' | b'!'))
+}
+
+/// Returns the text before the first `!` outside character constants.
+pub(super) fn without_comment(text: &[u8]) -> &[u8] {
+    let mut quote = None;
+    for (index, &byte) in text.iter().enumerate() {
+        match (quote, byte) {
+            (None, b'!') => return &text[..index],
+            (None, b'\'' | b'"') => quote = Some(byte),
+            (Some(delimiter), _) if delimiter == byte => quote = None,
+            _ => {}
+        }
+    }
+    text
+}
 
 /// Returns whether a comment is a directive line (`!$omp`, `c$acc`, `!dir$`, …). `comment` starts with the comment
 /// character.

@@ -4,6 +4,7 @@
 //! that do not interpret directives.
 
 use super::classes::{first_nonblank, is_blank, trim_end};
+use super::comments::without_comment;
 use super::cook::{Cooker, TextOrigin};
 use super::prescanned::{Directive, LogicalStatement, Prescanned, SourceForm};
 use super::span::Span;
@@ -129,19 +130,6 @@ fn without_sequence_number(text: &[u8], columns: Option<u32>) -> &[u8] {
         has_words_only && rest.len() <= SEQUENCE_FIELD_WIDTH && rest.last().is_some_and(u8::is_ascii_digit)
     };
     split.filter(|(_, rest)| is_number(trim_end(rest))).map_or(text, |(code, _)| code)
-}
-
-fn without_comment(text: &[u8]) -> &[u8] {
-    let mut quote = None;
-    for (index, &byte) in text.iter().enumerate() {
-        match (quote, byte) {
-            (None, b'!') => return &text[..index],
-            (None, b'\'' | b'"') => quote = Some(byte),
-            (Some(delimiter), _) if delimiter == byte => quote = None,
-            _ => {}
-        }
-    }
-    text
 }
 
 fn is_continued(form: SourceForm, line: &DirectiveLine<'_>, next: &DirectiveLine<'_>) -> bool {

@@ -14,6 +14,7 @@ use memchr::memmem;
 
 use super::c_comments::CommentState;
 use super::classes::{first_nonblank, trim_end};
+use super::comments::{is_comment_in_fixed_form, without_comment};
 use super::prescanned::SourceForm;
 use super::span::line_end;
 
@@ -83,11 +84,11 @@ pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
         return form;
     }
     // Sampling stops when the rest cannot change the verdict. Each line counts at most twice for a form.
-    let is_decided = |FormEvidence { fixed_only_lines: fixed_count, free_only_lines: free_count }, lines: u32| {
+    let is_decided = |evidence: FormEvidence, lines: u32| {
         let rest = 2 * (MAX_SAMPLE_LINES - lines);
-        FormEvidence { fixed_only_lines: fixed_count + rest, free_only_lines: free_count }.choose_form(suggested_form)
-            == FormEvidence { fixed_only_lines: fixed_count, free_only_lines: free_count + rest }
-                .choose_form(suggested_form)
+        let most_fixed = FormEvidence { fixed_only_lines: evidence.fixed_only_lines + rest, ..evidence };
+        let most_free = FormEvidence { free_only_lines: evidence.free_only_lines + rest, ..evidence };
+        most_fixed.choose_form(suggested_form) == most_free.choose_form(suggested_form)
     };
     FormEvidence::gather(bytes, MAX_SAMPLE_BYTES, is_decided).choose_form(suggested_form)
 }
@@ -173,7 +174,7 @@ impl FormEvidence {
                 evidence.free_only_lines += 1;
             }
             is_unfinished = matches!(line.last(), Some(b',' | b'(' | b'+' | b'-' | b'='));
-            is_continued = ends_in_ampersand(line) || line.ends_with(b"\\") || (is_continued && line[first] == b'!');
+            is_continued = ends_in_ampersand(line) || line.ends_with(b"\\");
         }
         evidence
     }
@@ -194,10 +195,6 @@ impl FormEvidence {
             self.free_only_lines += u32::from(begins_like_statement(&line[first..]));
         }
     }
-}
-
-fn is_comment_in_fixed_form(line: &[u8]) -> bool {
-    matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D' | b'!'))
 }
 
 /// Returns whether a line that starts with `*`, `c` or `C` can only be a fixed-form comment. For example, `c = 1` may
@@ -230,23 +227,7 @@ fn is_labelled_statement(text: &[u8]) -> bool {
 
 /// Returns whether a line is continued in free form: its last character before any comment is an ampersand.
 fn ends_in_ampersand(line: &[u8]) -> bool {
-    if memchr::memchr(b'&', line).is_none() {
-        return false;
-    }
-    let mut quote = None;
-    let mut last = b' ';
-    for &byte in line {
-        match quote {
-            None if byte == b'!' => break,
-            None if matches!(byte, b'\'' | b'"') => quote = Some(byte),
-            Some(delimiter) if byte == delimiter => quote = None,
-            _ => {}
-        }
-        if !byte.is_ascii_whitespace() {
-            last = byte;
-        }
-    }
-    last == b'&'
+    memchr::memchr(b'&', line).is_some() && without_comment(line).trim_ascii_end().ends_with(b"&")
 }
 
 /// Returns whether text begins like a Fortran statement: with a keyword, or with the target of an assignment.

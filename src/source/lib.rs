@@ -36,8 +36,8 @@ mod tests;
 
 pub use classes::indentation;
 pub use comments::{
-    append_conditional_code, conditional_code, cuda_attribute, cuda_conditional_code, is_conditional_line,
-    is_cuda_directive,
+    append_conditional_code, conditional_code, cuda_attribute, cuda_conditional_code, is_comment_in_fixed_form,
+    is_conditional_line, is_cuda_directive,
 };
 pub use configuration::{Configuration, MacroOverride, MacroSetting, join_with_and};
 pub use dump::dump;

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use camfort_source::{SourceForm, SourceNote};
+use camfort_source::{SourceForm, SourceNote, is_comment_in_fixed_form};
 use camfort_syntax::Tree;
 
 /// The sizes of some files.
@@ -121,7 +121,7 @@ fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
 
 /// Returns whether a line contains no code. Directives such as `!$omp` count as comments.
 fn is_blank_or_comment(line: &[u8], form: SourceForm) -> bool {
-    let is_fixed_comment = form == SourceForm::Fixed && matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D'));
+    let is_fixed_comment = form == SourceForm::Fixed && is_comment_in_fixed_form(line);
     is_fixed_comment || line.trim_ascii_start().first().is_none_or(|&byte| byte == b'!')
 }
 

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use super::identifier::is_word_byte;
 use crate::c_comments;
 use crate::classes::{first_nonblank, trim_end};
+use crate::comments::is_comment_in_fixed_form;
 use crate::cook::{CookingEnd, LexicalContext};
 use crate::prescan::{Prescanner, ScanFrame};
 use crate::prescanned::SourceForm;
@@ -58,7 +59,7 @@ impl Prescanner<'_> {
     /// Returns whether the first character of a line makes the line a comment.
     pub(super) fn begins_as_comment(&self, line: &[u8]) -> bool {
         match self.form {
-            SourceForm::Fixed => matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D' | b'!')),
+            SourceForm::Fixed => is_comment_in_fixed_form(line),
             SourceForm::Free => first_nonblank(line).is_some_and(|first| line[first] == b'!'),
         }
     }

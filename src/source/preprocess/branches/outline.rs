@@ -7,7 +7,7 @@ use rustc_hash::FxHashMap;
 
 use super::condition::BranchCondition;
 use crate::c_comments::{self, CommentState};
-use crate::comments::cuda_conditional_code;
+use crate::comments::{cuda_conditional_code, is_comment_in_fixed_form};
 use crate::preprocess::conditionals::stops_compiler;
 use crate::preprocess::identifier::split_word;
 use crate::preprocess::is_directive_line;
@@ -33,7 +33,7 @@ pub enum LineRole {
 /// Classifies a line by its first characters.
 pub fn line_role(line: &[u8], form: SourceForm) -> LineRole {
     let text = line.trim_ascii();
-    let is_fixed_comment = form == SourceForm::Fixed && matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D'));
+    let is_fixed_comment = form == SourceForm::Fixed && is_comment_in_fixed_form(line);
     match text {
         _ if is_directive_line(line, form) => LineRole::Directive,
         [] => LineRole::Comment,
