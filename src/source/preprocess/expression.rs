@@ -52,26 +52,30 @@ struct ConditionParser<'t> {
     depth: u32,
 }
 
-/// The binary operators with their precedence. Longer operators come first.
-const OPERATORS: [(&[u8], u8); 18] = [
-    (b"||", 1),
-    (b"&&", 2),
-    (b"==", 6),
-    (b"!=", 6),
-    (b"<=", 7),
-    (b">=", 7),
-    (b"<<", 8),
-    (b">>", 8),
-    (b"|", 3),
-    (b"^", 4),
-    (b"&", 5),
-    (b"<", 7),
-    (b">", 7),
-    (b"+", 9),
-    (b"-", 9),
-    (b"*", 10),
-    (b"/", 10),
-    (b"%", 10),
+/// The sign of a binary operator, its precedence and its function.
+type BinaryOperator = (&'static [u8], u8, fn(i64, i64) -> i64);
+
+/// The binary operators. Longer signs come first.
+const OPERATORS: [BinaryOperator; 18] = [
+    (b"||", 1, |left, right| i64::from(left != 0 || right != 0)),
+    (b"&&", 2, |left, right| i64::from(left != 0 && right != 0)),
+    (b"==", 6, |left, right| i64::from(left == right)),
+    (b"!=", 6, |left, right| i64::from(left != right)),
+    (b"<=", 7, |left, right| i64::from(left <= right)),
+    (b">=", 7, |left, right| i64::from(left >= right)),
+    (b"<<", 8, |left, right| left.wrapping_shl(right as u32)),
+    (b">>", 8, |left, right| left.wrapping_shr(right as u32)),
+    (b"|", 3, |left, right| left | right),
+    (b"^", 4, |left, right| left ^ right),
+    (b"&", 5, |left, right| left & right),
+    (b"<", 7, |left, right| i64::from(left < right)),
+    (b">", 7, |left, right| i64::from(left > right)),
+    (b"+", 9, i64::wrapping_add),
+    (b"-", 9, i64::wrapping_sub),
+    (b"*", 10, i64::wrapping_mul),
+    // As in C, an operand that `&&` or `||` skips may divide by zero. Here the result is 0.
+    (b"/", 10, |left, right| if right == 0 { 0 } else { left.wrapping_div(right) }),
+    (b"%", 10, |left, right| if right == 0 { 0 } else { left.wrapping_rem(right) }),
 ];
 
 impl ConditionParser<'_> {
@@ -112,13 +116,14 @@ impl ConditionParser<'_> {
         let mut left = self.unary()?;
         loop {
             let rest = self.rest();
-            let operator = OPERATORS.iter().find(|(sign, _)| rest.starts_with(sign));
-            let Some(&(sign, precedence)) = operator.filter(|(_, precedence)| *precedence >= min_precedence) else {
+            let operator = OPERATORS.iter().find(|(sign, ..)| rest.starts_with(sign));
+            let Some(&(sign, precedence, apply)) = operator.filter(|(_, precedence, _)| *precedence >= min_precedence)
+            else {
                 return Ok(left);
             };
             self.position += sign.len();
             let right = self.binary(precedence + 1)?;
-            left = apply_operator(sign, left, right)?;
+            left = apply(left, right);
         }
     }
 
@@ -186,29 +191,4 @@ pub(super) fn parse_integer(literal: &[u8]) -> Result<i64, String> {
         None => digits.parse(),
     };
     value.map_err(|_| format!("'{text}' is not an integer"))
-}
-
-fn apply_operator(sign: &[u8], left: i64, right: i64) -> Result<i64, String> {
-    Ok(match sign {
-        b"||" => i64::from(left != 0 || right != 0),
-        b"&&" => i64::from(left != 0 && right != 0),
-        b"|" => left | right,
-        b"^" => left ^ right,
-        b"&" => left & right,
-        b"==" => i64::from(left == right),
-        b"!=" => i64::from(left != right),
-        b"<=" => i64::from(left <= right),
-        b">=" => i64::from(left >= right),
-        b"<" => i64::from(left < right),
-        b">" => i64::from(left > right),
-        b"<<" => left.wrapping_shl(right as u32),
-        b">>" => left.wrapping_shr(right as u32),
-        b"+" => left.wrapping_add(right),
-        b"-" => left.wrapping_sub(right),
-        b"*" => left.wrapping_mul(right),
-        // As in C, an operand that `&&` or `||` skips may divide by zero. Here the result is 0.
-        _ if right == 0 => 0,
-        b"/" => left.wrapping_div(right),
-        _ => left.wrapping_rem(right),
-    })
 }
