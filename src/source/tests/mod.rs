@@ -16,8 +16,7 @@ use super::prescanned::{Prescanned, SourceForm, SourceNote};
 
 /// Returns prescanner options under which no included file can be found.
 fn options(form: FormChoice) -> PrescanOptions {
-    let read = Arc::new(|path: &Path| Err(io::Error::new(io::ErrorKind::NotFound, path.display().to_string())));
-    PrescanOptions { form, read_file: read, ..PrescanOptions::default() }
+    options_with_files(form, &[])
 }
 
 /// Returns prescanner options under which only `files` can be included.

@@ -317,40 +317,27 @@ fn missing_and_circular_includes_are_noted_once() {
 
 #[test]
 fn c_comments_are_blanks_in_preprocessed_files() {
-    let free_options = options(Free);
-    assert_cooked_with(&free_options, "#define N 9 /* size */\nx = N /* one */ + 1\n", &["x=9+1"]);
-    assert_cooked_with(
-        &free_options,
-        "#\nx = 1 & ! a\n/* between */\n + 2\n/* over\nlines */ y = 2\n",
-        &["x=1+2", "y=2"],
-    );
-    assert_cooked_with(
-        &free_options,
-        "#\nx = '/*' // '*/' ! /* here\ny = (/ 1, 2 /)\n",
-        &["x='/*'//'*/'", "y=(/1,2/)"],
-    );
-    assert_cooked_with(
-        &options(Fixed),
+    assert_cooked(Free, "#define N 9 /* size */\nx = N /* one */ + 1\n", &["x=9+1"]);
+    assert_cooked(Free, "#\nx = 1 & ! a\n/* between */\n + 2\n/* over\nlines */ y = 2\n", &["x=1+2", "y=2"]);
+    assert_cooked(Free, "#\nx = '/*' // '*/' ! /* here\ny = (/ 1, 2 /)\n", &["x='/*'//'*/'", "y=(/1,2/)"]);
+    assert_cooked(
+        Fixed,
         "#\n   10 FORMAT(1X,/*(I5))\n      X = 1 /* no end\n",
         &["10|format(1x,/*(i5))", "x=1/*noend"],
     );
     // Without a preprocessor, only a C comment at the start of a line is recognised.
-    assert_cooked_with(&free_options, "/* header */\nx = 1 /* 2 */\n", &["x=1/*2*/"]);
+    assert_cooked(Free, "/* header */\nx = 1 /* 2 */\n", &["x=1/*2*/"]);
 }
 
 #[test]
 fn backslashes_splice_lines_of_preprocessed_files() {
-    assert_cooked_with(
-        &options(Free),
-        "#\nx = 1 + \\\n2\ny = 'a \\\nb'\n! \\\n! c\nz = 3\n",
-        &["x=1+2", "y='a b'", "z=3"],
-    );
-    assert_cooked_with(
-        &options(Fixed),
+    assert_cooked(Free, "#\nx = 1 + \\\n2\ny = 'a \\\nb'\n! \\\n! c\nz = 3\n", &["x=1+2", "y='a b'", "z=3"]);
+    assert_cooked(
+        Fixed,
         "#\n      X = Y(1-\\\n1) + 2\n      Z = 'A\\\nB'\nC \\\n\n      W = 1\n",
         &["x=y(1-1)+2", "z='AB'", "w=1"],
     );
-    assert_cooked_with(&options(Free), "x = 'a\\'\n", &["x='a\\'"]);
+    assert_cooked(Free, "x = 'a\\'\n", &["x='a\\'"]);
 }
 
 #[test]

@@ -2,26 +2,16 @@
 
 use super::FormChoice::{Fixed, Free};
 use super::{options, prescan};
-use crate::prescan::FormChoice;
+use crate::{Comment, FormChoice};
 
 /// Checks the comments of a source. Each expected comment is its text, the number of statements that start before it,
 /// and whether it has its own line.
 #[track_caller]
 fn assert_comments(form: FormChoice, source: &str, expected: &[(&str, u32, bool)]) {
     let prescanned = prescan("main.f90", source.as_bytes().to_vec(), &options(form));
-    let actual: Vec<_> = prescanned
-        .comments
-        .iter()
-        .map(|comment| {
-            let text = String::from_utf8_lossy(prescanned.texts.bytes(comment.span)).into_owned();
-            (text, comment.statements_before, comment.has_own_line)
-        })
-        .collect();
-    let expected: Vec<_> = expected
-        .iter()
-        .map(|&(text, statements_before, has_own_line)| (text.to_owned(), statements_before, has_own_line))
-        .collect();
-    assert_eq!(actual, expected);
+    let text = |span| str::from_utf8(prescanned.texts.bytes(span)).expect("the source is text");
+    let describe = |comment: &Comment| (text(comment.span), comment.statements_before, comment.has_own_line);
+    assert_eq!(Vec::from_iter(prescanned.comments.iter().map(describe)), expected);
 }
 
 #[test]
