@@ -106,62 +106,11 @@ pub fn json_line<T: Serialize>(value: &T) -> String {
     text.expect("records of texts and numbers can always be written") + "\n"
 }
 
-/// A reader that yields the records of a partial result file one at a time.
-pub struct PartialReader<R> {
-    input: R,
-    header: PartialHeader,
-    line: usize,
-    /// The number of bytes up to the end of the last complete line that was read.
-    complete_length: u64,
-}
-
-impl<R: BufRead> PartialReader<R> {
-    /// Reads the header. Returns `None` if the input is empty or has only an incomplete line.
-    ///
-    /// # Errors
-    ///
-    /// If the input is not a partial result.
-    pub fn new(mut input: R) -> Result<Option<Self>, PartialError> {
-        let mut text = Vec::new();
-        input.read_until(b'\n', &mut text)?;
-        let start = b"{\"camfort-rs survey\":";
-        if !text.ends_with(b"\n") {
-            let is_cut = text.starts_with(start) || start.starts_with(&text);
-            return if is_cut { Ok(None) } else { Err(PartialError::NoHeader) };
-        }
-        let header: PartialHeader = serde_json::from_slice(&text).map_err(|_| PartialError::NoHeader)?;
-        if header.version != VERSION {
-            return Err(PartialError::NoHeader);
-        }
-        Ok(Some(PartialReader { input, header, line: 1, complete_length: text.len() as u64 }))
-    }
-
-    pub fn header(&self) -> &PartialHeader {
-        &self.header
-    }
-
-    /// Returns the number of bytes up to the end of the last complete line that was read.
-    pub fn complete_length(&self) -> u64 {
-        self.complete_length
-    }
-
-    /// Returns the next record, or `None` at the end or before a truncated last line.
-    ///
-    /// # Errors
-    ///
-    /// If a line is not a valid record.
-    pub fn next_record(&mut self) -> Result<Option<FileCounts>, PartialError> {
-        let mut text = Vec::new();
-        self.input.read_until(b'\n', &mut text)?;
-        if !text.ends_with(b"\n") {
-            return Ok(None);
-        }
-        self.line += 1;
-        let record =
-            serde_json::from_slice(&text).map_err(|error| PartialError::InvalidLine(self.line, error.to_string()))?;
-        self.complete_length += text.len() as u64;
-        Ok(Some(record))
-    }
+/// Reads the next line, and returns whether it is complete.
+fn read_line(input: &mut impl BufRead, line: &mut Vec<u8>) -> Result<bool, PartialError> {
+    line.clear();
+    input.read_until(b'\n', line)?;
+    Ok(line.ends_with(b"\n"))
 }
 
 /// The sum of several partial survey results, in which each source file is counted once. The name and digest of each
@@ -177,6 +126,40 @@ pub struct PartialMerge {
 }
 
 impl PartialMerge {
+    /// Adds the records of a partial result file, and passes each new one to a callback. Returns the number of bytes up
+    /// to the end of the last complete line.
+    ///
+    /// # Errors
+    ///
+    /// If the input is not a partial result or contradicts the earlier ones, or if the callback fails.
+    pub fn read(
+        &mut self,
+        mut input: impl BufRead,
+        mut on_record: impl FnMut(&PartialHeader, &FileCounts) -> anyhow::Result<()>,
+    ) -> anyhow::Result<u64> {
+        let mut line = Vec::new();
+        if !read_line(&mut input, &mut line)? {
+            let start = b"{\"camfort-rs survey\":";
+            let is_cut = line.starts_with(start) || start.starts_with(&line);
+            return if is_cut { Ok(0) } else { Err(PartialError::NoHeader.into()) };
+        }
+        let header = serde_json::from_slice::<PartialHeader>(&line).ok().filter(|header| header.version == VERSION);
+        let header = header.ok_or(PartialError::NoHeader)?;
+        self.add_header(&header)?;
+
+        let (mut number, mut complete_length) = (1, line.len() as u64);
+        while read_line(&mut input, &mut line)? {
+            number += 1;
+            complete_length += line.len() as u64;
+            let record =
+                serde_json::from_slice(&line).map_err(|error| PartialError::InvalidLine(number, error.to_string()))?;
+            if self.add(&record)? {
+                on_record(&header, &record)?;
+            }
+        }
+        Ok(complete_length)
+    }
+
     /// Records the header of a partial result file that is about to be merged.
     ///
     /// # Errors

@@ -1,14 +1,14 @@
 //! The file that `--partial` names. A record is appended to it as soon as a source file has been surveyed.
 
 use std::fs::{File, OpenOptions};
-use std::io::{BufRead, BufReader, Seek, SeekFrom, Write};
+use std::io::{BufReader, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, anyhow, bail};
 use camfort_diagnostics::edit::{NewFile, refuse_escaping_links};
 use camfort_project::workspace::files;
 
-use super::partial::{Digest, FileCounts, FileName, PartialHeader, PartialMerge, PartialReader, json_line};
+use super::partial::{Digest, FileCounts, FileName, PartialHeader, PartialMerge, json_line};
 
 /// A partial result file that is open for appending.
 pub struct PartialFile {
@@ -34,7 +34,7 @@ impl PartialFile {
         let mut existing_records = PartialMerge::default();
         existing_records.add_header(header)?;
         let complete_length =
-            read(BufReader::new(&file), &mut existing_records, |_, _| Ok(())).with_context(error_context)?;
+            existing_records.read(BufReader::new(&file), |_, _| Ok(())).with_context(error_context)?;
         if file.metadata()?.len() > complete_length {
             file.set_len(complete_length).with_context(error_context)?;
         }
@@ -72,23 +72,6 @@ impl PartialFile {
     }
 }
 
-/// Reads a partial result file, adds its records to a `PartialMerge`, and passes each new record to a callback. Returns
-/// the number of bytes up to the end of the last complete line.
-fn read(
-    input: impl BufRead,
-    merge: &mut PartialMerge,
-    mut on_record: impl FnMut(&PartialHeader, &FileCounts) -> anyhow::Result<()>,
-) -> anyhow::Result<u64> {
-    let Some(mut reader) = PartialReader::new(input)? else { return Ok(0) };
-    merge.add_header(reader.header())?;
-    while let Some(record) = reader.next_record()? {
-        if merge.add(&record)? {
-            on_record(reader.header(), &record)?;
-        }
-    }
-    Ok(reader.complete_length())
-}
-
 /// Merges partial results. If `output_path` is given, each distinct record is also written there.
 ///
 /// The returned messages name the partial result files that are incomplete.
@@ -104,7 +87,7 @@ pub fn merge(paths: &[PathBuf], output_path: Option<&Path>) -> anyhow::Result<(P
             output.as_mut().map_or(Ok(()), |output| output.add(header, record))
         };
         let size = file.metadata()?.len();
-        match read(BufReader::new(file), &mut merged, add).with_context(error_context)? {
+        match merged.read(BufReader::new(file), add).with_context(error_context)? {
             0 => notes.push(format!("'{}' contains no results yet", path.display())),
             complete_length if complete_length < size => {
                 let path = path.display();

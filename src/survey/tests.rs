@@ -1,13 +1,9 @@
 //! Tests that survey counts add up to the same result in any order and grouping.
 
-use std::io::Cursor;
-
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
-use super::partial::{
-    Digest, FileCounts, FileName, PartialError, PartialHeader, PartialMerge, PartialReader, json_line,
-};
+use super::partial::{Digest, FileCounts, FileName, PartialHeader, PartialMerge, json_line};
 use super::{
     Action, ArrayRow, Assignment, Bound, Category, Contiguity, Counts, FileSurvey, LeftClass, Position, Relation,
     Reuse, RightClass, Sizes, SpecificationClass, SpecificationOutcome, Study,
@@ -156,9 +152,13 @@ proptest! {
     fn records_round_trip(records in records(), cut_point in any::<prop::sample::Index>()) {
         let header = PartialHeader::new("paper false".to_owned());
         let text = json_line(&header) + &records.iter().map(json_line).collect::<String>();
-        let read = |text: &str| -> Result<Vec<FileCounts>, PartialError> {
-            let Some(mut reader) = PartialReader::new(Cursor::new(text.as_bytes()))? else { return Ok(Vec::new()) };
-            std::iter::from_fn(|| reader.next_record().transpose()).collect()
+        let read = |text: &str| {
+            let mut found_records = Vec::new();
+            let result = PartialMerge::default().read(text.as_bytes(), |_, record| {
+                found_records.push(record.clone());
+                Ok(())
+            });
+            result.map(|_| found_records)
         };
         prop_assert_eq!(&read(&text).expect("it is whole"), &records);
         let prefix = &text[..cut_point.index(text.len() + 1)];
