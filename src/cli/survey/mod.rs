@@ -16,7 +16,7 @@ use camfort_survey::packages::{self, Package};
 use camfort_survey::partial::{Digest, FileCounts, FileName, PartialHeader};
 use camfort_survey::partial_file::{self, PartialFile};
 use camfort_survey::places::FirstOccurrences;
-use camfort_survey::render::{Heading, LevelOfDetail, SurveyFormat, render};
+use camfort_survey::render::{Heading, SurveyFormat, csv, full, html, json};
 use chrono::Utc;
 
 use super::Exit;
@@ -110,10 +110,8 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     if !arguments.quiet && results.skipped > 0 {
         terminal.note(&format!("{} already done", counted(results.skipped as usize, "file")));
     }
-    if !arguments.output.format.is_rows() {
-        let first_occurrences = arguments.partial.is_none().then_some(&run.first_occurrences);
-        print(&study, &arguments.output, first_occurrences, terminal)?;
-    }
+    let first_occurrences = arguments.partial.is_none().then_some(&run.first_occurrences);
+    print(&study, &arguments.output, first_occurrences, terminal)?;
     Ok(exit)
 }
 
@@ -155,13 +153,15 @@ fn print(
     first_occurrences: Option<&FirstOccurrences>,
     terminal: &mut Terminal,
 ) -> anyhow::Result<()> {
-    let detail = if output.tables { LevelOfDetail::Total } else { LevelOfDetail::Summary };
     let heading = Heading { date: Utc::now().format("%Y-%m-%d").to_string(), command: command_text() };
-    let text = render(study, output.format, detail, &heading, first_occurrences);
-    let syntax = match output.format {
-        SurveyFormat::Json => StreamSyntax::Json,
-        SurveyFormat::Html => StreamSyntax::Markup,
-        _ => StreamSyntax::Text,
+    let (text, syntax) = match output.format {
+        SurveyFormat::Full if output.tables => (full::tables(study), StreamSyntax::Text),
+        SurveyFormat::Full => (full::summary(study), StreamSyntax::Text),
+        SurveyFormat::Json => (json::render(study), StreamSyntax::Json),
+        SurveyFormat::Csv => (csv::render(study), StreamSyntax::Text),
+        SurveyFormat::Html => (html::render(study, &heading, first_occurrences), StreamSyntax::Markup),
+        // The rows were written during the survey.
+        SurveyFormat::Rows => return Ok(()),
     };
     terminal.set_output(output.output.as_deref(), Some(syntax), &Files::default())?;
     Ok(terminal.print(text.as_bytes())?)

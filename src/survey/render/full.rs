@@ -4,19 +4,16 @@ use std::fmt::Write;
 
 use camfort_diagnostics::counts::with_thousands_separators;
 
-use super::outline::{LevelOfDetail, report_sections};
+use super::outline::report_sections;
 use super::tables::{SHAPES_TABLE, StudyTables, Table, percentage};
 use crate::Study;
 
 /// The number of most frequent stencils that a summary lists.
 const SHAPES_IN_SUMMARY: usize = 5;
 
-/// Renders survey results as text, either in full or as a summary.
-pub fn render(study: &Study, detail: LevelOfDetail) -> String {
+/// Renders the sizes and hypotheses of each package, and the tables for all packages together.
+pub fn tables(study: &Study) -> String {
     let sections = report_sections(study);
-    if detail == LevelOfDetail::Summary {
-        return summary(&sections);
-    }
     let mut text = sizes_text(&sections) + "\n" + &hypotheses_text(&sections);
     if let Some((name, tables)) = sections.last() {
         if sections.len() > 1 {
@@ -31,7 +28,8 @@ pub fn render(study: &Study, detail: LevelOfDetail) -> String {
 }
 
 /// Formats a line for each package, and then the main results for all packages together.
-fn summary(sections: &[(&str, StudyTables)]) -> String {
+pub fn summary(study: &Study) -> String {
+    let sections = &report_sections(study);
     let mut grid =
         TextGrid::new(&["Package", "files", "lines of code", "array computations", "% that infer can specify"]);
     for (name, tables) in sections {

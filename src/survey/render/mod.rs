@@ -13,10 +13,7 @@ mod picture;
 pub mod rows;
 pub mod tables;
 
-pub use outline::{Heading, LevelOfDetail, TOTAL};
-
-use super::Study;
-use super::places::FirstOccurrences;
+pub use outline::{Heading, TOTAL};
 
 /// The output format of the survey.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -33,23 +30,5 @@ impl SurveyFormat {
     /// these rows.
     pub fn is_rows(self) -> bool {
         self == SurveyFormat::Rows
-    }
-}
-
-/// Renders survey results. The HTML page lists the sample locations, if there are any. For a format with one row per
-/// computation, this function renders nothing.
-pub fn render(
-    study: &Study,
-    format: SurveyFormat,
-    detail: LevelOfDetail,
-    heading: &Heading,
-    occurrences: Option<&FirstOccurrences>,
-) -> String {
-    match format {
-        SurveyFormat::Full => full::render(study, detail),
-        SurveyFormat::Json => json::render(study),
-        SurveyFormat::Csv => csv::render(study),
-        SurveyFormat::Html => html::render(study, heading, occurrences),
-        SurveyFormat::Rows => String::new(),
     }
 }

@@ -8,15 +8,6 @@ use crate::Study;
 /// The label for the sum of all packages.
 pub const TOTAL: &str = "all packages";
 
-/// The amount of detail in human-readable output.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum LevelOfDetail {
-    /// Only the most important numbers.
-    Summary,
-    /// The tables for all packages together.
-    Total,
-}
-
 /// The date and the command line of a survey, for the heading of its report.
 #[derive(Clone, Debug, Serialize)]
 pub struct Heading {
