@@ -166,6 +166,11 @@ pub struct Category {
 }
 
 impl Category {
+    /// Returns the category of reads that are not classified beyond the forms of their subscripts.
+    pub(crate) fn new(left: LeftClass, right: RightClass) -> Self {
+        Category { left, right, contiguity: None, position: None, reuse: None, relation: None, relativised: false }
+    }
+
     /// Tests the paper's hypothesis 1: the reads are static, meaning that their offsets are constant.
     pub fn is_static(&self) -> bool {
         self.right.is_static()

@@ -35,11 +35,6 @@ pub(super) fn left_class(left: Option<&[IndexForm]>) -> LeftClass {
     }
 }
 
-/// Returns the class of the reads of one array.
-pub(super) fn right_class(reads: &[SurveyRead]) -> RightClass {
-    forms_class(reads.iter().flat_map(|read| &read.indices))
-}
-
 /// Classifies some subscripts by the forms that occur among them, such as `i + c`.
 fn forms_class<'a>(indices: impl IntoIterator<Item = &'a IndexForm>) -> RightClass {
     let (mut has_neighbour, mut has_affine, mut has_absolute) = (false, false, false);
@@ -64,17 +59,9 @@ fn forms_class<'a>(indices: impl IntoIterator<Item = &'a IndexForm>) -> RightCla
 /// Classifies the reads of one array relative to the left side. If `is_array` is false, the name may be a function, and
 /// the reads are not classified further.
 pub(super) fn classify(left: Option<&[IndexForm]>, reads: &[SurveyRead], is_array: bool) -> ReadClasses {
-    let right = if is_array { right_class(reads) } else { RightClass::Other };
+    let right = if is_array { forms_class(reads.iter().flat_map(|read| &read.indices)) } else { RightClass::Other };
     let left_class = left_class(left);
-    let mut category = Category {
-        left: left_class,
-        right,
-        contiguity: None,
-        position: None,
-        reuse: None,
-        relation: None,
-        relativised: false,
-    };
+    let mut category = Category::new(left_class, right);
     if !right.is_static() {
         return ReadClasses { category, shape: None };
     }

@@ -113,14 +113,13 @@ fn assignment(
         let (_, spelling, _) = parts_of(array);
         let other_length = array.as_ref().ok().and_then(|access| access.other_length).map(|_| Reason::SectionLength);
         let obstacle = insertion_points.obstacle(computation, spelling).or(other_length);
-        let specifications = match (array, obstacle) {
-            (Ok(access), None) => outcome::specifications(access, language),
-            _ => Vec::new(),
-        };
-        let outcome = match (array, obstacle) {
-            (Err(undescribed), _) => SpecificationOutcome::Nothing(undescribed.reason),
-            (Ok(_), Some(reason)) => SpecificationOutcome::Nothing(reason),
-            (Ok(_), None) => outcome::outcome(&specifications),
+        let (outcome, specifications) = match (array, obstacle) {
+            (Err(undescribed), _) => (SpecificationOutcome::Nothing(undescribed.reason), Vec::new()),
+            (Ok(_), Some(reason)) => (SpecificationOutcome::Nothing(reason), Vec::new()),
+            (Ok(access), None) => {
+                let specifications = outcome::specifications(access, language);
+                (outcome::outcome(&specifications), specifications)
+            }
         };
         let is_array = !matches!(array, Err(undescribed) if undescribed.reason == Reason::UndeclaredArray);
         let classes = classify::classify(surveyed.left.as_deref(), reads, is_array);

@@ -13,11 +13,8 @@ use camfort_stencil::spec::{Region, union_to_region};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub enum SpecificationOutcome {
-    Exact,
-    /// Only an upper bound (`atMost`).
-    AtMost,
-    /// Only a lower bound (`atLeast`), because the smallest region that encloses the reads is unconstrained.
-    AtLeast,
+    /// One specification. It is a lower bound only if the smallest region that encloses the reads is unconstrained.
+    Single(Bound),
     /// Both a lower bound (`atLeast`) and an upper bound (`atMost`).
     Both,
     /// No specification, for this reason.
@@ -27,18 +24,16 @@ pub enum SpecificationOutcome {
 impl SpecificationOutcome {
     /// Returns every outcome, in the order in which tables list them.
     pub fn all() -> impl Iterator<Item = SpecificationOutcome> {
-        let outcomes = [Self::Exact, Self::AtMost, Self::AtLeast, Self::Both];
+        let outcomes = Bound::ALL.iter().copied().map(Self::Single).chain([Self::Both]);
         // The survey writes no comments, and so checks none.
         let reasons = Reason::ALL.into_iter().filter(|&reason| reason != Reason::RejectedByCheck);
-        outcomes.into_iter().chain(reasons.map(SpecificationOutcome::Nothing))
+        outcomes.chain(reasons.map(SpecificationOutcome::Nothing))
     }
 
     /// Returns the name that reports and machine-readable output use.
     pub fn name(self) -> &'static str {
         match self {
-            SpecificationOutcome::Exact => "exact",
-            SpecificationOutcome::AtMost => "atMost",
-            SpecificationOutcome::AtLeast => "atLeast",
+            SpecificationOutcome::Single(bound) => bound.name(),
             SpecificationOutcome::Both => "atLeast and atMost",
             SpecificationOutcome::Nothing(reason) => reason.name(),
         }
@@ -47,9 +42,9 @@ impl SpecificationOutcome {
     /// Returns the human-readable description.
     pub fn description(self) -> &'static str {
         match self {
-            SpecificationOutcome::Exact => "a specification describes the reads exactly",
-            SpecificationOutcome::AtMost => "only an atMost specification is possible",
-            SpecificationOutcome::AtLeast => "only an atLeast specification is possible",
+            SpecificationOutcome::Single(Bound::Exact) => "a specification describes the reads exactly",
+            SpecificationOutcome::Single(Bound::AtMost) => "only an atMost specification is possible",
+            SpecificationOutcome::Single(Bound::AtLeast) => "only an atLeast specification is possible",
             SpecificationOutcome::Both => "an atLeast and an atMost specification are possible",
             SpecificationOutcome::Nothing(reason) => reason.explanation(),
         }
@@ -115,11 +110,7 @@ pub(super) fn specifications(access: &ArrayAccess, language: Language) -> Vec<Sp
 pub(super) fn outcome(specifications: &[SpecificationClass]) -> SpecificationOutcome {
     match specifications {
         [] => SpecificationOutcome::Nothing(Reason::AbsoluteOnly),
-        [specification] => match specification.bound {
-            Bound::Exact => SpecificationOutcome::Exact,
-            Bound::AtMost => SpecificationOutcome::AtMost,
-            Bound::AtLeast => SpecificationOutcome::AtLeast,
-        },
+        [specification] => SpecificationOutcome::Single(specification.bound),
         _ => SpecificationOutcome::Both,
     }
 }

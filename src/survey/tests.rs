@@ -9,15 +9,11 @@ use super::{
     Reuse, RightClass, Sizes, SpecificationClass, SpecificationOutcome, Study,
 };
 
-fn one_of<T: Copy + std::fmt::Debug + 'static>(values: &'static [T]) -> impl Strategy<Value = T> {
-    select(values)
-}
-
 prop_compose! {
     /// Generates combinations of classes that classification can produce.
     fn category()(
-        left in one_of(LeftClass::ALL), right in one_of(RightClass::ALL), contiguity in one_of(Contiguity::ALL),
-        position in one_of(Position::ALL), reuse in one_of(Reuse::ALL), relation in one_of(Relation::ALL),
+        left in select(LeftClass::ALL), right in select(RightClass::ALL), contiguity in select(Contiguity::ALL),
+        position in select(Position::ALL), reuse in select(Reuse::ALL), relation in select(Relation::ALL),
         relativised in any::<bool>(),
     ) -> Category {
         let is_static = right.is_static();
@@ -36,8 +32,8 @@ prop_compose! {
 
 prop_compose! {
     fn specification()(
-        is_stencil in any::<bool>(), bound in select(vec![Bound::Exact, Bound::AtMost, Bound::AtLeast]),
-        read_once in any::<bool>(), action in one_of(Action::ALL), has_hole in any::<bool>(), products in 0..4_u32,
+        is_stencil in any::<bool>(), bound in select(Bound::ALL),
+        read_once in any::<bool>(), action in select(Action::ALL), has_hole in any::<bool>(), products in 0..4_u32,
         sums in 0..4_u32,
     ) -> SpecificationClass {
         let has_hole = has_hole && action != Action::AllPointed;
@@ -99,6 +95,7 @@ fn study(records: &[FileCounts]) -> Study {
 /// Tests that a package with one computation has the same weight in the mean as a package with many.
 #[test]
 fn the_mean_weighs_packages_alike() {
+    let category_with_left = |left| Category::new(left, RightClass::Other);
     let counts_with =
         |left, count| Counts { categories: [(category_with_left(left), count)].into(), ..Counts::default() };
     let mut study = Study::default();
@@ -109,18 +106,6 @@ fn the_mean_weighs_packages_alike() {
     let mean = study.mean();
     let share = mean.categories[&category_with_left(LeftClass::Variable)] as f64 / mean.computations() as f64;
     assert!((share - (1.0 + 2.0 / 1001.0) / 2.0).abs() < 1e-9, "{share}");
-}
-
-fn category_with_left(left: LeftClass) -> Category {
-    Category {
-        left,
-        right: RightClass::Other,
-        contiguity: None,
-        position: None,
-        reuse: None,
-        relation: None,
-        relativised: false,
-    }
 }
 
 proptest! {

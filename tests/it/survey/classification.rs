@@ -9,8 +9,8 @@ use camfort_stencil::computations::{NoLibrary, survey_computations};
 use camfort_stencil::infer::Reason;
 use camfort_stencil::infer::{DraftCache, infer};
 use camfort_survey::{
-    Action, Assignment, Contiguity, LeftClass, Position, Relation, Reuse, RightClass, SpecificationOutcome, Survey,
-    SurveyOptions,
+    Action, Assignment, Bound, Contiguity, LeftClass, Position, Relation, Reuse, RightClass, SpecificationOutcome,
+    Survey, SurveyOptions,
 };
 
 use crate::common::{fortran_files, root};
@@ -35,7 +35,7 @@ fn every_class_has_a_fixture() {
     let is_elsewhere = |&outcome: &SpecificationOutcome| {
         matches!(
             outcome,
-            SpecificationOutcome::AtLeast
+            SpecificationOutcome::Single(Bound::AtLeast)
                 | SpecificationOutcome::Nothing(
                     Reason::InsideInclude | Reason::ConfigurationsDiffer | Reason::NotAComputation
                 )
