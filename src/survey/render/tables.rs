@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use self::TableTotal::{Assignments, Computations, Specifications};
 use crate::{
     Action, Bound, Category, Contiguity, Counts, Histogram, LeftClass, Position, Relation, RightClass, Sizes,
     SpecificationOutcome,
@@ -257,93 +258,71 @@ fn agreement(category: &Category) -> &'static str {
 
 /// Returns the tables that count array computations by their classes, such as the contiguity of their reads.
 fn category_tables(categories: &Histogram<Category>) -> Vec<Table> {
-    let computations = |id, title, columns, rows| table(id, title, TableTotal::Computations, columns, rows);
-    let left = LeftClass::ALL.iter().map(|class| ([class.name()], class.phrase()));
-    let right = RightClass::ALL.iter().map(|class| ([class.name()], class.phrase()));
-    let mut patterns = Vec::new();
+    let mut tables = Vec::new();
+    let mut add = |id, title, columns, rows| tables.push(table(id, title, Computations, columns, rows));
+
+    let labels = LeftClass::ALL.iter().map(|class| ([class.name()], class.phrase()));
+    add("left", "Left sides", &["left side"][..], rows(categories, labels, |category| [category.left.name()]));
+
+    let labels = RightClass::ALL.iter().map(|class| ([class.name()], class.phrase()));
+    let right_sides = rows(categories, labels, |category| [category.right.name()]);
+    add("right", "Right sides (hypothesis 1)", &["right side"], right_sides);
+
+    let mut labels = Vec::new();
     for group in ["neighbourhood", "affine"] {
         for contiguity in Contiguity::ALL {
-            patterns.extend(Position::ALL.iter().map(|position| ([group, contiguity.name(), position.name()], "")));
+            labels.extend(Position::ALL.iter().map(|position| ([group, contiguity.name(), position.name()], "")));
         }
     }
-    patterns.push((["other", "-", "-"], "no static pattern"));
-    let pattern = |category: &Category| match (category.contiguity, category.position) {
+    labels.push((["other", "-", "-"], "no static pattern"));
+    let patterns = rows(categories, labels, |category| match (category.contiguity, category.position) {
         (Some(contiguity), Some(position)) => [right_group(category), contiguity.name(), position.name()],
         _ => ["other", "-", "-"],
-    };
-    let reuses = [
+    });
+    add("patterns", "Patterns that are read (hypotheses 2 and 3)", &["right side", "contiguity", "position"], patterns);
+
+    let labels = [
         (["static", "once"], "no subscripts are repeated"),
         (["static", "repeated"], "some subscripts are repeated"),
         (["other", "-"], "no static pattern"),
     ];
     let reuse = |category: &Category| category.reuse.map_or(["other", "-"], |reuse| ["static", reuse.name()]);
+    add("reuse", "Repeated subscripts (hypothesis 5)", &["right side", "read"], rows(categories, labels, reuse));
+
     let sides = grouped(categories, |category| [left_group(category), right_group(category), agreement(category)]);
-    let sides = sides.into_iter().map(|(keys, count)| TableRow::new(&keys, "", count)).collect();
-    let mut relations = Vec::new();
+    let sides = sorted_by_count(sides.into_iter().map(|(keys, count)| TableRow::new(&keys, "", count)).collect());
+    add("sides", "Left and right sides (hypothesis 4)", &["left side", "right side", "induction variables"], sides);
+
+    let mut labels = Vec::new();
     for relation in Relation::ALL {
-        relations.push(([relation.name(), "as written"], relation.phrase()));
+        labels.push(([relation.name(), "as written"], relation.phrase()));
         if *relation != Relation::Inconsistent {
-            relations.push(([relation.name(), "relativised"], relation.phrase()));
+            labels.push(([relation.name(), "relativised"], relation.phrase()));
         }
     }
-    relations.push((["not compared", "-"], "no static pattern, or a left side of another form"));
-    let relation = |category: &Category| match category.relation {
+    labels.push((["not compared", "-"], "no static pattern, or a left side of another form"));
+    let relations = rows(categories, labels, |category| match category.relation {
         Some(relation) => [relation.name(), if category.relativised { "relativised" } else { "as written" }],
         None => ["not compared", "-"],
-    };
-    let agreement_labels = [
+    });
+    add("relations", "Induction variables of both sides", &["relation", "offsets"], relations);
+
+    let labels = [
         (["consistent", "contiguous"], ""),
         (["consistent", "disjoint"], ""),
         (["other", "-"], "inconsistent or not compared"),
     ];
-    let agreeing_contiguity = |category: &Category| match category.contiguity {
+    let contiguities = rows(categories, labels, |category| match category.contiguity {
         Some(contiguity) if agreement(category) == "consistent" => ["consistent", contiguity.name()],
         _ => ["other", "-"],
-    };
-    vec![
-        computations("left", "Left sides", &["left side"], rows(categories, left, |category| [category.left.name()])),
-        computations(
-            "right",
-            "Right sides (hypothesis 1)",
-            &["right side"],
-            rows(categories, right, |category| [category.right.name()]),
-        ),
-        computations(
-            "patterns",
-            "Patterns that are read (hypotheses 2 and 3)",
-            &["right side", "contiguity", "position"],
-            rows(categories, patterns, pattern),
-        ),
-        computations(
-            "reuse",
-            "Repeated subscripts (hypothesis 5)",
-            &["right side", "read"],
-            rows(categories, reuses, reuse),
-        ),
-        computations(
-            "sides",
-            "Left and right sides (hypothesis 4)",
-            &["left side", "right side", "induction variables"],
-            sorted_by_count(sides),
-        ),
-        computations(
-            "relations",
-            "Induction variables of both sides",
-            &["relation", "offsets"],
-            rows(categories, relations, relation),
-        ),
-        computations(
-            "consistent",
-            "Contiguity of the reads where both sides agree in their induction variables",
-            &["sides", "contiguity"],
-            rows(categories, agreement_labels, agreeing_contiguity),
-        ),
-    ]
+    });
+    let title = "Contiguity of the reads where both sides agree in their induction variables";
+    add("consistent", title, &["sides", "contiguity"], contiguities);
+    tables
 }
 
 /// Returns the tables whose rows are numeric values, such as the rank of the array.
 fn numeric_tables(counts: &Counts) -> [Table; 4] {
-    use TableTotal::{Assignments, Computations};
     let number_table = |id, title, total_kind, column, histogram: &Histogram<u32>, maximum| {
         table(id, title, total_kind, &[column], numeric_rows(histogram, maximum, |&number| number))
     };
@@ -374,7 +353,7 @@ fn shape_table(counts: &Counts) -> Table {
     let phrase = "no neighbourhood pattern, or inconsistent reads";
     rows.push(TableRow::new(&["no shape"], phrase, counts.computations() - counts.shapes.values().sum::<u64>()));
     let title = "Most frequent shapes (offsets that are read; * is any index)";
-    table(SHAPES_TABLE, title, TableTotal::Computations, &["shape"], rows)
+    table(SHAPES_TABLE, title, Computations, &["shape"], rows)
 }
 
 fn operator_table(counts: &Counts) -> Table {
@@ -382,7 +361,7 @@ fn operator_table(counts: &Counts) -> Table {
     let mut rows = sorted_by_count(counts.operators.iter().map(row).collect());
     let rest = counts.computations().saturating_sub(counts.operators.values().sum());
     rows.push(TableRow::new(&["none", "-"], "one element, or weights without a name", rest));
-    table("operators", "Operators and their orders of accuracy", TableTotal::Computations, &["operator", "order"], rows)
+    table("operators", "Operators and their orders of accuracy", Computations, &["operator", "order"], rows)
 }
 
 fn outcome_table(counts: &Counts) -> Table {
@@ -392,57 +371,36 @@ fn outcome_table(counts: &Counts) -> Table {
     let labels = SpecificationOutcome::all().map(|outcome| ([group(outcome), outcome.name()], outcome.description()));
     let rows = rows(&counts.outcomes, labels, |&outcome| [group(outcome), outcome.name()]);
     let title = "Specification outcomes, and reasons for no specification";
-    table(OUTCOMES_TABLE, title, TableTotal::Computations, &["specification", "which"], rows)
+    table(OUTCOMES_TABLE, title, Computations, &["specification", "which"], rows)
 }
 
 /// Returns the tables that count inferred specifications by their classes, such as the region constants that they use.
 fn specification_tables(counts: &Counts) -> [Table; 5] {
     let classes = &counts.specifications;
-    let specifications = |id, title, columns, rows| table(id, title, TableTotal::Specifications, columns, rows);
     let bounds = |kind| Bound::ALL.iter().map(move |bound| ([kind, bound.name()], ""));
-    let kinds = ["stencil", "access"].into_iter().flat_map(bounds);
-    let mut actions = Vec::new();
+    let labels = ["stencil", "access"].into_iter().flat_map(bounds);
+    let kinds =
+        rows(classes, labels, |class| [if class.is_stencil { "stencil" } else { "access" }, class.bound.name()]);
+
+    let intervals = |has_hole| if has_hole { "nonpointed" } else { "with the origin" };
+    let mut labels = Vec::new();
     for action in Action::ALL {
-        actions.push(([action.name(), "with the origin"], action.phrase()));
+        labels.push(([action.name(), intervals(false)], action.phrase()));
         if *action != Action::AllPointed {
-            actions.push(([action.name(), "nonpointed"], action.phrase()));
+            labels.push(([action.name(), intervals(true)], action.phrase()));
         }
     }
-    let modifier = |is_read_once| if is_read_once { ["readOnce"] } else { ["none"] };
+    let actions = rows(classes, labels, |class| [class.action.name(), intervals(class.has_hole)]);
+
+    let labels = [(["readOnce"], ""), (["none"], "")];
+    let modifiers = rows(classes, labels, |class| [if class.read_once { "readOnce" } else { "none" }]);
+    let products = numeric_rows(classes, MAX_OPERATORS, |class| class.products);
+    let sums = numeric_rows(classes, MAX_OPERATORS, |class| class.sums);
     [
-        specifications(
-            "kinds",
-            "Kinds of specifications",
-            &["kind", "bound"],
-            rows(classes, kinds, |class| [if class.is_stencil { "stencil" } else { "access" }, class.bound.name()]),
-        ),
-        specifications(
-            "actions",
-            "Regions of specifications",
-            &["region", "intervals"],
-            rows(classes, actions, |class| {
-                [class.action.name(), if class.has_hole { "nonpointed" } else { "with the origin" }]
-            }),
-        ),
-        specifications(
-            "read-once",
-            "readOnce in specifications",
-            &["modifier"],
-            rows(classes, [true, false].map(|is_read_once| (modifier(is_read_once), "")), |class| {
-                modifier(class.read_once)
-            }),
-        ),
-        specifications(
-            "products",
-            "Occurrences of * in a specification",
-            &["occurrences"],
-            numeric_rows(classes, MAX_OPERATORS, |class| class.products),
-        ),
-        specifications(
-            "sums",
-            "Occurrences of + in a specification",
-            &["occurrences"],
-            numeric_rows(classes, MAX_OPERATORS, |class| class.sums),
-        ),
+        table("kinds", "Kinds of specifications", Specifications, &["kind", "bound"], kinds),
+        table("actions", "Regions of specifications", Specifications, &["region", "intervals"], actions),
+        table("read-once", "readOnce in specifications", Specifications, &["modifier"], modifiers),
+        table("products", "Occurrences of * in a specification", Specifications, &["occurrences"], products),
+        table("sums", "Occurrences of + in a specification", Specifications, &["occurrences"], sums),
     ]
 }
