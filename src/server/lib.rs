@@ -11,7 +11,6 @@
 mod actions;
 mod answers;
 mod background;
-mod comparison;
 mod completion;
 mod diagnostics;
 mod documents;
