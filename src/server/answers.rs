@@ -68,11 +68,8 @@ pub(super) fn answer(
             Ok(actions.into_iter().map(CodeActionResponse::CodeAction).collect::<Vec<_>>())
         }),
         "textDocument/completion" => respond(request, |parameters: CompletionParams| {
-            Ok(completions(
-                outcome,
-                &positions,
-                positions.line_column(parameters.text_document_position_params.position),
-            ))
+            let cursor = positions.line_column(parameters.text_document_position_params.position);
+            Ok(completions(outcome, &positions, cursor))
         }),
         "textDocument/documentSymbol" => respond(request, |_: gen_lsp_types::DocumentSymbolParams| {
             Ok(DocumentSymbolResponse::DocumentSymbolList(symbols::symbols(outcome, &positions)))
@@ -92,11 +89,14 @@ pub(super) fn answer(
             regions::check_name(&parameters.new_name)?;
             regions().rename(parameters.text_document_position_params.position, &parameters.new_name)
         }),
-        _ => {
-            let message = format!("'{}' is not supported", request.method);
-            Response::new_err(request.id, ErrorCode::MethodNotFound as i32, message)
-        }
+        _ => unsupported(request),
     }
+}
+
+/// Returns the error response to a request that the server does not know.
+pub(super) fn unsupported(request: Request) -> Response {
+    let message = format!("'{}' is not supported", request.method);
+    Response::new_err(request.id, ErrorCode::MethodNotFound as i32, message)
 }
 
 /// Answers one of the [`NAMELIST_REQUESTS`]. The answer is empty while there is no catalogue of namelist groups.

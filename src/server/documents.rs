@@ -30,8 +30,8 @@ pub(super) struct DocumentAnalysis {
 }
 
 /// The open documents, by the paths of their files.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Documents(Arc<RwLock<BTreeMap<PathBuf, OpenDocument>>>);
+#[derive(Debug, Default)]
+pub(super) struct Documents(RwLock<BTreeMap<PathBuf, OpenDocument>>);
 
 /// The open documents at one moment.
 #[derive(PartialEq, Eq, Debug)]

@@ -154,10 +154,7 @@ impl Listener<'_> {
         let uri = request.params.pointer("/textDocument/uri").and_then(serde_json::Value::as_str);
         match uri.map(|uri| document_path(&uri.into())) {
             Some(path) => self.queue.add(Job::Answer(request, path)),
-            None => {
-                let message = format!("'{}' is not supported", request.method);
-                self.send(Response::new_err(request.id, ErrorCode::MethodNotFound as i32, message).into());
-            }
+            None => self.send(answers::unsupported(request).into()),
         }
     }
 

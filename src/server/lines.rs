@@ -2,7 +2,7 @@
 //! units.
 
 use camfort_diagnostics::Location;
-use camfort_source::{LineColumn, SourceText, SourceTexts};
+use camfort_source::{LineColumn, SourceText};
 use gen_lsp_types::{Position, Range};
 
 /// A document's text with the offsets of its lines, which end with LF, CR LF or CR.
@@ -43,10 +43,7 @@ impl<'t> LineIndex<'t> {
     }
 
     pub(super) fn position(&self, offset: usize) -> Position {
-        let mut offset = offset.min(self.text.len());
-        while !self.text.is_char_boundary(offset) {
-            offset -= 1;
-        }
+        let offset = self.text.floor_char_boundary(offset);
         let line = self.line_starts.partition_point(|&start| start <= offset) - 1;
         let character = self.text[self.line_starts[line]..offset].encode_utf16().count();
         Position { line: line as u32, character: character as u32 }
@@ -57,16 +54,12 @@ impl<'t> LineIndex<'t> {
 #[derive(Debug)]
 pub(super) struct PositionMap<'t> {
     lines: LineIndex<'t>,
-    source: SourceTexts,
+    source: SourceText,
 }
 
 impl<'t> PositionMap<'t> {
     pub(super) fn new(text: &'t str) -> Self {
-        PositionMap { lines: LineIndex::new(text), source: SourceTexts::new("", text.as_bytes().to_vec()) }
-    }
-
-    fn source(&self) -> &SourceText {
-        self.source.root()
+        PositionMap { lines: LineIndex::new(text), source: SourceText::new("", text.as_bytes().to_vec()) }
     }
 
     pub(super) fn range(&self, location: &Location) -> Range {
@@ -75,7 +68,7 @@ impl<'t> PositionMap<'t> {
 
     /// Converts a source line and column to a protocol position.
     pub(super) fn position(&self, line_column: LineColumn) -> Position {
-        let start = self.source().line_start(line_column.line) as usize;
+        let start = self.source.line_start(line_column.line) as usize;
         let rest = &self.lines.text[start..];
         // A byte order mark is not part of the text.
         let mark_length = if start == 0 && rest.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
@@ -87,17 +80,17 @@ impl<'t> PositionMap<'t> {
 
     /// Returns the protocol position of the beginning of a line.
     pub(super) fn line_start(&self, line: u32) -> Position {
-        self.lines.position(self.source().line_start(line) as usize)
+        self.lines.position(self.source.line_start(line) as usize)
     }
 
     /// Converts a protocol position to a source line and column.
     pub(super) fn line_column(&self, position: Position) -> LineColumn {
-        self.source().line_column(self.lines.offset(position) as u32)
+        self.source.line_column(self.lines.offset(position) as u32)
     }
 
     /// Returns the text of a line without its line end. Lines are numbered from 1.
     pub(super) fn line(&self, line: u32) -> &[u8] {
-        self.source().line(line)
+        self.source.line(line)
     }
 
     /// Returns the line terminator (such as LF or CR LF) to use for an inserted line.
