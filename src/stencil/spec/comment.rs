@@ -209,8 +209,7 @@ pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
 
 /// Finds a misspelt keyword after the marker `=`, and returns its range in the comment and the correct keyword.
 pub fn misspelt_keyword(comment: &[u8]) -> Option<(Range<usize>, &'static str)> {
-    comment.get(count_blanks(comment)).filter(|&&sign| Marker::from_sign(sign) == Some(Marker::Equals))?;
-    let (_, start) = after_marker(comment)?;
+    let (Marker::Equals, start) = after_marker(comment)? else { return None };
     let length = comment[start..].iter().take_while(|byte| is_word_byte(**byte)).count();
     let word = std::str::from_utf8(&comment[start..start + length]).ok().filter(|word| !word.is_empty())?;
     let word = word.to_ascii_lowercase();

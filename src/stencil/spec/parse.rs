@@ -11,8 +11,8 @@ use nom::branch::alt;
 use nom::bytes::complete::{tag, take_while, take_while1};
 use nom::combinator::{cut, opt, peek, recognize, verify};
 use nom::error::{ErrorKind, ParseError};
-use nom::multi::many0;
-use nom::sequence::{delimited, pair, preceded};
+use nom::multi::separated_list1;
+use nom::sequence::{delimited, preceded};
 use nom::{IResult, Parser};
 
 use super::attribute::RegionAttribute::{self, Along, At, By, Depth, Dim, Free, Nonpointed};
@@ -251,16 +251,14 @@ impl SpecificationParser {
 
     /// region = product { "+" product }
     fn sum<'a>(&self, input: Remaining<'a>, context: RegionContext) -> Parse<'a, Region> {
-        let product = |input| self.product(input, context);
-        let (rest, (first, other_terms)) = pair(product, many0(preceded(sign("+"), cut(product)))).parse(input)?;
-        combine(rest, first, other_terms, Region::Sum)
+        let terms = separated_list1(sign("+"), cut(|input| self.product(input, context)));
+        terms.map_opt(|terms| flatten(terms, Region::Sum)).parse(input)
     }
 
     /// product = factor { "*" factor }
     fn product<'a>(&self, input: Remaining<'a>, context: RegionContext) -> Parse<'a, Region> {
-        let factor = |input| self.factor(input, context);
-        let (rest, (first, other_factors)) = pair(factor, many0(preceded(sign("*"), cut(factor)))).parse(input)?;
-        combine(rest, first, other_factors, Region::Product)
+        let factors = separated_list1(sign("*"), cut(|input| self.factor(input, context)));
+        factors.map_opt(|factors| flatten(factors, Region::Product)).parse(input)
     }
 
     /// factor = "(" region ")" | "pointed" | constant | region-variable
@@ -356,58 +354,44 @@ impl SpecificationParser {
         if name.eq_ignore_ascii_case(b"irreflexive") {
             self.record_old_spelling(start, "irreflexive", "nonpointed");
         }
-        let value = |input| expect(sign("="), "'='", input).and_then(|(input, ())| blanks(input));
+        let has_value = !matches!(attribute, Free | Nonpointed);
+        let input = if has_value { blanks(expect(sign("="), "'='", rest)?.0)?.0 } else { rest };
+        let (rest, value);
         match attribute {
             Along => {
                 // Unlike `dim`, this number is encoded with each offset, and the encoding has room for no higher one.
-                let (rest, dimension) = number(value(rest)?.0, MAX_RANK as i64)?;
-                attributes.direction = Direction::Along(usize::try_from(dimension).unwrap_or(MAX_RANK));
+                (rest, value) = number(input, MAX_RANK as i64)?;
+                attributes.direction = Direction::Along(value as usize);
                 attributes.dimension.get_or_insert((1, self.offset(start)));
-                Ok((rest, ()))
+            }
+            At if let Ok((after_name, name)) = word(input) => {
+                (rest, value) = added_number(after_name)?;
+                let text = shifted_name(&String::from_utf8_lossy(name), value);
+                attributes.index_name = Some(self.name(input, text.as_bytes()));
             }
             At => {
-                let (value_start, ()) = value(rest)?;
-                if let (rest, Some(name)) = opt(word).parse(value_start)? {
-                    let (rest, offset) = added_number(rest)?;
-                    let name = self.name(value_start, name);
-                    attributes.index_name =
-                        Some(SpelledName { text: shifted_name(&name.text, offset).as_str().into(), ..name });
-                    return Ok((rest, ()));
-                }
-                let (rest, index) = integer(value_start, "an integer or a name")?;
-                attributes.index = Some(index);
-                Ok((rest, ()))
+                (rest, value) = integer(input, "an integer or a name")?;
+                attributes.index = Some(value);
             }
             By => {
-                let (value_start, ()) = value(rest)?;
-                let (rest, shift) = integer(value_start, "an integer other than 0")?;
-                if shift == 0 {
-                    return fail(value_start, "an integer other than 0");
+                (rest, value) = integer(input, "an integer other than 0")?;
+                if value == 0 {
+                    return fail(input, "an integer other than 0");
                 }
-                attributes.by = Some(shift);
-                Ok((rest, ()))
+                attributes.by = Some(value);
             }
             Depth => {
-                let (rest, depth) = number(value(rest)?.0, i64::MAX)?;
-                attributes.depth = Some(depth);
-                Ok((rest, ()))
+                (rest, value) = number(input, i64::MAX)?;
+                attributes.depth = Some(value);
             }
             Dim => {
-                let (value_start, ()) = value(rest)?;
-                let (rest, dimension) = number(value_start, i64::MAX)?;
-                attributes.dimension =
-                    Some((usize::try_from(dimension).unwrap_or(usize::MAX), self.offset(value_start)));
-                Ok((rest, ()))
+                (rest, value) = number(input, i64::MAX)?;
+                attributes.dimension = Some((usize::try_from(value).unwrap_or(usize::MAX), self.offset(input)));
             }
-            Free => {
-                attributes.direction = Direction::Free;
-                Ok((rest, ()))
-            }
-            Nonpointed => {
-                attributes.is_nonpointed = true;
-                Ok((rest, ()))
-            }
+            Free => (rest, attributes.direction) = (input, Direction::Free),
+            Nonpointed => (rest, attributes.is_nonpointed) = (input, true),
         }
+        Ok((rest, ()))
     }
 
     fn record_old_spelling(&self, input: Remaining<'_>, old: &'static str, new: &'static str) {
@@ -470,9 +454,8 @@ pub(super) fn number(start: Remaining<'_>, maximum: i64) -> Parse<'_, i64> {
     let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(start)?;
     match value_of(digits) {
         Some(value) if (1..=maximum).contains(&value) => Ok((rest, value)),
-        Some(value) if value > maximum => fail(start, &format!("an integer of at most {maximum}")),
-        None if !digits.is_empty() => fail(start, &format!("an integer of at most {maximum}")),
-        _ => fail(start, "a positive integer"),
+        _ if digits.iter().all(|&digit| digit == b'0') => fail(start, "a positive integer"),
+        _ => fail(start, &format!("an integer of at most {maximum}")),
     }
 }
 
@@ -502,17 +485,4 @@ fn value_of(digits: &[u8]) -> Option<i64> {
 fn end<'a>(input: Remaining<'a>, expected: &str) -> Parse<'a, ()> {
     let (rest, ()) = blanks(input)?;
     if rest.is_empty() { Ok((rest, ())) } else { fail(rest, expected) }
-}
-
-fn combine<'a>(
-    rest: Remaining<'a>,
-    first: Region,
-    other_operands: Vec<Region>,
-    operator: fn(Vec<Region>) -> Region,
-) -> Parse<'a, Region> {
-    let operands = std::iter::once(first).chain(other_operands).collect();
-    match flatten(operands, operator) {
-        Some(region) => Ok((rest, region)),
-        None => fail(rest, "a region"),
-    }
 }

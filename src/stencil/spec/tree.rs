@@ -311,18 +311,15 @@ fn extract_common_factors(terms: &mut [IntervalScheme]) -> Option<IntervalScheme
 }
 
 fn convert_factors(product: &IntervalScheme, names: IndexNames<'_>) -> Option<Vec<Region>> {
-    let factor = |(dimension, component): (usize, &Component<Interval>)| match component {
-        Component::Within(interval) => Some(convert_interval(interval, dimension + 1, names).map(Region::Constant)),
-        Component::Unconstrained => None,
-    };
-    product.components.iter().enumerate().filter_map(factor).collect()
-}
-
-fn convert_interval(interval: &Interval, dimension: usize, names: IndexNames<'_>) -> Option<RegionConstant> {
-    match index_name(interval, dimension, names) {
-        Some(name) => RegionConstant::for_named_index(SpelledName::new(&name), dimension, 0),
-        None => RegionConstant::new(*interval, dimension, 0),
+    let mut factors = Vec::new();
+    for (dimension, component) in (1..).zip(&product.components) {
+        let Component::Within(interval) = component else { continue };
+        factors.push(Region::Constant(match index_name(interval, dimension, names) {
+            Some(name) => RegionConstant::for_named_index(SpelledName::new(&name), dimension, 0)?,
+            None => RegionConstant::new(*interval, dimension, 0)?,
+        }));
     }
+    Some(factors)
 }
 
 /// Returns the name of the Fortran constant that is an interval's fixed index, if there is one.
@@ -333,13 +330,11 @@ fn index_name(interval: &Interval, dimension: usize, names: IndexNames<'_>) -> O
 /// Compares two products of a region in printing order. Products are ordered by their intervals, except that named
 /// constants are sorted by name, after the other fixed indices.
 fn compare_products(left: &IntervalScheme, right: &IntervalScheme, names: IndexNames<'_>) -> Ordering {
-    let name = |component: &Component<Interval>, dimension: usize| match component {
-        Component::Within(interval) => index_name(interval, dimension + 1, names).map(|name| name.to_ascii_lowercase()),
-        Component::Unconstrained => None,
+    let name = |component: &Component<Interval>, dimension: usize| {
+        Some(index_name(component.constraint()?, dimension + 1, names)?.to_ascii_lowercase())
     };
-    let is_value = |component: &Component<Interval>| match component {
-        Component::Within(interval) => matches!(interval.fixed_index(), Some(DecodedIndex::Fixed(_))),
-        Component::Unconstrained => false,
+    let is_value = |component: &Component<Interval>| {
+        matches!(component.constraint().and_then(Interval::fixed_index), Some(DecodedIndex::Fixed(_)))
     };
     let component_pairs = left.components.iter().zip(&right.components).enumerate();
     let orderings =
