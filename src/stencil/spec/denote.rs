@@ -374,10 +374,6 @@ mod tests {
     use super::*;
     use crate::spec::{SpecificationLine, parse};
 
-    fn budget() -> Budget {
-        Budget::new(MAX_EXPANSION_STEPS)
-    }
-
     fn region(text: &str) -> Region {
         match parse(format!("region :: r = {text}").as_bytes()).map(|parsed| parsed.line) {
             Ok(SpecificationLine::Declaration(declaration)) => declaration.region,
@@ -396,28 +392,19 @@ mod tests {
     }
 
     fn meaning(text: &str, rank: usize) -> Result<Denotation, DenoteError> {
-        let empty_environment = RegionEnvironment::EMPTY;
-        let cross = denote(&region("pointed(dim=1) + pointed(dim=2)"), MAX_RANK, &empty_environment, &mut budget())
-            .expect("valid");
-        let turned_text = "pointed(along=2, dim=1)*fixed(at=Wall, dim=2)";
-        let turned_region = denote(&region(turned_text), MAX_RANK, &empty_environment, &mut budget()).expect("valid");
+        let declared = |text| meaning_in(&RegionEnvironment::EMPTY, text, MAX_RANK).ok();
         let regions = |name: &str| match name {
-            "cross" => Some(cross.clone()),
-            "turned" => Some(turned_region.clone()),
+            "cross" => declared("pointed(dim=1) + pointed(dim=2)"),
+            "turned" => declared("pointed(along=2, dim=1)*fixed(at=Wall, dim=2)"),
             _ => None,
         };
         let constants = |name: &str| (name == "n").then_some(30);
-        denote(
-            &region(text),
-            rank,
-            &RegionEnvironment {
-                regions: &regions,
-                constants: &constants,
-                default_dimensions: &[Some(1), Some(2)],
-                ..RegionEnvironment::EMPTY
-            },
-            &mut budget(),
-        )
+        let environment = RegionEnvironment { regions: &regions, constants: &constants, ..RegionEnvironment::EMPTY };
+        meaning_in(&RegionEnvironment { default_dimensions: &[Some(1), Some(2)], ..environment }, text, rank)
+    }
+
+    fn meaning_in(environment: &RegionEnvironment<'_>, text: &str, rank: usize) -> Result<Denotation, DenoteError> {
+        denote(&region(text), rank, environment, &mut Budget::new(MAX_EXPANSION_STEPS))
     }
 
     fn shorter_text(text: &str, rank: usize) -> Option<String> {
@@ -441,18 +428,10 @@ mod tests {
         assert_ne!(union("pointed(along=2, dim=1)"), union("pointed(dim=1)"));
         assert_ne!(union("pointed(dim=1, free)"), union("pointed(dim=1)"));
         assert!(union("pointed(dim=1)*pointed(dim=1, free)").is_empty());
-        let denotation = denote(
-            &region("turned"),
-            2,
-            &RegionEnvironment {
-                regions: &|_| Some(meaning("pointed(along=2, dim=1) + pointed(dim=1)", 2).expect("valid")),
-                constants: &|_| None,
-                default_dimensions: &[Some(2), Some(1)],
-                ..RegionEnvironment::EMPTY
-            },
-            &mut budget(),
-        );
-        assert_eq!(denotation.expect("valid").union, union("pointed(dim=1)"));
+        let regions = &|_: &str| meaning("pointed(along=2, dim=1) + pointed(dim=1)", 2).ok();
+        let transposed =
+            RegionEnvironment { regions, default_dimensions: &[Some(2), Some(1)], ..RegionEnvironment::EMPTY };
+        assert_eq!(meaning_in(&transposed, "turned", 2).expect("valid").union, union("pointed(dim=1)"));
     }
 
     #[test]

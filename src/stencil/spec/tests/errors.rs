@@ -24,14 +24,9 @@ fn error(source: &str) -> (usize, usize, String) {
     (prefix.matches('\n').count() + 1, column, error.to_string())
 }
 
-fn column(line: &str) -> (usize, String) {
-    let (_, column, message) = error(line);
-    (column, message)
-}
-
 #[track_caller]
 fn assert_error(line: &str, expected_column: usize, message: &str) {
-    assert_eq!(column(line), (expected_column, message.to_owned()), "{line}");
+    assert_eq!(error(line), (1, expected_column, message.to_owned()), "{line}");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use camfort_math::region::{DecodedIndex, Direction, Interval, MAX_RANK};
 use proptest::prelude::*;
 
+use crate::spec::parse::is_reserved;
 use crate::spec::{
     Approximation, ComputationKind, Region, RegionConstant, RegionDeclaration, Specification, SpecificationLine,
     SpelledName, parse,
@@ -41,21 +42,8 @@ fn region_without_offsets(region: Region) -> Region {
 }
 
 fn name() -> impl Strategy<Value = SpelledName> {
-    "[A-Za-z_][A-Za-z0-9_]{0,5}".prop_map(|name| SpelledName::new(&name)).prop_filter("keywords", |name| {
-        !matches!(
-            name.key().as_str(),
-            "readonce"
-                | "atmost"
-                | "atleast"
-                | "pointed"
-                | "forward"
-                | "backward"
-                | "centered"
-                | "shifted"
-                | "fixed"
-                | "reflexive"
-        )
-    })
+    let words = "[A-Za-z_][A-Za-z0-9_]{0,5}".prop_filter("keywords", |word| !is_reserved(word.as_bytes()));
+    words.prop_map(|word| SpelledName::new(&word))
 }
 
 /// Generates a region constant. The constant can have the attribute `along` or `free` only if `is_directed` is set.
