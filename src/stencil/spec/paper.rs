@@ -2,19 +2,6 @@
 
 use camfort_math::region::{Component, Direction, Interval, IntervalScheme, UnionNormalForm};
 
-use super::Region;
-
-impl Region {
-    /// Returns whether the region has an operator, or `pointed` without arguments. The paper has neither.
-    pub fn has_short_form(&self) -> bool {
-        match self {
-            Region::Pointed | Region::Operator { .. } => true,
-            Region::Constant(_) | Region::Variable(_) => false,
-            Region::Sum(operands) | Region::Product(operands) => operands.iter().any(Region::has_short_form),
-        }
-    }
-}
-
 /// Converts a region to the paper's model, which ignores which loop variable an offset is relative to, and treats fixed
 /// indices as unconstrained.
 pub fn to_paper_model(union: &UnionNormalForm<Interval>) -> UnionNormalForm<Interval> {

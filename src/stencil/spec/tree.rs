@@ -146,13 +146,18 @@ pub enum Region {
 }
 
 impl Region {
-    /// Returns every mention of a region variable, in source order. The parser bounds how deep regions nest.
-    pub fn variables(&self) -> Vec<&SpelledName> {
+    /// Returns the operands that are neither sums nor products, in source order. The parser bounds their depth.
+    fn leaves(&self) -> Vec<&Region> {
         match self {
-            Region::Constant(_) | Region::Pointed | Region::Operator { .. } => Vec::new(),
-            Region::Variable(name) => vec![name],
-            Region::Sum(operands) | Region::Product(operands) => operands.iter().flat_map(Region::variables).collect(),
+            Region::Constant(_) | Region::Pointed | Region::Operator { .. } | Region::Variable(_) => vec![self],
+            Region::Sum(operands) | Region::Product(operands) => operands.iter().flat_map(Region::leaves).collect(),
         }
+    }
+
+    /// Returns every mention of a region variable, in source order.
+    pub fn variables(&self) -> Vec<&SpelledName> {
+        let leaves = self.leaves().into_iter();
+        leaves.filter_map(|leaf| if let Region::Variable(name) = leaf { Some(name) } else { None }).collect()
     }
 
     /// Gives each constant its shortest spelling.
@@ -168,26 +173,24 @@ impl Region {
     /// `pointed` without arguments.
     pub(crate) fn names_offsets_in(&self, dimension: usize) -> bool {
         let follows_left = |direction: Option<Direction>| direction.is_some_and(|found| found != Direction::Free);
-        match self {
+        self.leaves().into_iter().any(|leaf| match leaf {
             Region::Constant(constant) => {
                 constant.dimension == dimension && follows_left(constant.interval.direction())
             }
-            Region::Pointed => false,
             Region::Operator { sum, .. } => follows_left(sum.direction(dimension)),
             Region::Variable(_) => true,
-            Region::Sum(operands) | Region::Product(operands) => {
-                operands.iter().any(|operand| operand.names_offsets_in(dimension))
-            }
-        }
+            Region::Pointed | Region::Sum(_) | Region::Product(_) => false,
+        })
     }
 
     /// Returns whether the expression has `pointed` without arguments.
     pub fn has_pointed(&self) -> bool {
-        match self {
-            Region::Constant(_) | Region::Variable(_) | Region::Operator { .. } => false,
-            Region::Pointed => true,
-            Region::Sum(operands) | Region::Product(operands) => operands.iter().any(Region::has_pointed),
-        }
+        self.leaves().contains(&&Region::Pointed)
+    }
+
+    /// Returns whether the region has an operator, or `pointed` without arguments. The paper has neither.
+    pub fn has_short_form(&self) -> bool {
+        self.leaves().iter().any(|leaf| matches!(leaf, Region::Pointed | Region::Operator { .. }))
     }
 }
 
