@@ -122,7 +122,8 @@ pub struct PartialMerge {
     /// The number of records that were skipped because their source file was already merged.
     pub duplicate_count: u64,
     header: Option<PartialHeader>,
-    digests: BTreeMap<FileName, Digest>,
+    /// The digest of each source file that has been merged.
+    pub(crate) digests: BTreeMap<FileName, Digest>,
 }
 
 impl PartialMerge {
@@ -189,10 +190,5 @@ impl PartialMerge {
         self.digests.insert(record.file.clone(), record.digest);
         self.study.add(&record.file.package, &record.counts);
         Ok(true)
-    }
-
-    /// Returns the digest of each source file that has been merged.
-    pub fn digests(&self) -> &BTreeMap<FileName, Digest> {
-        &self.digests
     }
 }

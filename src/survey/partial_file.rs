@@ -48,7 +48,7 @@ impl PartialFile {
     /// Returns whether a source file with this digest already has a record. Fails if the file was recorded with a
     /// different digest.
     pub fn has_record(&self, file: &FileName, digest: Digest) -> anyhow::Result<bool> {
-        match self.existing_records.digests().get(file) {
+        match self.existing_records.digests.get(file) {
             Some(known_digest) if *known_digest != digest => Err(anyhow!(
                 "'{}' in package '{}' has changed since '{}' was written; start a new partial results file",
                 file.path,
@@ -72,19 +72,26 @@ impl PartialFile {
     }
 }
 
-/// Merges partial results. If `output_path` is given, each distinct record is also written there.
+/// Merges partial results. If `output_path` is given, each distinct record is also written there. That file
+/// appears only once it is complete.
 ///
 /// The returned messages name the partial result files that are incomplete.
 pub fn merge(paths: &[PathBuf], output_path: Option<&Path>) -> anyhow::Result<(PartialMerge, Vec<String>)> {
     let mut merged = PartialMerge::default();
     let mut notes = Vec::new();
-    let mut output = output_path.map(NewPartialFile::begin).transpose()?;
+    let begin = |path: &Path| NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()));
+    let (mut output, mut has_header) = (output_path.map(begin).transpose()?, false);
     for path in paths {
         let error_context = || format!("partial result '{}'", path.display());
         let file = refuse_escaping_links(path).and_then(|()| files::open(path));
         let file = file.with_context(|| format!("cannot open '{}'", path.display()))?;
         let add = |header: &PartialHeader, record: &FileCounts| {
-            output.as_mut().map_or(Ok(()), |output| output.add(header, record))
+            let Some(output) = &mut output else { return Ok(()) };
+            if !has_header {
+                output.write_all(json_line(header).as_bytes())?;
+                has_header = true;
+            }
+            Ok(output.write_all(json_line(record).as_bytes())?)
         };
         let size = file.metadata()?.len();
         match merged.read(BufReader::new(file), add).with_context(error_context)? {
@@ -96,32 +103,8 @@ pub fn merge(paths: &[PathBuf], output_path: Option<&Path>) -> anyhow::Result<(P
             _ => {}
         }
     }
-    output.map_or(Ok(()), NewPartialFile::finish)?;
+    if let Some((output, path)) = output.zip(output_path) {
+        output.finish().with_context(|| format!("'{}' could not be written", path.display()))?;
+    }
     Ok((merged, notes))
-}
-
-/// A partial result file that is being created. It appears at its path only once it is complete.
-struct NewPartialFile {
-    path: PathBuf,
-    file: NewFile,
-    has_header: bool,
-}
-
-impl NewPartialFile {
-    fn begin(path: &Path) -> anyhow::Result<Self> {
-        let file = NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()))?;
-        Ok(NewPartialFile { path: path.to_path_buf(), file, has_header: false })
-    }
-
-    fn add(&mut self, header: &PartialHeader, record: &FileCounts) -> anyhow::Result<()> {
-        if !self.has_header {
-            self.file.write_all(json_line(header).as_bytes())?;
-            self.has_header = true;
-        }
-        Ok(self.file.write_all(json_line(record).as_bytes())?)
-    }
-
-    fn finish(self) -> anyhow::Result<()> {
-        self.file.finish().with_context(|| format!("'{}' could not be written", self.path.display()))
-    }
 }
