@@ -1,6 +1,6 @@
 //! Helpers for the tests of the statement parsers, which treat hand-written cooked text as a whole file.
 
-use camfort_source::{LogicalStatement, PrescanOptions, Prescanned, SourceForm, SourceTexts, Span, prescan};
+use camfort_source::{LogicalStatement, Prescanned, SourceForm, SourceTexts, Span};
 
 use super::ast::expression::Expression;
 use super::ast::names::NameTable;

@@ -36,7 +36,6 @@ pub(crate) enum Operator {
     Logical(bool),
     /// A value on which no rule computes: a string, a table, or a literal of an unknown kind.
     Literal(u64),
-
     /// A variable, a procedure, or a named constant that is not replaced by its value, by its name and its declaration.
     Variable(u64),
     /// A component of the operand.

@@ -70,7 +70,6 @@ pub(crate) fn compare(versions: &AlignedVersions<'_>, calls: &ProceduresByName<'
 fn compare_unit(
     units: [&UnitSnapshot; 2],
     correspondence: &Correspondence,
-
     calls: &ProceduresByName<'_, '_>,
 ) -> Option<UnitDifferences> {
     let old = units[Old].footprints.as_deref()?;

@@ -84,7 +84,6 @@ impl<'s> Link<'s> {
 #[derive(Default)]
 pub(crate) struct Links<'s> {
     by_array: FxHashMap<&'s EntityId, Vec<Link<'s>>>,
-
     /// The dummy arrays with an actual argument that is new, or that had another rank.
     partly_linked: FxHashSet<&'s EntityId>,
     pub indirect_calls: IndirectCalls<'s>,

@@ -15,7 +15,6 @@ use crate::snapshot::{ArrayUse, Snapshot, UnitSnapshot, UseKind};
 /// Reports the statements of the changed files that took all elements of an array, and now get a scalar.
 pub(crate) fn report_former_arrays(
     versions: &AlignedVersions<'_>,
-
     calls: &ProceduresByName<'_, '_>,
     arrays: &mut ArrayReports,
 ) {
