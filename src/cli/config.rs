@@ -40,7 +40,7 @@ pub(super) type RuleTable = BTreeMap<Located<String>, Located<EnumValue<Level>>>
 pub(super) struct Config {
     /// The source form; `auto` detects it from the extension and the contents.
     pub form: Option<Located<EnumValue<FormChoice>>>,
-    /// The length of fixed-form lines; `auto` uses 72, or 132 if the file does not parse with 72.
+    /// The length of fixed-form lines; `auto` chooses between 72 and long lines by the text after column 72.
     pub fixed_line_length: Option<Located<LineLength>>,
     /// Settings for particular files. If several tables match a file, the last one wins.
     pub files: Vec<FilesTable>,

@@ -126,7 +126,7 @@ impl PlanBuilder<'_, '_> {
         match &read.form {
             ReadForm::UsedNamelist(group) => PlannedForm::Other(format!("&{}", group.name)),
             ReadForm::Unmodelled(reason) => PlannedForm::Other((*reason).to_owned()),
-            _ if !is_text => PlannedForm::Other("not read from the start of a string".to_owned()),
+            _ if !is_text => PlannedForm::Other("not a text file that is read from its start".to_owned()),
             ReadForm::List => PlannedForm::List,
             ReadForm::Formatted(format) => formatted(Some(format.clone())),
             ReadForm::VariableFormat(format) => {

@@ -13,7 +13,7 @@ use super::expansion::ExpansionCommand;
 /// The number of significant columns of a fixed-form line.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum FixedLineLength {
-    /// 72 columns, or 132 if the file clearly parses better with long lines.
+    /// 72 columns or long lines, as the text after column 72 suggests, unless the file parses better with the other.
     #[default]
     Auto,
     /// This number of columns.

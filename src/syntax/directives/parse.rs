@@ -213,7 +213,8 @@ fn list_item<'i>(cx: &ParseContext<'_>, is_variable: bool, input: Input<'i>) -> 
             (_, None) => fail(input, "a variable"),
         }
     };
-    alt((block, value.map(ClauseItem::Value))).parse(input)
+    // If neither starts to match, the first error is reported.
+    alt((value.map(ClauseItem::Value), block)).parse(input)
 }
 
 /// Returns the offset of the first unmatched closing parenthesis in `input`, and the offset of the last colon before it

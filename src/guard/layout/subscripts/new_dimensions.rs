@@ -82,7 +82,7 @@ impl<'s> NewDimensions<'s> {
                     self.ignored_loop(array_use, dimension, &added_dimensions, loops)
                 {
                     let place = message!(" in the new dimension ", number);
-                    message!(text, " is not indexed by ", quoted(variable), place, ", as other uses do")
+                    message!(text, " is not indexed by ", quoted(variable), place, ", unlike other uses")
                 } else {
                     continue;
                 };
