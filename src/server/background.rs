@@ -10,27 +10,26 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use camfort_diagnostics::baseline::Baseline;
-use camfort_diagnostics::{Finding, Severity, paths};
-use camfort_guard::{compare_layouts, open_base};
+use camfort_diagnostics::{Finding, paths};
 use camfort_inputs::namelists::Catalogue;
-use camfort_inputs::{InputFile, Inputs, validate};
+use camfort_inputs::{InputFile, InputOptions, Inputs, validate};
 use camfort_lint_rules::axes::ProgramAxes;
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
 use camfort_project::workspace::{Project, files, findings_in_all_branches};
 use camfort_source::SourceTexts;
 use crossbeam_channel::{Receiver, RecvTimeoutError, Sender};
-use gen_lsp_types::{Diagnostic, MessageType, PublishDiagnosticsParams};
+use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
 use lsp_server::{Message, Notification};
 
+use super::comparison::ProjectComparison;
 use super::diagnostics::{diagnostics, move_to_new_lines};
 use super::documents::{Documents, OpenDocument};
 use super::lines::PositionMap;
 use super::namelist::NamelistIndex;
-use super::queue::{IDLE_DELAY, Job};
-use super::settings::{DataSettings, GuardSettings, ServerSettings};
-use super::worker::Worker;
-use camfort_linter::Lint;
+use super::queue::{IDLE_DELAY, Job, JobQueue};
+use super::settings::DataSettings;
+use camfort_linter::{Lint, LintOptions};
 
 /// The published diagnostics of each document, and the other results that the background thread shares.
 #[derive(Debug)]
@@ -64,8 +63,8 @@ impl DiagnosticBoard {
         DiagnosticBoard { sender, published, axes, baseline, namelists }
     }
 
-    pub(super) fn set_baseline(&self, file: Option<&Path>) {
-        *self.baseline.lock().unwrap_or_else(PoisonError::into_inner) = file.map(paths::normalised);
+    pub(super) fn set_baseline(&self, file: Option<PathBuf>) {
+        *self.baseline.lock().unwrap_or_else(PoisonError::into_inner) = file.as_deref().map(paths::normalised);
     }
 
     /// Converts the findings that are not in the baseline. Editors do not watch that file, so it is read each time. A
@@ -145,9 +144,17 @@ impl DiagnosticBoard {
 /// The background analysis of documents.
 pub(super) struct BackgroundAnalysis<'l> {
     pub project: &'l Project,
-    pub settings: &'l ServerSettings,
-    /// The worker that started the thread, and shares its documents, diagnostics and queue with it.
-    pub worker: &'l Worker<'l>,
+    pub lint: &'l LintOptions,
+    pub inputs: &'l InputOptions,
+    /// Data files, and the programs that read them.
+    pub data: &'l [DataSettings],
+    /// The comparison with an older version of the project (`guard`), if the editor has configured one.
+    pub comparison: Option<ProjectComparison<'l>>,
+    pub documents: &'l Documents,
+    pub board: &'l DiagnosticBoard,
+    pub queue: &'l JobQueue,
+    /// The log for messages about the `guard` comparison.
+    pub log: &'l (dyn Fn(String) + Sync),
 }
 
 impl BackgroundAnalysis<'_> {
@@ -155,13 +162,13 @@ impl BackgroundAnalysis<'_> {
     pub(super) fn run(&self, backlog: &Receiver<PathBuf>) {
         let mut waiting = BTreeSet::new();
         while let Some(path) = next_when_idle(backlog, &mut waiting) {
-            let documents = self.worker.documents.snapshot();
+            let documents = self.documents.snapshot();
             let Some(document) = documents.get(&path) else { continue };
             let analysis = BackgroundAnalysis { project: &self.project.with_files(documents.files()), ..*self };
             // The worker thread reports internal errors in the code that both threads use.
             let findings = catch_unwind(AssertUnwindSafe(|| analysis.findings(&path, document))).unwrap_or_default();
-            if self.worker.documents.get(&path).as_ref() == Some(document) {
-                self.worker.board.publish_background(&path, document, findings);
+            if self.documents.get(&path).as_ref() == Some(document) {
+                self.board.publish_background(&path, document, findings);
             }
         }
     }
@@ -171,9 +178,8 @@ impl BackgroundAnalysis<'_> {
             self.update_catalogue(path, document);
             return self.data_file_findings(path, document);
         }
-        let session: Session<'_, Lint> =
-            Session::with_collector(Collector::new(self.project), self.settings.lint.clone());
-        *self.worker.board.axes.lock().unwrap_or_else(PoisonError::into_inner) =
+        let session: Session<'_, Lint> = Session::with_collector(Collector::new(self.project), self.lint.clone());
+        *self.board.axes.lock().unwrap_or_else(PoisonError::into_inner) =
             session.query(|lint, _| Arc::clone(lint.axes()));
         let Ok(view) = self.project.read(path) else { return Vec::new() };
         let view = view.first_host().unwrap_or(view);
@@ -183,53 +189,34 @@ impl BackgroundAnalysis<'_> {
         findings.retain(|finding| finding.location.path == path);
         // The comparison uses git, which sees only saved files.
         let is_saved = || files::read(path).is_ok_and(|bytes| bytes == document.text.as_bytes());
-        if let (Some(base), Some(guard)) = (&self.worker.guard_base, &self.settings.guard)
+        if let Some(comparison) = &self.comparison
             && is_saved()
         {
-            match self.guard_findings(path, base, guard) {
+            match comparison.findings(path, self.project.options()) {
                 Ok(guard_findings) => findings.extend(guard_findings),
-                Err(error) => self.worker.log(MessageType::Warning, format!("{error:#}")),
+                Err(error) => (self.log)(format!("{error:#}")),
             }
         }
         findings
-    }
-
-    /// Compares the saved files with an older version, a revision or a directory, and returns the findings in one file.
-    fn guard_findings(&self, path: &Path, base: &str, guard: &GuardSettings) -> anyhow::Result<Vec<Finding>> {
-        let Worker { roots, driver, .. } = self.worker;
-        let (paths, options) = (self.settings.paths.clone(), self.project.options());
-        let mut versions = open_base(base, roots, paths, None, (options, &|_| options.clone()), &guard.exclusions)?;
-        versions.replace_fragments(driver, None);
-        let mut findings = Vec::new();
-        for group in compare_layouts(driver, &versions, guard.rules) {
-            if !group.is_harmless {
-                findings.extend(group.heading);
-            }
-            findings.extend(group.uses.into_iter().filter(|finding| finding.severity > Severity::Note));
-        }
-        findings.retain(|finding| finding.location.path == path);
-        guard.levels.apply(&mut findings);
-        Ok(findings)
     }
 
     /// Rebuilds the catalogue of namelist groups if a document needs it and the sources have changed. The worker then
     /// checks all data files again.
     fn update_catalogue(&self, path: &Path, document: &OpenDocument) {
         let file = InputFile::with_text(None, path.to_path_buf(), Arc::clone(&document.text));
-        let build = || Catalogue::new(&mut Collector::new(self.project), &self.settings.inputs.failures);
-        let Worker { documents, queue, board, .. } = self.worker;
-        if file.has_groups() && board.namelists.update(build) {
-            let is_data = |path: &PathBuf| documents.get(path).is_some_and(|document| !document.is_fortran);
-            documents.paths().into_iter().filter(is_data).for_each(|path| queue.add(Job::Check(path)));
+        let build = || Catalogue::new(&mut Collector::new(self.project), &self.inputs.failures);
+        if file.has_groups() && self.board.namelists.update(build) {
+            let is_data = |path: &PathBuf| self.documents.get(path).is_some_and(|document| !document.is_fortran);
+            self.documents.paths().into_iter().filter(is_data).for_each(|path| self.queue.add(Job::Check(path)));
         }
     }
 
     /// Validates a data file against the programs that the configuration names for it.
     fn data_file_findings(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
-        let (mut findings, catalogue) = (Vec::new(), self.worker.board.namelists.catalogue());
-        for DataSettings { name, sources, .. } in self.settings.data.iter().filter(|settings| settings.path == path) {
+        let (mut findings, catalogue) = (Vec::new(), self.board.namelists.catalogue());
+        for DataSettings { name, sources, .. } in self.data.iter().filter(|settings| settings.path == path) {
             let session: Session<'_, Inputs> =
-                Session::with_collector(Collector::new(self.project), self.settings.inputs.clone());
+                Session::with_collector(Collector::new(self.project), self.inputs.clone());
             let mut plans = Vec::new();
             for source in self.project.paths().iter().filter(|source| source.starts_with(sources)) {
                 let Ok(view) = self.project.read(source) else { continue };
@@ -239,7 +226,7 @@ impl BackgroundAnalysis<'_> {
             let validation = validate(catalogue.as_deref(), &plans.iter().collect::<Vec<_>>(), &files);
             findings.extend(validation.files.into_iter().flat_map(|file| file.findings));
         }
-        self.settings.lint.shapes.levels.apply(&mut findings);
+        self.lint.shapes.levels.apply(&mut findings);
         findings
     }
 }

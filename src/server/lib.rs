@@ -11,6 +11,7 @@
 mod actions;
 mod answers;
 mod background;
+mod comparison;
 mod completion;
 mod diagnostics;
 mod documents;

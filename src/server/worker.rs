@@ -10,22 +10,23 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_diagnostics::Finding;
-use camfort_inputs::{InputFile, validate};
+use camfort_inputs::{InputFile, InputOptions, validate};
 use camfort_lint_rules::{FILE_FAMILIES, context::FileContext};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::{Driver, FileView, Fragments, ModuleSearch, Project, ResultStore, SourceOptions};
 use camfort_semantics::names::ModuleSummary;
-use camfort_stencil::{Assist, AssistOutcome};
+use camfort_stencil::{Assist, AssistOutcome, CheckOptions};
 use crossbeam_channel::Sender;
 use gen_lsp_types::{LogMessageParams, MessageType};
 use lsp_server::{ErrorCode, Message, Notification, Response};
 
 use super::answers;
 use super::background::{BackgroundAnalysis, DiagnosticBoard};
+use super::comparison::ProjectComparison;
 use super::documents::{DocumentAnalysis, DocumentSnapshot, Documents, OpenDocument};
 use super::queue::{Job, JobQueue};
-use super::settings::{LoadSettings, STACK_BYTES, ServerSettings};
-use camfort_linter::Reporter;
+use super::settings::{DataSettings, GuardSettings, LoadSettings, STACK_BYTES, ServerSettings};
+use camfort_linter::{LintOptions, Reporter};
 
 /// The maximum number of jobs that the worker runs before it starts a new analysis session. The limit bounds the growth
 /// of the solver's cache.
@@ -55,16 +56,17 @@ enum NextStep {
 }
 
 /// The state that the worker keeps from one analysis session to the next.
-struct WorkerState<'s> {
+#[derive(Default)]
+struct WorkerState {
     /// The files of the project, and the modules of each. The modules of generated files follow.
-    paths: &'s [PathBuf],
+    paths: Vec<PathBuf>,
     modules: Vec<Vec<ModuleSummary>>,
     analyses: HashMap<PathBuf, DocumentAnalysis>,
     /// Whether a source file or the configuration has changed on disk since the last session began.
     has_changed_sources: bool,
 }
 
-impl WorkerState<'_> {
+impl WorkerState {
     /// Rescans the modules of a file, and returns whether they have changed.
     fn reindex(&mut self, search: &ModuleSearch<'_>, path: &Path) -> bool {
         let Ok(index) = self.paths.binary_search_by(|candidate| candidate.as_path().cmp(path)) else { return false };
@@ -81,23 +83,24 @@ impl Worker<'_> {
         loop {
             let settings = (self.load_settings)(&self.roots)
                 .inspect_err(|error| self.log(MessageType::Error, format!("{error:#}")));
-            let settings = settings.unwrap_or_default();
-            self.board.set_baseline(settings.baseline.as_deref());
+            let ServerSettings { source, paths, assist, lint, inputs, data: data_settings, guard, baseline } =
+                settings.unwrap_or_default();
+            self.board.set_baseline(baseline);
             let options = SourceOptions {
                 files: self.documents.snapshot().files(),
                 store: Some(ResultStore::in_memory()),
-                ..settings.source.clone()
+                ..source
             };
-            let paths = &settings.paths;
-            let fragments = Fragments::find(&self.driver, paths, &options);
-            let modules = self.index_modules(paths, &options);
+            let fragments = Fragments::find(&self.driver, &paths, &options);
+            let modules = self.index_modules(&paths, &options);
             let mut state = WorkerState { paths, modules, analyses: HashMap::new(), has_changed_sources: true };
             self.check_all();
             loop {
-                let project = Project::new(paths, state.modules.concat(), options.clone())
+                let project = Project::new(&state.paths, state.modules.concat(), options.clone())
                     .with_fragments(fragments.clone())
                     .reusing_results();
-                match self.work_on_project(&project, &settings, &mut state) {
+                let background = (&lint, &inputs, &data_settings[..], guard.as_ref());
+                match self.work_on_project(&project, &assist, background, &mut state) {
                     NextStep::NewSession | NextStep::RebuildProject => {}
                     NextStep::ReloadSettings => break,
                     NextStep::Stop => return,
@@ -120,9 +123,25 @@ impl Worker<'_> {
     }
 
     /// Works until the project must be rebuilt, with the background thread running alongside.
-    fn work_on_project(&self, project: &Project, settings: &ServerSettings, state: &mut WorkerState<'_>) -> NextStep {
-        let (backlog, arrivals) = crossbeam_channel::unbounded();
-        let background = BackgroundAnalysis { project, settings, worker: self };
+    fn work_on_project(
+        &self,
+        project: &Project,
+        assist: &CheckOptions,
+        (lint, inputs, data_settings, guard): (&LintOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
+        state: &mut WorkerState,
+    ) -> NextStep {
+        let ((backlog, arrivals), paths) = (crossbeam_channel::unbounded(), state.paths.clone());
+        let comparison = self.guard_base.as_deref().zip(guard).map(|(base, settings)| ProjectComparison {
+            base,
+            roots: &self.roots,
+            paths: &paths,
+            settings,
+            driver: &self.driver,
+        });
+        let log = &|message| self.log(MessageType::Warning, message);
+        let (documents, board, queue) = (self.documents, &self.board, self.queue);
+        let background =
+            BackgroundAnalysis { project, lint, inputs, data: data_settings, comparison, documents, board, queue, log };
         std::thread::scope(|scope| {
             let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
             if let Err(error) = builder.spawn_scoped(scope, || background.run(&arrivals)) {
@@ -136,7 +155,7 @@ impl Worker<'_> {
                 }
                 let documents = self.documents.snapshot();
                 let project = project.with_files(documents.files());
-                next = self.serve(&Session::new(&project, settings.assist.clone()), &documents, state, &backlog);
+                next = self.serve(&Session::new(&project, assist.clone()), &documents, state, &backlog);
             }
             drop(backlog);
             next
@@ -153,7 +172,7 @@ impl Worker<'_> {
         &self,
         session: &Session<'_, Assist>,
         snapshot: &DocumentSnapshot,
-        state: &mut WorkerState<'_>,
+        state: &mut WorkerState,
         backlog: &Sender<PathBuf>,
     ) -> NextStep {
         let search = ModuleSearch::new(session.project().options());
@@ -205,7 +224,7 @@ impl Worker<'_> {
     }
 
     /// Handles files that changed on disk, and returns whether their modules have changed.
-    fn refresh(&self, files: &BTreeSet<PathBuf>, project: &Project, state: &mut WorkerState<'_>) -> bool {
+    fn refresh(&self, files: &BTreeSet<PathBuf>, project: &Project, state: &mut WorkerState) -> bool {
         let options = SourceOptions { files: self.documents.snapshot().files(), ..project.options().clone() };
         let search = ModuleSearch::new(&options);
         let is_new: Vec<bool> = files.iter().map(|path| state.reindex(&search, path)).collect();
@@ -260,7 +279,7 @@ impl Worker<'_> {
         validate(Some(&catalogue), &[], &files).files.into_iter().flat_map(|file| file.findings).collect()
     }
 
-    pub(super) fn log(&self, severity: MessageType, message: String) {
+    fn log(&self, severity: MessageType, message: String) {
         let parameters = LogMessageParams { kind: severity, message };
         self.send(Notification::new("window/logMessage".to_owned(), parameters).into());
     }

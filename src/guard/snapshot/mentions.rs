@@ -6,6 +6,7 @@ use camfort_semantics::identity::{DerivedTypeId, EntityId, UnitPath};
 
 use super::affine::SymbolicSubscript;
 use super::designators::PartName;
+use super::storage::StorageAccess;
 use super::{ArgumentPosition, Provenance};
 
 /// A name that may stand for a changed array, or for something that contains one.
@@ -43,12 +44,7 @@ pub(crate) enum MentionKind {
     Finalized,
     /// The declaration of an array whose type has a final procedure that gets only scalars.
     FinalizedAsScalar,
-    /// An EQUIVALENCE with this member of a COMMON block, which may extend over the other members.
-    Overlay(EntityId),
-    /// A structure that contains this type is passed to this external procedure.
-    PassedStructure(DerivedTypeId, PartName),
-    /// This array has a binding label, or its COMMON block has one.
-    BindingLabel(EntityId),
+    Storage(StorageAccess),
     /// An allocatable array that may be allocated without bounds, so that its indices start at 1.
     Reallocation(EntityId),
 }

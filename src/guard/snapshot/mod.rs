@@ -12,7 +12,7 @@ pub(crate) mod nonlinear;
 pub(crate) mod outline;
 mod sharing;
 mod statements;
-
+pub(crate) mod storage;
 pub(crate) mod written;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -17,7 +17,7 @@ mod roles;
 #[cfg(test)]
 #[allow(clippy::wildcard_enum_match_arm, reason = "a test fails on what it does not expect")]
 mod tests;
-mod unbalanced;
+pub(super) mod unbalanced;
 mod units;
 
 pub use omission::{DeclarationCache, Omission, parse_omitting};

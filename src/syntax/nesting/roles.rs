@@ -4,7 +4,7 @@
 //! stays correct.
 
 use crate::ast::statement::{EndKind, StatementKind};
-use crate::ast::tree::{ConstructKind, StatementId, Tree, UnitId, UnitKind};
+use crate::ast::tree::{ConstructKind, StatementId, Tree, UnitKind};
 use crate::jump;
 use crate::parse::end::end_ahead;
 use crate::parse::lexical::{Input, ParseContext, ParsedStatements, keyword, word_length};
@@ -174,21 +174,6 @@ pub(super) fn end_kind(kind: ConstructKind) -> EndKind {
         ConstructKind::Structure => EndKind::Structure,
         ConstructKind::Union => EndKind::Union,
         ConstructKind::Where => EndKind::Where,
-    }
-}
-
-/// Returns the kind of END that a unit needs.
-pub(super) fn unit_end_kind(tree: &Tree, unit: UnitId) -> EndKind {
-    match (tree.units[unit].kind, tree.opening(unit)) {
-        (UnitKind::InterfaceBody, Some(StatementKind::Function(_))) | (UnitKind::Function, _) => EndKind::Function,
-        (UnitKind::InterfaceBody, _) | (UnitKind::Subroutine, _) => EndKind::Subroutine,
-        (UnitKind::MainProgram, _) => EndKind::Program,
-        (UnitKind::Module, _) => EndKind::Module,
-        (UnitKind::Submodule, _) => EndKind::Submodule,
-        (UnitKind::BlockData, _) => EndKind::BlockData,
-        (UnitKind::Template, Some(StatementKind::Template { is_requirement: true, .. })) => EndKind::Requirement,
-        (UnitKind::Template, _) => EndKind::Template,
-        (UnitKind::ModuleProcedure, _) => EndKind::Procedure,
     }
 }
 

@@ -1,14 +1,38 @@
 //! The wording of messages about unbalanced constructs (F006). Keywords are in UPPER CASE and names in 'quotes'.
 
-use super::roles::unit_end_kind;
 use crate::ast::names::Name;
 use crate::ast::statement::{EndKind, StatementKind};
-use crate::ast::tree::{ConstructId, ConstructKind, Tree, Unit, UnitId, UnitKind};
-use crate::parse::end::end_keywords;
+use crate::ast::tree::{ConstructId, ConstructKind, Tree, UnitId, UnitKind};
 
 /// Returns the keywords for a kind of END statement, as shown in messages.
-pub(super) fn end_text(end_kind: EndKind) -> String {
-    format!("END {}", end_keywords(end_kind).to_ascii_uppercase())
+pub(crate) fn end_text(end_kind: EndKind) -> &'static str {
+    match end_kind {
+        EndKind::Program => "END PROGRAM",
+        EndKind::Module => "END MODULE",
+        EndKind::Submodule => "END SUBMODULE",
+        EndKind::BlockData => "END BLOCK DATA",
+        EndKind::Template => "END TEMPLATE",
+        EndKind::Requirement => "END REQUIREMENT",
+        EndKind::Subroutine => "END SUBROUTINE",
+        EndKind::Function => "END FUNCTION",
+        EndKind::Procedure => "END PROCEDURE",
+        EndKind::Interface => "END INTERFACE",
+        EndKind::Type => "END TYPE",
+        EndKind::Enum => "END ENUM",
+        EndKind::EnumerationType => "END ENUMERATION TYPE",
+        EndKind::Structure => "END STRUCTURE",
+        EndKind::Union => "END UNION",
+        EndKind::Map => "END MAP",
+        EndKind::If => "END IF",
+        EndKind::Do => "END DO",
+        EndKind::Select => "END SELECT",
+        EndKind::Where => "END WHERE",
+        EndKind::Forall => "END FORALL",
+        EndKind::Associate => "END ASSOCIATE",
+        EndKind::Block => "END BLOCK",
+        EndKind::Critical => "END CRITICAL",
+        EndKind::Team => "END TEAM",
+    }
 }
 
 /// Describes a construct, with its name if it has one.
@@ -54,13 +78,23 @@ pub(crate) fn construct_name(tree: &Tree, id: ConstructId) -> Option<Name> {
 
 /// Describes a unit, with its name if it has one.
 pub(crate) fn unit_text(tree: &Tree, id: UnitId) -> String {
-    let Unit { kind, opening, .. } = tree.units[id];
-    let keywords = if kind == UnitKind::MainProgram && opening.is_none() {
-        "the main program"
-    } else if kind == UnitKind::ModuleProcedure {
-        "MODULE PROCEDURE"
-    } else {
-        &end_keywords(unit_end_kind(tree, id)).to_ascii_uppercase()
+    let unit = &tree.units[id];
+    let opening = tree.opening(id);
+    let keywords = match unit.kind {
+        UnitKind::MainProgram if opening.is_none() => "the main program",
+        UnitKind::MainProgram => "PROGRAM",
+        UnitKind::Module => "MODULE",
+        UnitKind::Submodule => "SUBMODULE",
+        UnitKind::BlockData => "BLOCK DATA",
+        UnitKind::Template if matches!(opening, Some(StatementKind::Template { is_requirement: true, .. })) => {
+            "REQUIREMENT"
+        }
+        UnitKind::Template => "TEMPLATE",
+        UnitKind::Subroutine => "SUBROUTINE",
+        UnitKind::Function => "FUNCTION",
+        UnitKind::ModuleProcedure => "MODULE PROCEDURE",
+        UnitKind::InterfaceBody if matches!(opening, Some(StatementKind::Function(_))) => "FUNCTION",
+        UnitKind::InterfaceBody => "SUBROUTINE",
     };
     with_name(tree, keywords, tree.unit_name(id))
 }

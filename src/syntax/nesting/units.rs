@@ -2,7 +2,6 @@
 
 use rustc_hash::FxHashMap;
 
-use super::roles::unit_end_kind;
 use super::unbalanced::{end_text, unit_text};
 use super::{TreeBuilder, end_name, previous_statement};
 use crate::ast::names::Name;
@@ -225,10 +224,10 @@ impl TreeBuilder {
     /// by kind. An END for the wrong kind of procedure closes the innermost procedure.
     fn ended_unit(&self, id: StatementId, end_kind: EndKind) -> Option<usize> {
         let name = end_name(&self.tree.statements[id]);
-        let has_same_kind = |unit: &OpenUnit| unit_end_kind(&self.tree, unit.id) == end_kind;
+        let has_same_kind = |unit: &OpenUnit| self.unit_end_kind(unit.id) == end_kind;
         let has_same_name = |unit: &OpenUnit| self.may_be_named(unit.id, name);
         let is_procedure = |end_kind| matches!(end_kind, EndKind::Subroutine | EndKind::Function | EndKind::Procedure);
-        let same_sort = |unit: &OpenUnit| is_procedure(end_kind) && is_procedure(unit_end_kind(&self.tree, unit.id));
+        let same_sort = |unit: &OpenUnit| is_procedure(end_kind) && is_procedure(self.unit_end_kind(unit.id));
         let innermost = self.open_units.last()?;
         self.open_units
             .iter()
@@ -242,7 +241,7 @@ impl TreeBuilder {
     fn check_unit_end(&mut self, id: StatementId, end_kind: Option<EndKind>) {
         let (Some(end_kind), Some(unit)) = (end_kind, self.open_units.last()) else { return };
         let (unit, name) = (unit.id, end_name(&self.tree.statements[id]));
-        if unit_end_kind(&self.tree, unit) != end_kind || !self.may_be_named(unit, name) {
+        if self.unit_end_kind(unit) != end_kind || !self.may_be_named(unit, name) {
             let quoted_name = name.map_or(String::new(), |name| format!(" '{}'", self.tree.names.text(name)));
             self.report_unbalanced(
                 id,
@@ -254,6 +253,23 @@ impl TreeBuilder {
     /// Returns whether the name in an END statement fits a unit. A missing name on either side fits.
     fn may_be_named(&self, unit: UnitId, name: Option<Name>) -> bool {
         name.is_none() || self.tree.unit_name(unit).is_none_or(|unit_name| Some(unit_name) == name)
+    }
+
+    /// Returns the kind of END that a unit needs.
+    fn unit_end_kind(&self, unit: UnitId) -> EndKind {
+        let unit = &self.tree.units[unit];
+        let opening = unit.opening.map(|id| &self.tree.statements[id].kind);
+        match (unit.kind, opening) {
+            (UnitKind::InterfaceBody, Some(StatementKind::Function(_))) | (UnitKind::Function, _) => EndKind::Function,
+            (UnitKind::InterfaceBody, _) | (UnitKind::Subroutine, _) => EndKind::Subroutine,
+            (UnitKind::MainProgram, _) => EndKind::Program,
+            (UnitKind::Module, _) => EndKind::Module,
+            (UnitKind::Submodule, _) => EndKind::Submodule,
+            (UnitKind::BlockData, _) => EndKind::BlockData,
+            (UnitKind::Template, Some(StatementKind::Template { is_requirement: true, .. })) => EndKind::Requirement,
+            (UnitKind::Template, _) => EndKind::Template,
+            (UnitKind::ModuleProcedure, _) => EndKind::Procedure,
+        }
     }
 
     /// Closes the open constructs of the innermost unit before `next_statement`, and reports their missing ends.
@@ -278,7 +294,7 @@ impl TreeBuilder {
         self.close_constructs(next_statement);
         let Some(unit) = self.open_units.last().map(|unit| unit.id) else { return };
         if let Some(opening) = self.tree.units[unit].opening {
-            let text = format!("{} has no {}", unit_text(&self.tree, unit), end_text(unit_end_kind(&self.tree, unit)));
+            let text = format!("{} has no {}", unit_text(&self.tree, unit), end_text(self.unit_end_kind(unit)));
             self.report_unbalanced(opening, text);
         }
         self.close_unit(previous_statement(next_statement));

@@ -38,11 +38,6 @@ const END_KEYWORDS: &[(&str, EndKind)] = &[
     ("where", EndKind::Where),
 ];
 
-/// Returns the keywords that follow END for a kind of END statement, in lower case.
-pub(crate) fn end_keywords(end_kind: EndKind) -> &'static str {
-    END_KEYWORDS.iter().find(|(_, candidate)| *candidate == end_kind).map_or("", |(keywords, _)| keywords)
-}
-
 /// Parses any END statement. The rules are R1403, R1406, R1419, R1422, R1533, R1537, R1540, R1504, R730, R763, R1106,
 /// R1110, R1114, R1118, R1132, R1138, R1143, R1151, R1155, R1049, R1054 and F2023 R769. The DEC extensions are END
 /// STRUCTURE, END UNION and END MAP.

@@ -5,7 +5,7 @@ use crate::ast::declaration::{DummyArgument, GenericSpec, Prefix};
 use crate::ast::expression::ArgumentList;
 use crate::ast::names::Identifier;
 use crate::ast::statement::{EndKind, Subprogram, Suffix};
-use crate::parse::end::end_keywords;
+use crate::nesting::unbalanced::end_text;
 
 impl Writer<'_> {
     /// Prints R1417 submodule-stmt.
@@ -31,8 +31,7 @@ impl Writer<'_> {
 
     pub(super) fn end(&mut self, end_kind: Option<EndKind>, options: &Option<ArgumentList>, name: &Option<Identifier>) {
         let Some(end_kind) = end_kind else { return self.put("end") };
-        self.put("end ");
-        self.put(end_keywords(end_kind));
+        self.put(&end_text(end_kind).to_ascii_lowercase());
         if end_kind == EndKind::Team {
             self.optional_arguments(options);
         }

@@ -19,6 +19,7 @@ use super::shapes::scalars::FormerScalars;
 use crate::align::disambiguate::shared_identity;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::MentionKind;
+use crate::snapshot::storage::StorageAccess;
 
 /// Reports each access to the storage of an array that has another number or order of elements.
 pub(crate) fn report_storage_accesses(
@@ -37,15 +38,15 @@ pub(crate) fn report_storage_accesses(
     let defined = LazyCell::new(|| FxHashSet::from_iter(program.outlines.iter().map(|unit| unit.path.name())));
     for unit in &program.units {
         for mention in &unit.mentions {
-            let cause = match &mention.kind {
+            let MentionKind::Storage(access) = &mention.kind else { continue };
+            let cause = match access {
                 // A procedure with source is taken to declare the structure with its own type.
-                MentionKind::PassedStructure(_, procedure) if defined.contains(procedure.text()) => continue,
-                MentionKind::PassedStructure(_, procedure) => Cause::Callee(procedure.clone()),
-                MentionKind::Overlay(_) | MentionKind::BindingLabel(_) => Cause::Doubt(Doubt::Mention),
-                _ => continue,
+                StorageAccess::Argument(_, procedure) if defined.contains(procedure.text()) => continue,
+                StorageAccess::Argument(_, procedure) => Cause::Callee(procedure.clone()),
+                StorageAccess::Overlay(_) | StorageAccess::BindingLabel(_) => Cause::Doubt(Doubt::Mention),
             };
             for &(array, _) in &changed_arrays {
-                let Some(message) = doubt(&mention.kind, array) else { continue };
+                let Some(message) = doubt(access, array) else { continue };
                 let report = ComparedUse::new(UseClass::NotCompared, &mention.provenance, &unit.path, message);
                 arrays.add(array, ComparedUse { cause: Some(cause.clone()), ..report });
             }
@@ -54,24 +55,30 @@ pub(crate) fn report_storage_accesses(
 }
 
 /// Returns the message for an access, if it may reach an array.
-fn doubt(access: &MentionKind, array: &EntityId) -> Option<Message> {
-    let name = quoted(array.name());
-    Some(match access {
+fn doubt(access: &StorageAccess, array: &EntityId) -> Option<Message> {
+    let name = array.name();
+    match access {
         // An EQUIVALENCE with the array itself is one of its uses.
-        MentionKind::Overlay(member)
-            if member.common_block() == array.common_block() && member.name() != array.name() =>
-        {
-            message!("This EQUIVALENCE may extend over ", name, ", which is in the same COMMON block")
+        StorageAccess::Overlay(member) if member.common_block() == array.common_block() && member.name() != name => {
+            Some(message!("This EQUIVALENCE may extend over ", quoted(name), ", which is in the same COMMON block"))
         }
-        MentionKind::PassedStructure(type_, procedure)
+        StorageAccess::Argument(type_, procedure)
             if array.owning_type().is_some_and(|owner| owner.name == type_.name && owner.unit == type_.unit) =>
         {
             let callee = quoted(procedure.text());
-            message!("This structure includes ", name, ", and is passed to ", callee, ", which has no source")
+            Some(message!(
+                "This structure includes ",
+                quoted(name),
+                ", and is passed to ",
+                callee,
+                ", which has no source"
+            ))
         }
-        MentionKind::BindingLabel(labelled) if *labelled == shared_identity(array) => {
-            message!("Other code may reach ", name, " through this binding label, and expect the old layout")
-        }
-        _ => return None,
-    })
+        StorageAccess::BindingLabel(labelled) if *labelled == shared_identity(array) => Some(message!(
+            "Other code may reach ",
+            quoted(name),
+            " through this binding label, and expect the old layout"
+        )),
+        StorageAccess::Overlay(_) | StorageAccess::Argument(..) | StorageAccess::BindingLabel(_) => None,
+    }
 }

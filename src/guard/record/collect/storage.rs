@@ -7,6 +7,7 @@ use thin_vec::ThinVec;
 use super::UseCollector;
 use super::statements::listed_extents;
 use crate::snapshot::designators::PartName;
+use crate::snapshot::storage::StorageAccess;
 use crate::snapshot::{ArrayUse, MentionKind, OperandSet, UseKind};
 
 impl UseCollector<'_, '_> {
@@ -15,7 +16,7 @@ impl UseCollector<'_, '_> {
         let Some(symbol) = self.recorder.resolved.symbol_at(self.id, object.parts[0].name.name) else { return };
         let member = self.recorder.identity(symbol);
         if let Some(block) = member.common_block() {
-            self.mention(MentionKind::Overlay(member.clone()), block, object.span());
+            self.mention(MentionKind::Storage(StorageAccess::Overlay(member.clone())), block, object.span());
         }
     }
 
@@ -36,7 +37,7 @@ impl UseCollector<'_, '_> {
 
         let context = self.recorder.context(self.id);
         for argument in call.arguments().filter_map(Argument::reference) {
-            let kind = |type_| MentionKind::PassedStructure(type_, procedure.clone());
+            let kind = |type_| MentionKind::Storage(StorageAccess::Argument(type_, procedure.clone()));
             self.mention_structure(kind, context.declared_type(argument), argument.span());
         }
     }
@@ -67,7 +68,7 @@ impl UseCollector<'_, '_> {
         let span = self.recorder.tree.statements[self.id].span;
         for symbol in symbols.into_iter().filter(|&symbol| resolved.symbol(symbol).shape.is_some()) {
             let array = self.recorder.identity(symbol);
-            self.mention(MentionKind::BindingLabel(array.clone()), &array, span);
+            self.mention(MentionKind::Storage(StorageAccess::BindingLabel(array.clone())), &array, span);
         }
     }
 
