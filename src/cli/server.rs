@@ -48,7 +48,9 @@ fn load_settings(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Resu
     let exclusions = settings.exclusions(None)?;
     // Without a folder, only open documents are analysed.
     let paths = discovery::find(roots, &exclusions).files;
-    let (assist, lint, inputs) = (settings.check_options(), settings.lint_options(), settings.input_options());
+    let assist = settings.check_options();
+    let lint = settings.lint_options();
+    let inputs = settings.input_options();
     let Settings { source, stencils: StencilOptions { rules, levels, .. }, data_files, baseline, .. } = settings;
     let guard = Some(GuardSettings { exclusions, rules, levels });
     Ok(ServerSettings { source, paths, assist, lint, inputs, data: data_files, guard, baseline })

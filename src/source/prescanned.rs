@@ -214,7 +214,7 @@ pub enum SourceNote {
     },
 }
 
-/// The result of prescanning a file.
+/// The result of prescanning a file. The default has no main file, and only serves to fill the other fields.
 #[derive(Clone, Debug, Default)]
 pub struct Prescanned {
     /// The source text of the main file, followed by that of its included files.

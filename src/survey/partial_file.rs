@@ -80,7 +80,8 @@ pub fn merge(paths: &[PathBuf], output_path: Option<&Path>) -> anyhow::Result<(P
     let mut merged = PartialMerge::default();
     let mut notes = Vec::new();
     let begin = |path: &Path| NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()));
-    let (mut output, mut has_header) = (output_path.map(begin).transpose()?, false);
+    let mut output = output_path.map(begin).transpose()?;
+    let mut has_header = false;
     for path in paths {
         let error_context = || format!("partial result '{}'", path.display());
         let file = refuse_escaping_links(path).and_then(|()| files::open(path));

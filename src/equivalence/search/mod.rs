@@ -250,8 +250,9 @@ impl<'p> Search<'p> {
         let goals = self.runner.coverage.iter().rev().flat_map(|coverage| coverage.goals.values());
         let mut conditions = Vec::new();
         for goal in goals.filter(|goal| !goal.switches.is_empty()) {
-            conditions
-                .extend(goal.first_success.clone().map(|success| (success, goal.switches.clone(), goal.boundary)));
+            if let Some(success) = &goal.first_success {
+                conditions.push((success.clone(), goal.switches.clone(), goal.boundary));
+            }
         }
         // Conditions with the same switches and boundary would get the same runs.
         let mut seen = FxHashSet::default();

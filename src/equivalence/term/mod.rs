@@ -90,6 +90,7 @@ struct Node {
 impl Term {
     /// Returns the normal form of an operation on normal terms. A binary operation needs [`Term::binary`].
     pub(crate) fn new(operator: Operator, operands: Vec<Term>, type_: Option<ExpressionType>) -> Term {
+        debug_assert!(!matches!(operator, Operator::Binary(_) | Operator::Sum { .. } | Operator::IsZero));
         rules::rewrite(&operator, &operands, type_).unwrap_or_else(|| Term::verbatim(operator, operands, type_))
     }
 

@@ -155,16 +155,17 @@ impl FileComments {
                 claims: comment_claims(input, (number, attachment), outcomes, solver, budget),
             });
         }
-        let regions =
-            scopes.regions.all().iter().map(|(variable @ DeclaredRegion { declaration, unit, order, .. }, _)| {
-                RecordedRegion {
-                    id: region_variable_id(scopes, variable),
-                    declaration: declaration.clone(),
-                    location: comment_location(&variable.text, true),
-                    mentioned_variables: mentioned_variables(scopes, &declaration.region, *unit, *order),
-                }
+        let mut regions = Vec::new();
+        for (variable, _) in scopes.regions.all() {
+            let &DeclaredRegion { ref declaration, unit, order, .. } = variable;
+            regions.push(RecordedRegion {
+                id: region_variable_id(scopes, variable),
+                declaration: declaration.clone(),
+                location: comment_location(&variable.text, true),
+                mentioned_variables: mentioned_variables(scopes, &declaration.region, unit, order),
             });
-        FileComments { path: tree.source.texts.root().path.clone(), comments, regions: regions.collect() }
+        }
+        FileComments { path: tree.source.texts.root().path.clone(), comments, regions }
     }
 
     /// Adds the comments of another configuration of the file, and the region variables that only it declares.

@@ -329,6 +329,10 @@ impl ArrayReports {
         self.0.entry(array.clone()).or_insert_with_key(ArrayReport::new)
     }
 
+    pub(super) fn insert(&mut self, report: ArrayReport) {
+        self.0.insert(report.array.clone(), report);
+    }
+
     pub(crate) fn add(&mut self, array: &EntityId, report: ComparedUse) {
         self.entry(array).uses.push(report);
     }

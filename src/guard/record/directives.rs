@@ -2,19 +2,22 @@
 
 use camfort_syntax::directives::{Directives, ParsedDirective};
 use camfort_syntax::visit::walk_subexpressions;
-use camfort_syntax::{Reference, StatementId};
+use camfort_syntax::{ExpressionKind, Reference, StatementId};
 
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SymbolicSubscript, sum_of};
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{Mention, MentionKind, UnitSnapshot};
-use camfort_syntax::forms::as_reference;
 
 /// Returns the references in the clauses of a directive, including the nested ones.
 pub(crate) fn clause_references(directive: &ParsedDirective) -> Vec<&Reference> {
     let mut references = Vec::new();
     for item in directive.clauses.iter().flat_map(|clause| &clause.items) {
-        walk_subexpressions(item, &mut |expression| references.extend(as_reference(expression)));
+        walk_subexpressions(item, &mut |expression| {
+            if let ExpressionKind::Reference(reference) = &expression.kind {
+                references.push(reference);
+            }
+        });
     }
     references
 }

@@ -74,8 +74,13 @@ pub(crate) fn inline_program(main: &ProcedureCode, sources: &ProjectCode<'_>) ->
     inliner.program
 }
 
-/// The key of the caller's variable for which a dummy argument is an alias, or `None` if it is a separate variable.
-pub(super) type DummyBinding = Option<VariablePath>;
+/// The binding of a dummy argument in an inlined call.
+pub(super) enum DummyBinding {
+    /// The dummy argument is an alias of a variable of the caller. Holds the prefix of that variable's key.
+    Alias(VariablePath),
+    /// The dummy argument is a separate variable, not an alias.
+    Separate,
+}
 
 /// The call at which a failure inside the callee is reported. Holds the location of the call, and the string argument
 /// that serves as the message.
@@ -210,8 +215,8 @@ impl Inliner<'_> {
             Owner::Module(module) => format!("{module}::"),
             Owner::Common(block) => format!("/{block}/"),
             Owner::Dummy(position) => match bindings.get(*position) {
-                Some(Some(key)) => return key.clone(),
-                Some(None) | None => format!("{path}#{}#{position}", procedure.scope.raw()),
+                Some(DummyBinding::Alias(key)) => return key.clone(),
+                Some(DummyBinding::Separate) | None => format!("{path}#{}#{position}", procedure.scope.raw()),
             },
         })
     }
@@ -512,11 +517,13 @@ impl Inliner<'_> {
         call: &Invocation,
     ) -> (Vec<DummyBinding>, Vec<(DataVariableId, DataExpression)>, Vec<(DataExpression, DataExpression)>) {
         let Activation { procedure: caller, variable_map, bindings, .. } = frame;
-        let alias = |position: usize| {
-            let ActualArgument::Variable(owner, path) = call.arguments.get(position)? else { return None };
-            Some(path.after(Self::key_prefix(caller, owner, bindings)))
+        let binding = |position: usize| match call.arguments.get(position) {
+            Some(ActualArgument::Variable(owner, path)) => {
+                DummyBinding::Alias(path.after(Self::key_prefix(caller, owner, bindings)))
+            }
+            _ => DummyBinding::Separate,
         };
-        let callee_bindings: Vec<DummyBinding> = (0..callee.dummy_count).map(alias).collect();
+        let callee_bindings = Vec::from_iter((0..callee.dummy_count).map(binding));
         let (mut values, mut copy_outs) = (Vec::new(), Vec::new());
         for (position, argument) in call.arguments.iter().enumerate() {
             let ActualArgument::Value(value) = argument else { continue };

@@ -150,8 +150,8 @@ pub fn quotient(left: &Term, right: &Term) -> Option<Term> {
         if divisor == 0 {
             return None;
         }
-        let is_divisible = left.constant_term() % divisor == 0 && left.terms().all(|(_, factor)| factor % divisor == 0);
-        if is_divisible {
+        let is_multiple = |number: i64| number.checked_rem(divisor) == Some(0);
+        if is_multiple(left.constant_term()) && left.terms().all(|(_, factor)| is_multiple(factor)) {
             return Some(left.clone().divided_by(divisor));
         }
     }

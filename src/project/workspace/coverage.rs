@@ -19,7 +19,8 @@ pub struct Coverage {
     files: usize,
     /// The number of lines, including comments and blank lines.
     lines: usize,
-    /// The number of lines that no configuration has analysed, by their best [`LineCoverage`].
+    /// The number of lines that no configuration has analysed, by their best [`LineCoverage`]. Inactive lines count
+    /// only in branches that contain code, and only if the further configurations were not omitted.
     skipped_lines: [usize; LineCoverage::Analysed as usize],
     /// Whether the options allow preprocessor configurations other than the primary one to be analysed.
     has_all_branches: bool,
@@ -80,11 +81,14 @@ impl Coverage {
             }
         }
         coverage.lines = best_coverage.len();
-        for &line in best_coverage.iter().filter(|&&line| line != LineCoverage::Analysed) {
+        for &line in
+            best_coverage.iter().filter(|line| !matches!(line, LineCoverage::Inactive | LineCoverage::Analysed))
+        {
             coverage.skipped_lines[line as usize] += 1;
         }
-        coverage.skipped_lines[LineCoverage::Inactive as usize] =
-            if view.omits_further_configurations() { 0 } else { unreached_lines(view, &best_coverage) };
+        if !view.omits_further_configurations() {
+            coverage.skipped_lines[LineCoverage::Inactive as usize] = unreached_lines(view, &best_coverage);
+        }
         coverage
     }
 

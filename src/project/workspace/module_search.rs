@@ -39,13 +39,13 @@ pub struct SummaryCache(Arc<OnceMap<u128, Traced<Vec<ModuleSummary>>>>);
 
 /// The quick scans of a source file and of the files that it includes, directly or indirectly.
 struct SourceScans {
-    own: Arc<QuickScan>,
+    main: Arc<QuickScan>,
     included: HashMap<PathBuf, Arc<QuickScan>>,
 }
 
 impl SourceScans {
     fn all(&self) -> impl Iterator<Item = &Arc<QuickScan>> {
-        self.included.values().chain([&self.own])
+        self.included.values().chain([&self.main])
     }
 
     fn used_modules(&self) -> HashSet<String> {
@@ -78,7 +78,7 @@ impl<'o> ModuleSearch<'o> {
         let Ok(bytes) = self.options.files.read(path) else { return FileModules::default() };
         let scans = self.follow_includes(path, QuickScan::from_text(&bytes));
         let summarise = || {
-            if self.may_export(path, &bytes, &scans) { self.summaries(path, &bytes, &scans.own) } else { Vec::new() }
+            if self.may_export(path, &bytes, &scans) { self.summaries(path, &bytes, &scans.main) } else { Vec::new() }
         };
         let modules = match &self.options.summary_cache {
             Some(SummaryCache(cache)) => {
@@ -169,10 +169,10 @@ impl<'o> ModuleSearch<'o> {
     }
 
     /// Scans the files that a source file includes, given its own scan.
-    fn follow_includes(&self, source: &Path, own: QuickScan) -> SourceScans {
+    fn follow_includes(&self, source: &Path, scan: QuickScan) -> SourceScans {
         let include_path = self.options.include_path(source);
-        let mut scans = SourceScans { own: Arc::new(own), included: HashMap::new() };
-        let mut pending = vec![(source.to_path_buf(), Arc::clone(&scans.own))];
+        let mut scans = SourceScans { main: Arc::new(scan), included: HashMap::new() };
+        let mut pending = vec![(source.to_path_buf(), Arc::clone(&scans.main))];
         while let Some((includer, includer_scan)) = pending.pop() {
             for name in includer_scan.included_names.iter().flatten() {
                 let in_project = std::iter::once_with(|| self.options.headers.find(source, name));
@@ -204,9 +204,9 @@ impl<'o> ModuleSearch<'o> {
     fn may_export(&self, path: &Path, bytes: &FileBytes, scans: &SourceScans) -> bool {
         // The output of an expansion command is known only after running it.
         self.options.per_file.overrides_for(path).expansion.is_some()
-            || scans.own.may_have_module
-            || scans.own.may_have_function
-            || (scans.own.is_preprocessed && self.may_get_module(path, bytes, scans))
+            || scans.main.may_have_module
+            || scans.main.may_have_function
+            || (scans.main.is_preprocessed && self.may_get_module(path, bytes, scans))
     }
 
     /// Returns whether a preprocessed file may get a module from an included file or a macro.

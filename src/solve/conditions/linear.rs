@@ -39,7 +39,7 @@ impl LinearConstraint {
 
 /// A linear relaxation of a condition. The relaxation is satisfiable whenever the condition is, but not always the
 /// reverse.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 pub(super) struct Problem {
     /// The linear constraints for the condition itself, and for the results of its non-linear operations.
     pub constraints: Vec<LinearConstraint>,
@@ -106,8 +106,14 @@ impl Problem {
         if self.inexact_operations.is_empty() {
             return None;
         }
-        let mut special_case = self.clone();
-        for InexactOperation { operation, result, operands } in &std::mem::take(&mut special_case.inexact_operations) {
+        let mut special_case = Problem {
+            constraints: self.constraints.clone(),
+            variables: self.variables.clone(),
+            boolean_variables: self.boolean_variables.clone(),
+            inexact_operations: Vec::new(),
+            ..*self
+        };
+        for InexactOperation { operation, result, operands } in &self.inexact_operations {
             let free_index =
                 if first || *operation != Operation::Product { 0 } else { operands.len().checked_sub(1)? };
             let mut number = 1_i64;

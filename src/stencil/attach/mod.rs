@@ -199,10 +199,11 @@ pub(crate) fn attach_text(
     let order = usize::MAX;
     let ParsedSpecification { line, old_spellings } = parse_in_scope(scopes, &text, unit, order).ok()?;
     let SpecificationLine::Specification(specification) = line else { return None };
+    if !can_be_specified(scopes.tree, statement) {
+        return None;
+    }
     let construct_end = construct_end(scopes.tree, statement);
-    let attachment =
-        AttachedSpecification { specification, text, statement, construct_end, unit, order, old_spellings };
-    can_be_specified(scopes.tree, statement).then_some(attachment)
+    Some(AttachedSpecification { specification, text, statement, construct_end, unit, order, old_spellings })
 }
 
 /// Parses a comment in `unit` that follows `order` others, or returns the finding for a malformed one.

@@ -56,6 +56,14 @@ fn an_interval_that_no_constant_denotes_is_split() {
 }
 
 #[test]
+fn both_bounds_of_the_paper_say_that_elements_are_read_once() {
+    assert_eq!(
+        texts(inferred_with(true, "b(i) = a(i) + a(i+2)", &DraftCache::default())),
+        ["stencil readOnce, atLeast, pointed(dim=1) :: a", "stencil readOnce, atMost, forward(depth=2, dim=1) :: a"]
+    );
+}
+
+#[test]
 fn the_paper_leaves_a_dimension_open_if_one_read_fixes_it() {
     let lines = |assignment| texts(inferred_with(true, assignment, &DraftCache::default()));
     assert_eq!(lines("d(i,j) = c(j,i) + c(j,1)"), ["stencil readOnce, pointed(dim=1) :: c"]);

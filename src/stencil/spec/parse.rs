@@ -356,41 +356,52 @@ impl SpecificationParser {
         }
         let has_value = !matches!(attribute, Free | Nonpointed);
         let input = if has_value { blanks(expect(sign("="), "'='", rest)?.0)?.0 } else { rest };
-        let (rest, value);
-        match attribute {
+        let rest = match attribute {
             Along => {
                 // Unlike `dim`, this number is encoded with each offset, and the encoding has room for no higher one.
-                (rest, value) = number(input, MAX_RANK as i64)?;
-                attributes.direction = Direction::Along(value as usize);
+                let (rest, dimension) = number(input, MAX_RANK as i64)?;
+                attributes.direction = Direction::Along(dimension as usize);
                 attributes.dimension.get_or_insert((1, self.offset(start)));
+                rest
             }
             At if let Ok((after_name, name)) = word(input) => {
-                (rest, value) = added_number(after_name)?;
-                let text = shifted_name(&String::from_utf8_lossy(name), value);
+                let (rest, shift) = added_number(after_name)?;
+                let text = shifted_name(&String::from_utf8_lossy(name), shift);
                 attributes.index_name = Some(self.name(input, text.as_bytes()));
+                rest
             }
             At => {
-                (rest, value) = integer(input, "an integer or a name")?;
-                attributes.index = Some(value);
+                let (rest, index) = integer(input, "an integer or a name")?;
+                attributes.index = Some(index);
+                rest
             }
             By => {
-                (rest, value) = integer(input, "an integer other than 0")?;
-                if value == 0 {
+                let (rest, shift) = integer(input, "an integer other than 0")?;
+                if shift == 0 {
                     return fail(input, "an integer other than 0");
                 }
-                attributes.by = Some(value);
+                attributes.by = Some(shift);
+                rest
             }
             Depth => {
-                (rest, value) = number(input, i64::MAX)?;
-                attributes.depth = Some(value);
+                let (rest, depth) = number(input, i64::MAX)?;
+                attributes.depth = Some(depth);
+                rest
             }
             Dim => {
-                (rest, value) = number(input, i64::MAX)?;
-                attributes.dimension = Some((usize::try_from(value).unwrap_or(usize::MAX), self.offset(input)));
+                let (rest, dimension) = number(input, i64::MAX)?;
+                attributes.dimension = Some((usize::try_from(dimension).unwrap_or(usize::MAX), self.offset(input)));
+                rest
             }
-            Free => (rest, attributes.direction) = (input, Direction::Free),
-            Nonpointed => (rest, attributes.is_nonpointed) = (input, true),
-        }
+            Free => {
+                attributes.direction = Direction::Free;
+                input
+            }
+            Nonpointed => {
+                attributes.is_nonpointed = true;
+                input
+            }
+        };
         Ok((rest, ()))
     }
 

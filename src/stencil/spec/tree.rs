@@ -146,18 +146,21 @@ pub enum Region {
 }
 
 impl Region {
-    /// Returns the operands that are neither sums nor products, in source order. The parser bounds their depth.
-    fn leaves(&self) -> Vec<&Region> {
+    /// Returns every mention of a region variable, in source order. The parser bounds how deep regions nest.
+    pub fn variables(&self) -> Vec<&SpelledName> {
         match self {
-            Region::Constant(_) | Region::Pointed | Region::Operator { .. } | Region::Variable(_) => vec![self],
-            Region::Sum(operands) | Region::Product(operands) => operands.iter().flat_map(Region::leaves).collect(),
+            Region::Constant(_) | Region::Pointed | Region::Operator { .. } => Vec::new(),
+            Region::Variable(name) => vec![name],
+            Region::Sum(operands) | Region::Product(operands) => operands.iter().flat_map(Region::variables).collect(),
         }
     }
 
-    /// Returns every mention of a region variable, in source order.
-    pub fn variables(&self) -> Vec<&SpelledName> {
-        let leaves = self.leaves().into_iter();
-        leaves.filter_map(|leaf| if let Region::Variable(name) = leaf { Some(name) } else { None }).collect()
+    /// Returns whether a test holds for any operand that is neither a sum nor a product.
+    fn any_leaf(&self, test: &dyn Fn(&Region) -> bool) -> bool {
+        match self {
+            Region::Constant(_) | Region::Pointed | Region::Operator { .. } | Region::Variable(_) => test(self),
+            Region::Sum(operands) | Region::Product(operands) => operands.iter().any(|operand| operand.any_leaf(test)),
+        }
     }
 
     /// Gives each constant its shortest spelling.
@@ -173,7 +176,7 @@ impl Region {
     /// `pointed` without arguments.
     pub(crate) fn names_offsets_in(&self, dimension: usize) -> bool {
         let follows_left = |direction: Option<Direction>| direction.is_some_and(|found| found != Direction::Free);
-        self.leaves().into_iter().any(|leaf| match leaf {
+        self.any_leaf(&|leaf| match leaf {
             Region::Constant(constant) => {
                 constant.dimension == dimension && follows_left(constant.interval.direction())
             }
@@ -185,12 +188,12 @@ impl Region {
 
     /// Returns whether the expression has `pointed` without arguments.
     pub fn has_pointed(&self) -> bool {
-        self.leaves().contains(&&Region::Pointed)
+        self.any_leaf(&|leaf| *leaf == Region::Pointed)
     }
 
     /// Returns whether the region has an operator, or `pointed` without arguments. The paper has neither.
     pub fn has_short_form(&self) -> bool {
-        self.leaves().iter().any(|leaf| matches!(leaf, Region::Pointed | Region::Operator { .. }))
+        self.any_leaf(&|leaf| matches!(leaf, Region::Pointed | Region::Operator { .. }))
     }
 }
 

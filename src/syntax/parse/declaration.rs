@@ -26,7 +26,7 @@ enum Form {
     Whole(Parser<StatementKind>),
     /// The parser takes the text after the keyword.
     Rest(Parser<StatementKind>),
-    /// The statement is `keyword [::] list`, and gives this attribute to the items (R829 to R862, R1511, R1519).
+    /// The statement is `keyword [::] list`, and gives this attribute to the items, as R829 allocatable-stmt does.
     Gives(Attribute),
 }
 

@@ -97,9 +97,10 @@ fn data_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Express
 /// Parses R815 array-spec with its parentheses.
 pub(crate) fn array_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArraySpec> {
     let (rest, is_assumed_rank) = optional("(..)", input);
-    let (rest, dimensions) = match is_assumed_rank {
-        true => (skip_blank(rest), Vec::new()),
-        false => parenthesised(cx, input, |input| comma_list(input, |input| dimension_spec(cx, input)))?,
+    let (rest, dimensions) = if is_assumed_rank {
+        (skip_blank(rest), Vec::new())
+    } else {
+        parenthesised(cx, input, |input| comma_list(input, |input| dimension_spec(cx, input)))?
     };
     Ok((rest, ArraySpec { dimensions, is_assumed_rank, span: cx.span(input, rest) }))
 }

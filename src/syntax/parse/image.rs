@@ -7,16 +7,22 @@ use crate::ast::expression::{ArgumentValue, ExpressionKind, LiteralKind};
 use crate::ast::input_output::IoOperation;
 use crate::ast::statement::StatementKind;
 
-/// Parses an image control statement after its keywords: R1163 fail-image-stmt to R1179 lock-stmt, or F2023 R1179
-/// notify-wait-stmt. The keyword table decides whether a list may or must follow.
-pub(super) fn parse<'i>(cx: &ParseContext<'_>, input: Input<'i>, keywords: &str) -> Parsed<'i, StatementKind> {
-    let needs_argument = !matches!(keywords, "sync all" | "sync memory");
+/// Parses the rest of R1163 fail-image-stmt, R1164 sync-all-stmt or R1168 sync-memory-stmt, which need no argument.
+pub(super) fn plain<'i>(cx: &ParseContext<'_>, input: Input<'i>, keywords: &str) -> Parsed<'i, StatementKind> {
     let keywords = cx.intern(keywords.as_bytes());
     let (rest, arguments) = optional_last(cx, input, argument_list)?;
-    if needs_argument && arguments.as_ref().is_some_and(|arguments| arguments.items.is_empty()) {
+    Ok((rest, StatementKind::ImageControl { keywords, arguments }))
+}
+
+/// Parses the rest of any other statement from R1166 sync-images-stmt to R1179 lock-stmt, or of F2023 R1179
+/// notify-wait-stmt.
+pub(super) fn parse<'i>(cx: &ParseContext<'_>, input: Input<'i>, keywords: &str) -> Parsed<'i, StatementKind> {
+    let keywords = cx.intern(keywords.as_bytes());
+    let (rest, arguments) = argument_list(cx, input)?;
+    if arguments.items.is_empty() {
         return fail(rest, "an argument");
     }
-    Ok((rest, StatementKind::ImageControl { keywords, arguments }))
+    Ok((rest, StatementKind::ImageControl { keywords, arguments: Some(arguments) }))
 }
 
 /// Parses R1181 unlock-stmt, or the DEC statement that unlocks an I/O unit. The DEC form has no parentheses, or has a

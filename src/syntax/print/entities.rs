@@ -68,7 +68,7 @@ impl Writer<'_> {
             Attribute::Private => self.put("private"),
             Attribute::Protected => self.put("protected"),
             Attribute::Public => self.put("public"),
-            Attribute::Rank(rank) => self.condition("rank", rank),
+            Attribute::Rank(rank) => self.keyword_and_item("rank", &**rank, Self::expression),
             Attribute::Save => self.put("save"),
             Attribute::Sequence => self.put("sequence"),
             Attribute::Static => self.put("static"),

@@ -18,8 +18,8 @@ impl Writer<'_> {
             TypeSpecKind::TypeOfIntrinsic(intrinsic_type) => {
                 self.keyword_and_item("type", &**intrinsic_type, Self::type_spec)
             }
-            TypeSpecKind::TypeOf(value) => self.condition("typeof", value),
-            TypeSpecKind::ClassOf(value) => self.condition("classof", value),
+            TypeSpecKind::TypeOf(value) => self.keyword_and_item("typeof", &**value, Self::expression),
+            TypeSpecKind::ClassOf(value) => self.keyword_and_item("classof", &**value, Self::expression),
             TypeSpecKind::Generic(text) => self.name(*text),
             TypeSpecKind::Record(_) => {
                 self.put("record ");

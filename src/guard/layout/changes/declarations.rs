@@ -312,9 +312,8 @@ impl<'s> DeclarationPair<'s> {
         let required = vec![SymbolicSubscript::WHOLE; new.len()];
         // An ALLOCATE statement with the wrong rank may itself be the slip.
         let follows_callee = self.new.written_allocations.iter().all(Option::is_none);
-        let repair = UseEdit::of_bounds(array, provenance, &layout, [bounds, &required]);
         Some(ComparedUse {
-            repair: follows_callee.then_some(repair),
+            repair: follows_callee.then(|| UseEdit::of_bounds(array, provenance, &layout, [bounds, &required])),
             ..ComparedUse::new(UseClass::Stale, provenance, array.unit(), message)
         })
     }

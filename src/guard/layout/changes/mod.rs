@@ -367,7 +367,7 @@ impl<'s> ChangedArrays<'s> {
             } else {
                 array.uses.extend(declarations.stale_rank_report());
             }
-            *arrays.entry(name) = array;
+            arrays.insert(array);
         }
         arrays
     }

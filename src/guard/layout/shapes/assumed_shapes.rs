@@ -82,8 +82,8 @@ impl NewExtent<'_, '_> {
             // `call f(x)` leaves the question to `f`, but in `call f(x+y)` the extent must match that of `y`.
             UseKind::Argument(_, Some(_)) => {
                 let extent = NewExtent { dimension, ..*self };
-                let dummy = self.calls.dummy(site.unit, array_use);
-                operands.next().is_none() && dummy.is_some_and(|dummy| extent.is_ignored_at_depth(dummy, depth + 1))
+                let is_ignored = |dummy| extent.is_ignored_at_depth(dummy, depth + 1);
+                operands.next().is_none() && self.calls.dummy(site.unit, array_use).is_some_and(is_ignored)
             }
             _ => false,
         }

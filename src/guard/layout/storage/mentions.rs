@@ -133,10 +133,10 @@ impl ChangedArray<'_> {
         changes: &ChangedArrays<'_>,
         indirect_calls: &IndirectCalls<'s>,
     ) -> Option<Message> {
-        let name = quoted(self.array.name());
         if !self.may_be_meant(&mention.kind) {
             return None;
         }
+        let name = quoted(self.array.name());
         if self.may_lose_shift(mention, changes) {
             return Some(message!("This may allocate ", name, " with bounds that are not shifted"));
         }

@@ -2,7 +2,7 @@
 
 use camfort_semantics::names::ExpressionContext;
 use camfort_syntax::forms::as_reference;
-use camfort_syntax::intrinsics::{self, ResultShape};
+use camfort_syntax::intrinsics::ResultShape;
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_statement, walk_type_spec};
 use camfort_syntax::*;
 use thin_vec::ThinVec;
@@ -238,13 +238,12 @@ fn reshape_shape(
     target: &Reference,
     context: ExpressionContext<'_>,
 ) -> Option<Vec<SymbolicSubscript>> {
-    let names = &context.tree.names;
-    let [part] = as_reference(value)?.parts.as_slice() else { return None };
-    let function = intrinsics::function(names.text(part.name.name))?;
+    let ExpressionKind::Reference(reference) = &value.kind else { return None };
+    let (function, arguments) = context.intrinsic(reference)?;
     if last_list(target).is_some() || function.shape != ResultShape::Reshaped {
         return None;
     }
-    listed_extents(function.argument("shape", part.lists.first()?, names)?, context)
+    listed_extents(function.argument("shape", arguments, &context.tree.names)?, context)
 }
 
 /// Returns the extents in a shape such as `[m,n]`.

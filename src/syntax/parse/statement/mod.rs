@@ -74,7 +74,7 @@ fn executable_keywords(first_letter: u8) -> &'static [StatementKeyword] {
             ("flush", any, |cx, rest| io::parse(cx, rest, Io::Flush)),
             ("find", parenthesis, |cx, rest| io::parse(cx, rest, Io::Find)),
             ("form team", parenthesis, |cx, rest| image::parse(cx, rest, "form team")),
-            ("fail image", end, |cx, rest| image::parse(cx, rest, "fail image")),
+            ("fail image", end, |cx, rest| image::plain(cx, rest, "fail image")),
         ],
         b'g' => &[("go to", any, control::go_to)],
         b'i' => &[
@@ -100,9 +100,9 @@ fn executable_keywords(first_letter: u8) -> &'static [StatementKeyword] {
             ("select case", parenthesis, select::select_case),
             ("select type", parenthesis, select::select_type),
             ("select rank", parenthesis, select::select_rank),
-            ("sync all", end_or_parenthesis, |cx, rest| image::parse(cx, rest, "sync all")),
+            ("sync all", end_or_parenthesis, |cx, rest| image::plain(cx, rest, "sync all")),
             ("sync images", parenthesis, |cx, rest| image::parse(cx, rest, "sync images")),
-            ("sync memory", end_or_parenthesis, |cx, rest| image::parse(cx, rest, "sync memory")),
+            ("sync memory", end_or_parenthesis, |cx, rest| image::plain(cx, rest, "sync memory")),
             ("sync team", parenthesis, |cx, rest| image::parse(cx, rest, "sync team")),
         ],
         b't' => &[
@@ -146,9 +146,10 @@ fn skip_statement(input: Input<'_>) -> Parsed<'_, StatementKind> {
 
 /// Parses the statement that a one-line IF governs (R515 action-stmt), to the end of the text.
 pub fn action<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement> {
-    let result = match is_assignment(input) {
-        true => assignment(cx, input),
-        false => keyword_statement(cx, input).unwrap_or_else(|| macro_statement(cx, input)),
+    let result = if is_assignment(input) {
+        assignment(cx, input)
+    } else {
+        keyword_statement(cx, input).unwrap_or_else(|| macro_statement(cx, input))
     };
     let (rest, kind) = to_end(result)?;
     Ok((rest, Statement { kind, span: cx.span(input, rest), label: None, construct_name: None }))

@@ -16,7 +16,6 @@ use std::cmp::Ordering;
 use camfort_project::workspace::Side::{self, New, Old};
 
 use self::case::{Case, Outcome};
-
 use self::shapes::{Dimension, Shape, Shapes, in_terms_of_caller};
 use super::{AxisChange, ShapeChange};
 use crate::influence::Influence;
