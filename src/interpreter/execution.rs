@@ -10,7 +10,7 @@ use crate::forms::{Constraint, InputId};
 use crate::label::Label;
 use crate::probe::{Evaluation, ExpressionId};
 use crate::program::{Site, UnitKey};
-use crate::trace::{Trace, Traces};
+use crate::trace::{Step, Trace, Traces};
 use crate::value::{Data, Fingerprint, Value};
 
 /// The end of a run before the end of its procedure or program.
@@ -355,6 +355,17 @@ pub struct Execution {
     pub has_rounded_decision: bool,
     /// Whether the iterations of a DO CONCURRENT loop ran backwards.
     pub has_reversed_loop: bool,
+}
+
+impl Execution {
+    /// Returns the reals that the run computes in any statement, and its inputs.
+    pub fn values(&self) -> impl Iterator<Item = Fingerprint> {
+        let computed = self.traces.steps().filter_map(|step| match step {
+            Step::Operation(_, value, _) | Step::RealStore(_, value, _) => Some(*value),
+            _ => None,
+        });
+        computed.chain(self.inputs.iter().map(|input| input.data.fingerprint()))
+    }
 }
 
 /// The relation between an old value and a new one.

@@ -8,7 +8,7 @@ use camfort_interpreter::Execution;
 use camfort_interpreter::execution::{Agreement, Call, CallKind, Input, Output, OutputPair};
 use camfort_interpreter::program::{File, Site};
 use camfort_interpreter::trace::{Step, Trace};
-use camfort_interpreter::value::{Data, Fingerprint};
+use camfort_interpreter::value::Data;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::{Span, join_with_and};
 use camfort_syntax::StatementKind;
@@ -210,16 +210,6 @@ impl Witness<'_> {
         Some(Edit::of_declaration(&self.runner.variant, old, new?))
     }
 
-    /// Returns the values that the old version computes, in any statement.
-    fn old_values(&self) -> impl Iterator<Item = Fingerprint> {
-        let old = &self.runs[Old];
-        let computed = old.traces.steps().filter_map(|step| match step {
-            Step::Operation(_, value, _) | Step::RealStore(_, value, _) => Some(*value),
-            _ => None,
-        });
-        computed.chain(old.inputs.iter().map(|input| input.data.fingerprint()))
-    }
-
     /// Returns the first assignment on the way to a value whose result the old version never computes.
     pub(crate) fn first_new_value(&self, output: Trace) -> Option<Trace> {
         let run = &self.runs[New];
@@ -228,7 +218,7 @@ impl Witness<'_> {
             let agreeing = pairs
                 .filter(|pair| pair.agreement() <= Agreement::Rounding)
                 .filter_map(|pair| Some(pair.new?.value.trace));
-            (self.old_values().map(|value| value.exact).collect(), run.traces.slice(agreeing))
+            (self.runs[Old].values().map(|value| value.exact).collect(), run.traces.slice(agreeing))
         });
 
         let is_new = |&trace: &Trace| {
@@ -253,7 +243,7 @@ impl Witness<'_> {
     /// and the expression in which the bits first differ.
     fn first_rounded_value(&self, output: Trace) -> (Trace, Option<Span>) {
         let traces = &self.runs[New].traces;
-        let known = FxHashSet::from_iter(self.old_values());
+        let known = FxHashSet::from_iter(self.runs[Old].values());
         let exact_values = FxHashSet::from_iter(known.iter().map(|value| value.exact));
         let is_rounded = |&trace: &Trace| match traces.step(trace) {
             Step::Operation(_, value, _) | Step::RealStore(_, value, _) => {
