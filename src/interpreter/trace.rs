@@ -250,6 +250,22 @@ impl Traces {
         self.steps().zip(0..).filter_map(|(step, index)| Some((Trace(index), step.site()?)))
     }
 
+    /// Returns the execution of the statement that computes a value, which is the first one that depends on it. That
+    /// need not be the next execution: an array assignment evaluates all its elements before it stores any.
+    pub fn statement_of(&self, value: Trace) -> Trace {
+        let mut dependents = vec![value];
+        for ((step, operands), index) in self.nodes.iter().zip(0..).skip(value.0 as usize) {
+            if Trace(index) != value && !operands.iter().any(|operand| dependents.binary_search(operand).is_ok()) {
+                continue;
+            }
+            if step.site().is_some() {
+                return Trace(index);
+            }
+            dependents.push(Trace(index));
+        }
+        value
+    }
+
     /// Returns the backward slice of some values: all nodes on which they depend, the oldest first.
     pub fn slice(&self, roots: impl IntoIterator<Item = Trace>) -> Vec<Trace> {
         self.slice_until(roots, &|_| false)

@@ -92,6 +92,8 @@ pub(crate) fn explain(runner: &Runner<'_>, runs: &[Execution; 2], differences: &
             Difference::Value(_, new) if has_coincidences || witness.first_new_value(new.value.trace).is_none() => {
                 evidence.min(Evidence::Unlocated)
             }
+            // A later run may show the same rounding in an output, which says more.
+            Difference::Absorbed(_) => evidence.min(Evidence::Unlocated),
             _ => evidence,
         };
         // Rounding does not depend on the way in which a statement was reached.

@@ -12,51 +12,38 @@ use camfort_project::workspace::Side::{New, Old};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::differences::Difference;
-use crate::coverage::Coverage;
 
-/// Returns a difference if the changed statements of both runs compute a value on which an output depends, and the new
-/// ones give it bits that the old run never has. `roots` are the origins of the outputs. Unrelated inputs must not be
-/// equal in these runs.
-pub(crate) fn absorbed_rounding<'e>(
-    runs: &[Execution; 2],
-    roots: &[Vec<Trace>; 2],
-    coverage: &[Coverage; 2],
-) -> Option<Difference<'e>> {
-    let [old, new] = [Old, New].map(|side| changed_values(&runs[side], &roots[side], &coverage[side]));
-    let old_stores = FxHashMap::from_iter(old.iter().map(|&(value, store)| (value.exact, store)));
-    let old_values = FxHashSet::from_iter(old.iter().map(|&(value, _)| value));
-    // `real(dble(a)*b)` passes through other bits, but ends with those of `a*b`.
-    let shared = new.iter().filter(|(value, _)| old_values.contains(value));
-    let shared = FxHashSet::from_iter(shared.map(|(value, _)| value.exact));
+/// Returns a difference if both runs compute a value on which an output depends, and one gives it bits that the other
+/// never has. `roots` are the origins of the outputs. Unrelated inputs must not be equal in these runs.
+pub(crate) fn absorbed_rounding<'e>(runs: &[Execution; 2], roots: &[Vec<Trace>; 2]) -> Option<Difference<'e>> {
+    let [old_values, new_values] = [Old, New].map(|side| last_values(&runs[side], &roots[side]));
+    let pairs = new_values.iter().filter_map(|(exact, &new)| Some((*old_values.get(exact)?, new)));
+    let rounded = pairs.filter(|(old, new)| old.value != new.value);
+
     // With `t = a + b`, `t - a` equals `b` in exact arithmetic, and both versions may compute both.
-    let all_old_values = LazyCell::new(|| FxHashSet::from_iter(runs[Old].values()));
+    let computed = runs.each_ref().map(|run| LazyCell::new(|| FxHashSet::from_iter(run.values())));
+    let replaced =
+        rounded.filter(|(old, new)| !computed[Old].contains(&new.value) || !computed[New].contains(&old.value));
 
-    for &(value, store) in new.iter().rev() {
-        if let Some(&old_store) = old_stores.get(&value.exact)
-            && !shared.contains(&value.exact)
-            && !all_old_values.contains(&value)
-        {
-            return Some(Difference::Absorbed([old_store, store]));
-        }
-    }
-    None
+    let (old, new) = replaced.min_by_key(|(_, new)| new.origin)?;
+    Some(Difference::Absorbed([runs[Old].traces.statement_of(old.origin), runs[New].traces.statement_of(new.origin)]))
 }
 
-/// Returns the reals that the changed assignments compute on the way to the `roots`, the latest first, each with its
-/// assignment.
-fn changed_values(run: &Execution, roots: &[Trace], coverage: &Coverage) -> Vec<(Fingerprint, Trace)> {
-    let mut values = Vec::new();
-    // The operations of a statement come just before its own node.
-    let mut store = None;
-    for (trace, effect) in run.traces.effects(roots.iter().copied()) {
-        let step = run.traces.step(trace);
-        if let Some(site) = step.site() {
-            store = coverage.goals.contains_key(&site).then_some(trace);
-        }
-        if let (Step::Operation(_, value, _) | Step::RealStore(_, value, _), Effect::Exact, Some(store)) =
-            (step, effect, store)
+#[derive(Clone, Copy)]
+struct ComputedReal {
+    value: Fingerprint,
+    origin: Trace,
+}
+
+/// Returns the reals that a run computes on the way to the `roots`, by their exact values. Of equal ones the last
+/// counts, because `real(dble(a)*b)` passes through other bits, but ends with those of `a*b`.
+fn last_values(run: &Execution, roots: &[Trace]) -> FxHashMap<u64, ComputedReal> {
+    let mut values = FxHashMap::default();
+    for (origin, effect) in run.traces.effects(roots.iter().copied()) {
+        if let (&Step::Operation(_, value, _) | &Step::RealStore(_, value, _), Effect::Exact) =
+            (run.traces.step(origin), effect)
         {
-            values.push((*value, store));
+            values.entry(value.exact).or_insert(ComputedReal { value, origin });
         }
     }
     values

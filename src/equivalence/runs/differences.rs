@@ -21,8 +21,8 @@ pub(crate) enum Difference<'e> {
     Value(&'e Output, &'e Output),
     /// The values of an element agree only in exact arithmetic.
     Rounding(&'e Output, &'e Output),
-    /// Changed statements have operations that agree only in exact arithmetic, but a larger term has absorbed the
-    /// difference before any output: the origins of the values that the two statements assign.
+    /// Two operations agree only in exact arithmetic, but a larger term has absorbed the difference before any output:
+    /// the executions of their statements.
     Absorbed([Trace; 2]),
     /// Only one run assigns an element: the side, and the element.
     Assigned(Side, &'e Output),

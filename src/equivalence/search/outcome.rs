@@ -52,7 +52,7 @@ impl Search<'_> {
         // After a fault, the other differences may be only its consequences.
         let mut differences = fault(&runs[New]).map_or_else(|| comparison.differences.clone(), |fault| vec![fault]);
         if differences.is_empty() && self.findings.is_empty() && !scenario.reals.has_coincidences() {
-            differences.extend(absorbed_rounding(&runs, &comparison.roots, &self.runner.coverage));
+            differences.extend(absorbed_rounding(&runs, &comparison.roots));
         }
         self.differing_runs += usize::from(comparison.has_exact_difference() || fault(&runs[New]).is_some());
         let reports = explain(&self.runner, &runs, &differences);
