@@ -1,21 +1,19 @@
 //! The per-file analysis of `inputs`: builds the reading plan of each main program.
 
-use std::cell::RefCell;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::Rule;
 use camfort_project::analysis::{Analysis, Context};
-use camfort_project::program::calls::{ExternalProcedures, ProgramCalls};
+use camfort_project::program::calls::ProgramCalls;
 use camfort_project::program::{Collector, FailureOptions};
 use camfort_project::workspace::{FileSummaries, FileView, SummaryLookup};
-use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use super::code::FileCode;
 use super::infer::{ProgramFlow, build_plan, thread_statuses};
-use super::inline::inline_program;
+use super::inline::{ProjectCode, inline_program};
 use super::lower::lower_file;
 use super::namelists::Catalogue;
 use super::plan::Plan;
@@ -114,14 +112,7 @@ impl Analysis for Inputs {
             return InputsOutcome { plans: Vec::new() };
         }
         let file_code = Arc::new(lower_file(view, &self.program, &self.options.failures));
-        let sources = ProjectCode {
-            context,
-            externals: &self.program.externals,
-            tree: view.tree(),
-            analysed_code: &file_code,
-            by_path: RefCell::default(),
-            by_external: RefCell::default(),
-        };
+        let sources = ProjectCode::new(context, &self.program.externals, view.tree(), &file_code);
         let main_programs = file_code.procedures.iter().filter(|procedure| procedure.is_main);
         let plans = main_programs.map(|main_program| {
             let mut program = inline_program(main_program, &sources);
@@ -129,35 +120,5 @@ impl Analysis for Inputs {
             build_plan(&main_program.name, &ProgramFlow::new(&program))
         });
         InputsOutcome { plans: plans.collect() }
-    }
-}
-
-/// The code of a project, as it would be linked with the main programs of one file. Repeated requests return the same
-/// code.
-pub(crate) struct ProjectCode<'c> {
-    context: &'c Context<'c, FileCode>,
-    externals: &'c ExternalProcedures,
-    /// The file of the main programs.
-    tree: &'c Tree,
-    analysed_code: &'c Arc<FileCode>,
-    by_path: RefCell<FxHashMap<String, Option<Arc<FileCode>>>>,
-    by_external: RefCell<FxHashMap<String, Vec<Arc<FileCode>>>>,
-}
-
-impl ProjectCode<'_> {
-    pub(crate) fn code_for_path(&self, path: &str) -> Option<Arc<FileCode>> {
-        if path == self.analysed_code.path {
-            return Some(Arc::clone(self.analysed_code));
-        }
-        let find = || self.context.summaries.file_summary(Path::new(path));
-        self.by_path.borrow_mut().entry(path.to_owned()).or_insert_with(find).clone()
-    }
-
-    /// Returns the files that may define an external procedure. A program is linked with one procedure of each name, so
-    /// the choice depends on the main program and not on the caller.
-    pub(crate) fn code_for_external(&self, name: &str) -> Vec<Arc<FileCode>> {
-        let files = || self.externals.defining_files(name, self.tree).into_iter();
-        let find = || files().filter_map(|path| self.code_for_path(&path.to_string_lossy())).collect();
-        self.by_external.borrow_mut().entry(name.to_owned()).or_insert_with(find).clone()
     }
 }

@@ -2,6 +2,8 @@
 
 mod not_inlined;
 mod program;
+mod project_code;
 mod targets;
 
 pub(super) use program::{InlinedProgram, inline_program};
+pub(super) use project_code::ProjectCode;

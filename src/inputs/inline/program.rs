@@ -10,8 +10,8 @@ use std::rc::Rc;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::project_code::ProjectCode;
 use super::targets::{CallTarget, SideEffects, TargetKey, converted_argument};
-use crate::analysis::ProjectCode;
 use crate::code::{
     ActualArgument, BlockLayout, CallKind, CodeNode, CodeNodeId, CodeVariable, Invocation, NodeKind, Owner,
     ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, VariablePath, defined_variables, has_same_layout, renamed,

@@ -1,7 +1,7 @@
 //! Records the array subscripts and extents that the value of a namelist variable can put out of range.
 
 use super::machine::SymbolicExecutor;
-use super::paths::PathState;
+use super::paths::{MergeContext, PathState};
 use crate::code::NodeKind;
 use crate::expression::{DataExpression, DataOperator, DataVariableId};
 use crate::plan::{PlanItem, PlanSite};

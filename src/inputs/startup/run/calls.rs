@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use camfort_source::limits;
 
 use super::machine::{CallFrame, ExecutionTrace, SymbolicExecutor};
-use super::paths::PathState;
+use super::paths::{MergeContext, PathState};
 use crate::code::{
     ActualArgument, CallKind, CodeNode, CodeNodeId, Invocation, NodeKind, Owner, Presence, VariablePath,
 };

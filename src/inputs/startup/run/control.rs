@@ -9,7 +9,7 @@ use camfort_semantics::procedures::is_error_message;
 use camfort_source::limits;
 
 use super::machine::SymbolicExecutor;
-use super::paths::{LiteralRole, LivePaths, PathState};
+use super::paths::{LiteralRole, LivePaths, MergeContext, PathState};
 use crate::code::{CodeNodeId, NodeKind, Positioning, successors};
 use crate::expression::DataExpression;
 use crate::startup::conditions::Consequence;

@@ -1,7 +1,7 @@
 //! Records the integer divisors that the value of a namelist variable can make zero.
 
 use super::machine::SymbolicExecutor;
-use super::paths::PathState;
+use super::paths::{MergeContext, PathState};
 use crate::code::{ActualArgument, CallKind, NodeKind};
 use crate::expression::{DataExpression, DataOperator, DataType, type_of};
 use crate::plan::PlanSite;

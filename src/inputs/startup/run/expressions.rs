@@ -1,19 +1,18 @@
 //! Evaluates expressions and assignments symbolically on one execution path.
 
 use super::machine::SymbolicExecutor;
-use super::paths::PathState;
+use super::paths::{MergeContext, PathState};
 use crate::code::Owner;
 use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, base_variable};
 use crate::startup::program::SlotNumber;
 use crate::startup::values::{SymbolicValue, ValueBuilder, ValueOperation};
 
-impl SymbolicExecutor<'_, '_> {
-    pub(super) fn builder(&mut self) -> &mut ValueBuilder {
+impl MergeContext for SymbolicExecutor<'_, '_> {
+    fn builder(&mut self) -> &mut ValueBuilder {
         &mut self.trace.builder
     }
 
-    /// Returns the value that a storage slot has on a path that has not set it.
-    pub(super) fn initial_value(&mut self, slot: SlotNumber) -> SymbolicValue {
+    fn initial_value(&mut self, slot: SlotNumber) -> SymbolicValue {
         if let Some(&cached_value) = self.initial_values.get(&slot) {
             return cached_value;
         }
@@ -41,7 +40,9 @@ impl SymbolicExecutor<'_, '_> {
         self.initial_values.insert(slot, value);
         value
     }
+}
 
+impl SymbolicExecutor<'_, '_> {
     /// Returns the value that a storage slot has on an execution path.
     pub(super) fn load(&mut self, state: &PathState, slot: SlotNumber) -> SymbolicValue {
         if self.effects.slots.get(slot).is_opaque {

@@ -7,7 +7,7 @@ use camfort_semantics::sums::increment;
 use rustc_hash::FxHashMap;
 
 use super::machine::SymbolicExecutor;
-use super::paths::{LiteralRole, LivePaths, PathState};
+use super::paths::{LiteralRole, LivePaths, MergeContext, PathState};
 use crate::code::{CodeNodeId, CodeVariable, DoLoop, NodeKind, Owner, successors};
 use crate::evaluate::trip_count;
 use crate::expression::{CONCATENATE, DataExpression, DataOperator, DataVariableId, Value};

@@ -8,7 +8,6 @@ use std::rc::Rc;
 
 use smallvec::{SmallVec, smallvec};
 
-use super::machine::SymbolicExecutor;
 use crate::code::CodeNodeId;
 use crate::startup::program::SlotNumber;
 use crate::startup::values::{SymbolicValue, ValueBuilder};
@@ -78,8 +77,8 @@ impl PathState {
     }
 
     /// Merges another path into this one.
-    fn merge(&mut self, mut other: PathState, executor: &mut SymbolicExecutor<'_, '_>) {
-        let selector = self.merge_tests(&mut other, executor.builder());
+    fn merge(&mut self, mut other: PathState, values: &mut dyn MergeContext) {
+        let selector = self.merge_tests(&mut other, values.builder());
         for index in 0..self.pages.len().max(other.pages.len()) {
             let page = |state: &PathState| state.pages.get(index)?.as_ref().map(Rc::as_ptr);
             if page(self) == page(&other) {
@@ -89,8 +88,8 @@ impl PathState {
                 let (this_value, other_value) = (self.get(slot), other.get(slot));
                 if this_value != other_value {
                     let [this_value, other_value] =
-                        [this_value, other_value].map(|value| value.unwrap_or_else(|| executor.initial_value(slot)));
-                    self.set(slot, Some(executor.builder().choice(selector, this_value, other_value)));
+                        [this_value, other_value].map(|value| value.unwrap_or_else(|| values.initial_value(slot)));
+                    self.set(slot, Some(values.builder().choice(selector, this_value, other_value)));
                 }
             }
         }
@@ -127,6 +126,13 @@ impl PathState {
     }
 }
 
+/// The context that supplies symbolic values when two execution paths are merged.
+pub(super) trait MergeContext {
+    fn builder(&mut self) -> &mut ValueBuilder;
+
+    fn initial_value(&mut self, slot: SlotNumber) -> SymbolicValue;
+}
+
 /// The paths that are being executed in one procedure or loop iteration, each with the node that it will execute next.
 #[derive(Debug, Default)]
 pub(super) struct LivePaths(pub Vec<(CodeNodeId, PathState)>);
@@ -134,11 +140,7 @@ pub(super) struct LivePaths(pub Vec<(CodeNodeId, PathState)>);
 impl LivePaths {
     /// Removes the paths that have reached `node`, and merges them into one path. Paths that separated last are merged
     /// first, which restores the nesting of the source.
-    pub(super) fn take_merged(
-        &mut self,
-        node: CodeNodeId,
-        executor: &mut SymbolicExecutor<'_, '_>,
-    ) -> Option<PathState> {
+    pub(super) fn take_merged(&mut self, node: CodeNodeId, values: &mut dyn MergeContext) -> Option<PathState> {
         loop {
             let arrivals: SmallVec<[usize; 4]> = (0..self.0.len()).filter(|&index| self.0[index].0 == node).collect();
             arrivals.iter().for_each(|&index| self.drop_unopposed_tests(index));
@@ -151,7 +153,7 @@ impl LivePaths {
                 return arrivals.first().map(|&index| self.0.remove(index).1);
             };
             let (_, second_state) = self.0.remove(second);
-            self.0[first].1.merge(second_state, executor);
+            self.0[first].1.merge(second_state, values);
         }
     }
 

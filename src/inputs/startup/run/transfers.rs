@@ -3,7 +3,7 @@
 use camfort_semantics::expression::NamePath;
 
 use super::machine::SymbolicExecutor;
-use super::paths::{LiteralRole, PathState};
+use super::paths::{LiteralRole, MergeContext, PathState};
 use crate::code::{
     CodeNodeId, CodeVariable, NodeKind, OpenStatement, Owner, ReadStatement, changed_variables, defined_variables,
     topological_order,
