@@ -18,7 +18,7 @@ use globset::Glob;
 use super::arguments::AnalysedBranches;
 use super::build;
 use super::choices::Choice;
-use super::config::{Config, ConfigFile, FilesTable, NO_FILE, RuleTable};
+use super::config::{ConfigFile, FilesTable, NO_FILE, RuleTable};
 use super::config_values::{EnumValue, Located, value_name};
 use super::flags::Flags;
 use super::rule_selection::unknown_rule_message;
@@ -56,8 +56,6 @@ pub(super) fn setting_lines_text(lines: &[SettingLine]) -> String {
 /// A merge of settings in progress.
 pub(super) struct SettingsMerge<'f> {
     pub file: &'f ConfigFile,
-    /// The contents of `file`.
-    pub config: &'f Config,
     pub lines: Vec<SettingLine>,
     /// Warnings about parts of the configuration that are not used.
     pub warnings: Vec<String>,
@@ -108,7 +106,7 @@ impl SettingsMerge<'_> {
     /// configuration file sets them.
     pub(super) fn failure_options(&mut self) -> anyhow::Result<FailureOptions> {
         let mut options = FailureOptions::default();
-        if let Some(procedures) = &self.config.requires.fatal {
+        if let Some(procedures) = &self.file.config.requires.fatal {
             for procedure in &procedures.value {
                 let result = FatalProcedure::parse(&procedure.value);
                 options.fatal_procedures.push(result.map_err(|message| self.file.error(procedure, &message))?);
@@ -121,7 +119,7 @@ impl SettingsMerge<'_> {
     /// Parses the facts about sizes in the configuration's `[facts]` table. `--show-settings` lists them only if there
     /// are any.
     pub(super) fn facts(&mut self) -> anyhow::Result<Vec<StatedFact>> {
-        let Some(facts) = &self.config.facts.assume else { return Ok(Vec::new()) };
+        let Some(facts) = &self.file.config.facts.assume else { return Ok(Vec::new()) };
         self.record("facts.assume", toml_array(&facts.value), self.file.location_text(facts));
         let parse = |fact: &Located<String>| {
             StatedFact::parse(&fact.value, self.file.location_text(fact))
@@ -132,10 +130,11 @@ impl SettingsMerge<'_> {
 
     /// Returns the assumptions about the inputs of `guard --same-results`, which include the facts about sizes.
     pub(super) fn assumptions(&mut self) -> Vec<StatedAssumption> {
-        if let Some(assumptions) = &self.config.guard.assume {
+        if let Some(assumptions) = &self.file.config.guard.assume {
             self.record("guard.assume", toml_array(&assumptions.value), self.file.location_text(assumptions));
         }
-        let texts = self.config.guard.assume.iter().chain(&self.config.facts.assume).flat_map(|list| &list.value);
+        let texts =
+            self.file.config.guard.assume.iter().chain(&self.file.config.facts.assume).flat_map(|list| &list.value);
         texts
             .map(|text| StatedAssumption { text: text.value.clone(), location: self.file.location_text(text) })
             .collect()
@@ -145,7 +144,7 @@ impl SettingsMerge<'_> {
     /// only if the configuration file has any.
     pub(super) fn data_files(&mut self) -> Vec<DataSettings> {
         let mut data_files = Vec::new();
-        for (argument, sources) in &self.config.inputs {
+        for (argument, sources) in &self.file.config.inputs {
             let (name, path) = split_argument(&argument.value);
             let resolve = |path: &Path| paths::normalised(&self.file.directory.join(path));
             let name = name.map(str::to_owned);
@@ -179,7 +178,7 @@ impl SettingsMerge<'_> {
     }
 
     pub(super) fn fixed_line_length(&mut self, flag: Option<FixedLineLength>) -> FixedLineLength {
-        let file = self.config.fixed_line_length.as_ref().map(|length| length.as_ref().map(|length| length.0));
+        let file = self.file.config.fixed_line_length.as_ref().map(|length| length.as_ref().map(|length| length.0));
         self.single_value("fixed-line-length", flag, file, FixedLineLength::Auto, line_length_text)
     }
 
@@ -187,7 +186,7 @@ impl SettingsMerge<'_> {
     /// shown relative to the working directory.
     pub(super) fn include_directories(&mut self, flags: Vec<PathBuf>) -> Vec<PathBuf> {
         let relative_path = |path: &PathBuf| paths::shortened(&self.file.directory.join(path));
-        let setting = self.config.include_paths.as_ref();
+        let setting = self.file.config.include_paths.as_ref();
         let file =
             setting.map(|setting| setting.as_ref().map(|directories| directories.iter().map(relative_path).collect()));
         self.list("include-paths", flags, file, |path| toml_string(&paths::text(path)))
@@ -195,8 +194,8 @@ impl SettingsMerge<'_> {
 
     pub(super) fn max_configurations(&mut self, is_primary_only: bool) -> usize {
         let flag = is_primary_only.then_some(AnalysedBranches::Primary);
-        let branches = self.choice("branches", flag, &self.config.branches, AnalysedBranches::All);
-        let file = self.config.max_configurations.as_ref().map(|count| count.as_ref().map(|count| count.get()));
+        let branches = self.choice("branches", flag, &self.file.config.branches, AnalysedBranches::All);
+        let file = self.file.config.max_configurations.as_ref().map(|count| count.as_ref().map(|count| count.get()));
         let count = self.single_value("max-configurations", None, file, DEFAULT_MAX_CONFIGURATIONS, usize::to_string);
         if branches == AnalysedBranches::All { count } else { 0 }
     }
@@ -236,7 +235,7 @@ impl SettingsMerge<'_> {
         revision: Option<&Revision>,
     ) -> anyhow::Result<(BuildDescription, SourceRoots)> {
         let roots = self.source_roots(named_paths, flags, Vec::new());
-        let configured_database = self.config.compile_commands.as_ref();
+        let configured_database = self.file.config.compile_commands.as_ref();
         let database =
             self.path("compile-commands", flags.source.compile_commands.clone(), configured_database, &roots)?;
         let is_chosen = flags.source.compile_commands.is_some()
@@ -255,7 +254,7 @@ impl SettingsMerge<'_> {
     /// file are trusted. A configuration file that was found by searching is not trusted, because it may have come with
     /// the sources.
     fn source_roots(&self, named_paths: &[PathBuf], flags: &Flags, build_directories: Vec<PathBuf>) -> SourceRoots {
-        let setting = self.config.include_paths.as_ref().filter(|setting| self.file.is_from_user(setting));
+        let setting = self.file.config.include_paths.as_ref().filter(|setting| self.file.is_from_user(setting));
         let configured_directories =
             setting.into_iter().flat_map(|setting| setting.value.iter().map(|path| self.file.directory.join(path)));
         SourceRoots::new(
@@ -266,10 +265,10 @@ impl SettingsMerge<'_> {
 
     /// Returns the exclusion globs of the configuration file.
     pub(super) fn exclusion_globs(&mut self, flags: &[String]) -> anyhow::Result<Vec<String>> {
-        let globs = self.config.exclude.iter().flat_map(|setting| &setting.value);
+        let globs = self.file.config.exclude.iter().flat_map(|setting| &setting.value);
         globs.clone().try_for_each(|glob| self.check_glob(glob))?;
         let patterns: Vec<String> = globs.map(|glob| glob.value.clone()).collect();
-        let file = self.config.exclude.as_ref().map(|setting| setting.as_ref().map(|_| patterns.clone()));
+        let file = self.file.config.exclude.as_ref().map(|setting| setting.as_ref().map(|_| patterns.clone()));
         self.list("exclude", flags.to_vec(), file, |text| toml_string(text));
         Ok(patterns)
     }
@@ -277,18 +276,18 @@ impl SettingsMerge<'_> {
     /// Returns the severities that the configuration file sets.
     pub(super) fn levels(&mut self) -> anyhow::Result<Levels> {
         let mut levels = Levels::default();
-        self.rule_levels(&self.config.rules)?.into_iter().for_each(|(rule, level)| levels.set(rule, level));
-        for table in self.config.files.iter().filter(|table| !table.rules.is_empty()) {
+        self.rule_levels(&self.file.config.rules)?.into_iter().for_each(|(rule, level)| levels.set(rule, level));
+        for table in self.file.config.files.iter().filter(|table| !table.rules.is_empty()) {
             self.check_glob(&table.glob)?;
             let rules = self.rule_levels(&table.rules)?;
             levels
                 .set_for_glob(&self.file.directory, &table.glob.value, rules)
                 .map_err(|error| self.file.error(&table.glob, &error.to_string()))?;
         }
-        if !self.config.rules.is_empty() {
+        if !self.file.config.rules.is_empty() {
             self.record("\n[rules]", String::new(), String::new());
         }
-        for (rule_name, level) in &self.config.rules {
+        for (rule_name, level) in &self.file.config.rules {
             let value = toml_string(&value_name(&level.value.0));
             self.record(&toml_string(&rule_name.value), value, self.file.location_text(rule_name));
         }
@@ -314,7 +313,7 @@ impl SettingsMerge<'_> {
     /// Returns the per-file overrides.
     pub(super) fn per_file_settings(&mut self, allows_commands: bool) -> anyhow::Result<PerFileSettings> {
         let mut overrides = Vec::new();
-        for table in &self.config.files {
+        for table in &self.file.config.files {
             let FilesTable { glob, form, fixed_line_length, types, define, rules, preprocess } = table;
             self.check_glob(glob)?;
             let says_form = form.is_some() || fixed_line_length.is_some();
@@ -362,7 +361,7 @@ impl SettingsMerge<'_> {
             });
         }
         PerFileSettings::new(self.file.directory.clone(), overrides)
-            .map_err(|(number, error)| self.file.error(&self.config.files[number].glob, &error.to_string()))
+            .map_err(|(number, error)| self.file.error(&self.file.config.files[number].glob, &error.to_string()))
     }
 
     /// Returns the external command that preprocesses files, if running it is allowed.

@@ -116,7 +116,7 @@ impl Settings {
         }
         let file = config::find_config(named_paths, &flags.source.config, revision)?;
         let config = &file.config;
-        let mut merge = SettingsMerge { file: &file, config, lines: Vec::new(), warnings: Vec::new() };
+        let mut merge = SettingsMerge { file: &file, lines: Vec::new(), warnings: Vec::new() };
 
         let form = merge.choice("form", flags.source.form, &config.form, FormChoice::Auto);
         let fixed_line_length = merge.fixed_line_length(flags.source.fixed_line_length);

@@ -3,6 +3,7 @@
 //! A statement is finished only when the next initial line begins, because any earlier line could continue it.
 
 use super::classes::{first_nonblank, is_blank, trim_end};
+use super::comments::is_comment_in_fixed_form;
 use super::cook::{CookingEnd, LexicalContext};
 use super::lookback::label_value;
 use super::prescan::Prescanner;
@@ -28,7 +29,7 @@ pub(super) fn read_card(line: &[u8], line_length: Option<u32>) -> Card {
     let text_end = line.len().min(limit);
     match line.first() {
         None => return Card::Blank,
-        Some(b'c' | b'C' | b'*' | b'd' | b'D' | b'!' | b'#') => return Card::Comment(0),
+        Some(&first) if first == b'#' || is_comment_in_fixed_form(line) => return Card::Comment(0),
         Some(b'&') => return Card::Continuation { text_start: 1, text_end: text_end.max(1) },
         _ => {}
     }

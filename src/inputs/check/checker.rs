@@ -460,6 +460,18 @@ fn may_leave(step: &Step, depth: usize) -> bool {
 
 /// Returns whether a plan step reads input or may jump.
 fn may_read(step: &Step) -> bool {
-    let mut steps = all_steps(std::slice::from_ref(step));
-    !steps.all(|step| matches!(step, Step::Set(..) | Step::Allocate(..) | Step::Forget(_) | Step::Either(_)))
+    match step {
+        Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => false,
+        Step::Either(branches) => branches.iter().any(|branch| branch.of.iter().any(may_read)),
+        Step::Read(_)
+        | Step::Block(_)
+        | Step::Repeat(_)
+        | Step::Exit(..)
+        | Step::Cycle(..)
+        | Step::Rewind(_)
+        | Step::Back(_)
+        | Step::Move(_)
+        | Step::Reopen(_)
+        | Step::Lost(_) => true,
+    }
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use camfort_diagnostics::Suppressions;
 use camfort_project::workspace::{FileView, Project};
-use camfort_source::{SourceForm, Span, line_end};
+use camfort_source::{SourceForm, Span, is_comment_in_fixed_form, line_end};
 use camfort_syntax::Tree;
 
 use crate::spec::{is_intended_specification, misspelt_keyword, recognise};
@@ -40,7 +40,7 @@ pub fn may_have_checked_comments(view: &FileView<'_>) -> bool {
 /// Tests every byte that could be a comment sign in either source form.
 fn has_checked_comment(text: &[u8]) -> bool {
     let after_line_ends = memchr::memchr_iter(line_end(text), text).map(|end| end + 1);
-    let is_fixed_form_sign = |&start: &usize| matches!(text.get(start), Some(b'c' | b'C' | b'*' | b'd' | b'D'));
+    let is_fixed_form_sign = |&start: &usize| is_comment_in_fixed_form(&text[start..]);
     let fixed_form_signs = [0].into_iter().chain(after_line_ends).filter(is_fixed_form_sign);
     let mut comments = memchr::memchr_iter(b'!', text).chain(fixed_form_signs).map(|sign| &text[sign..]);
     comments.any(|comment| {

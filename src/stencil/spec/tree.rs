@@ -176,14 +176,17 @@ impl Region {
     /// `pointed` without arguments.
     pub(crate) fn names_offsets_in(&self, dimension: usize) -> bool {
         let follows_left = |direction: Option<Direction>| direction.is_some_and(|found| found != Direction::Free);
-        self.any_leaf(&|leaf| match leaf {
+        match self {
             Region::Constant(constant) => {
                 constant.dimension == dimension && follows_left(constant.interval.direction())
             }
             Region::Operator { sum, .. } => follows_left(sum.direction(dimension)),
             Region::Variable(_) => true,
-            Region::Pointed | Region::Sum(_) | Region::Product(_) => false,
-        })
+            Region::Pointed => false,
+            Region::Sum(operands) | Region::Product(operands) => {
+                operands.iter().any(|operand| operand.names_offsets_in(dimension))
+            }
+        }
     }
 
     /// Returns whether the expression has `pointed` without arguments.

@@ -69,8 +69,7 @@ impl<'f> SlotTable<'f> {
             let types = existing.declaration.variable.data_type.zip(declaration.variable.data_type);
             let is_scalar = |variable: &CodeVariable| variable.variable.bounds.is_empty();
             let is_compatible = types.is_none_or(|(existing_type, new_type)| {
-                std::mem::discriminant(&existing_type) == std::mem::discriminant(&new_type)
-                    && is_scalar(existing.declaration) == is_scalar(declaration)
+                existing_type.name() == new_type.name() && is_scalar(existing.declaration) == is_scalar(declaration)
             });
             existing.is_opaque |= is_opaque || !is_compatible;
             return slot;

@@ -70,7 +70,6 @@ fn spec_of_any_rank() -> impl Strategy<Value = UnionNormalForm<Interval>> {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(150))]
 
-
     #[test]
     fn an_uncovered_part_is_found_if_there_is_one((a, b) in (1usize..=3).prop_flat_map(|rank| (specification(rank, 4), reads(rank, 8)))) {
         let (left, right) = (a.to_index(), UnionNormalForm::new(a.rank(), b).to_index());

@@ -10,7 +10,6 @@ use super::distances::{DistanceId, Distances};
 use super::node::{FlowNode, FlowNodeId, Nodes};
 use crate::computations::lower::SubroutineCall;
 use crate::computations::unit::UnitContext;
-use crate::indices::ValueContext;
 
 /// The definitions that reach the inputs of one node. The inputs are the right side of an assignment, or the arguments
 /// of a call.
@@ -144,7 +143,7 @@ fn input_uses(unit: &UnitContext<'_>, node: FlowNode, direct_reads: &StatementRe
 /// Returns whether a definition is a result that adds no read: `status` from an earlier execution of
 /// `b(i) = f(a(i), status)`, or the result of an earlier call in a variable that the statement's own call may define.
 fn is_result_without_reads(unit: &UnitContext<'_>, node: FlowNode, definition: Definition) -> bool {
-    let ValueContext { tree, flow, .. } = unit.values;
+    let flow = unit.values.flow;
     if let FlowNode::Operands(position) = node {
         let is_call = |definition: &Definition| definition.kind != DefinitionKind::Assignment;
         let mut definitions_here = flow.effects.definitions_at(position).iter();
@@ -153,7 +152,7 @@ fn is_result_without_reads(unit: &UnitContext<'_>, node: FlowNode, definition: D
     }
     definition.kind == DefinitionKind::FunctionArgument
         && definition.position == node.position()
-        && tree.statements[flow.statements[definition.position]].kind.action().is_none()
+        && unit.values.statement(definition.position).kind.action().is_none()
 }
 
 /// Returns the node for a definition, or `None` if the search does not follow that definition.
