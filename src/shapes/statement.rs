@@ -219,7 +219,7 @@ impl ObligationCollector {
 
     fn allocate(&mut self, point: &mut Point<'_, '_>, objects: &[Reference], options: &[(Identifier, Expression)]) {
         for object in objects {
-            let Some(bounds_list) = object.parts.last().and_then(|part| part.lists.first()) else { continue };
+            let Some(bounds_list) = object.last_list() else { continue };
             for dimension in &bounds_list.items {
                 self.argument(point, dimension);
                 self.allocated_extent(point, object, dimension);
@@ -249,7 +249,7 @@ impl ObligationCollector {
 
     fn pointer_assignment(&mut self, point: &mut Point<'_, '_>, target: &Reference, value: &Expression) {
         let shape = self.shape(point, value);
-        let Some(bounds_list) = target.parts.last().and_then(|part| part.lists.first()) else { return };
+        let Some(bounds_list) = target.last_list() else { return };
         let dimensions = pointer_bounds(point, &bounds_list.items, None);
         let Some(required) = dimensions.and_then(|dimensions| extent_product(&extents_of(&dimensions)?)) else {
             return;

@@ -133,9 +133,7 @@ impl<'p> Callee<'p> {
 
             // The arguments of the site are those of the reference, followed by the passed object.
             let positions = site.associate(dummies.iter().map(|dummy| dummy.map_or("*", Entity::name)));
-            let actuals =
-                reference.parts.last().into_iter().flat_map(|part| part.lists.first()).flat_map(|list| &list.items);
-            let passed = actuals.zip(positions).filter_map(|(argument, position)| {
+            let passed = reference.subscripts().iter().zip(positions).filter_map(|(argument, position)| {
                 let actual = argument.reference()?;
                 let name = (*dummies.get(position?)?)?.name();
                 let &(_, dummy) = routes.iter().find(|&&(start, _)| start == name)?;

@@ -112,7 +112,7 @@ impl<'t> UnitLowerer<'t> {
     /// Lowers the call that `principal_call` finds in a statement.
     pub(super) fn call(&mut self, call: &'t CallSite<'t>, next: CodeNodeId) -> CodeNodeId {
         let (id, site) = (call.statement, self.site(call.statement));
-        let list = call.reference.and_then(|reference| reference.parts.last()?.lists.first());
+        let list = call.reference.and_then(|reference| reference.last_list());
         let arguments: &[SyntaxArgument] = list.map_or(&[], |list| &list.items);
         if may_jump(self.tree(), id) {
             return self.add_node(site, NodeKind::Unmodelled);

@@ -27,7 +27,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     fn object(&mut self, object: &'p Reference) -> Result<(SlotId, Option<&'p ArgumentList>)> {
         match self.refer_up_to(&object.parts, true)? {
             Referent::Whole(slot) if self.memory.slots[slot].storage != Storage::Fixed => {
-                Ok((slot, object.parts.last().and_then(|part| part.lists.first())))
+                Ok((slot, object.last_list()))
             }
             _ => self.not_modelled("the allocation or association of this object"),
         }

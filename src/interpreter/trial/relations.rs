@@ -162,7 +162,7 @@ impl<'p> Machine<'p> {
             return self.not_modelled("a definition in another configuration");
         };
         self.bind_object(target, shared)?;
-        let subscripts = target.parts.last().and_then(|part| part.lists.first()).map_or(&[][..], |list| &list.items);
+        let subscripts = target.subscripts();
 
         // The loops are not run. For `z(k) = k*dz`, `k` takes the element's subscript, if that is in the loop's range.
         let headers = file.tree.constructs_around(id).take(loop_count).map(|construct| construct.headers[0]);
@@ -273,7 +273,7 @@ impl<'p> Machine<'p> {
             return Ok(None);
         };
         let Some(object) = objects.get(site.object) else { return Ok(None) };
-        let item = object.parts.last().and_then(|part| part.lists.first()?.items.get(dimension));
+        let item = object.subscripts().get(dimension);
         let Some(bound) = item.and_then(|item| item.allocation_bounds()[side]) else {
             // `allocate (a(n))` has the lower bound 1.
             return Ok((side == 0).then_some(Integer::constant(1)));

@@ -140,7 +140,7 @@ impl<'t> IndexReader<'t> {
             return None;
         }
         let class = *self.resolved.classify(self.tree, self.statement, reference).last()?;
-        let part = match (class, reference.parts.last()?.lists.first()) {
+        let part = match (class, reference.last_list()) {
             (PartClass::Scalar | PartClass::Constant | PartClass::Unknown, None) => EntityPart::Scalar,
             (PartClass::Array { rank: 1 }, None) => EntityPart::Element(vec![None]),
             (PartClass::Array { .. }, Some(list)) => {

@@ -287,7 +287,7 @@ impl<'t> IndexReader<'t> {
         if let ExpressionKind::Reference(reference) = &value.kind
             && let Some(array) = self.last_array(reference)
         {
-            let Some(list) = reference.parts.last()?.lists.first() else {
+            let Some(list) = reference.last_list() else {
                 return Some(PassedValue::Array(array, (0..self.sites.arrays[array].rank).collect()));
             };
             let is_section = |&dimension: &usize| matches!(list.items[dimension].value, ArgumentValue::Section(_));

@@ -190,7 +190,7 @@ fn written_bounds(
     copies: &BoundCopies,
     array: &Reference,
 ) -> Option<Vec<AssignedBound>> {
-    let bounds = array.parts.last()?.lists.first()?.items.iter().map(|dimension| match &dimension.value {
+    let bounds = array.last_list()?.items.iter().map(|dimension| match &dimension.value {
         ArgumentValue::Section(section) => {
             section.lower.as_ref().map_or(AssignedBound::Constant(1), |lower| evaluate_bound(context, copies, lower))
         }

@@ -256,6 +256,16 @@ impl Reference {
     pub fn arguments(&self) -> impl Iterator<Item = &Argument> {
         self.parts.last().into_iter().flat_map(|part| &part.lists).flat_map(|list| &list.items)
     }
+
+    /// Returns the list that directly follows the last name of the reference: `(j)` in `a(i)%b(j)(1:2)`.
+    pub fn last_list(&self) -> Option<&ArgumentList> {
+        self.parts.last()?.lists.first()
+    }
+
+    /// Returns the items of [`Self::last_list`], or none if the last name has no list.
+    pub fn subscripts(&self) -> &[Argument] {
+        self.last_list().map_or(&[], |list| &list.items)
+    }
 }
 
 /// One name of a reference with its subscripts or arguments, such as `b(j)` in `a(i)%b(j)` (R912 part-ref).

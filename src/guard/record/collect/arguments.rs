@@ -10,7 +10,7 @@ use camfort_syntax::intrinsics::{self, Intrinsic, ResultShape};
 use camfort_syntax::visit::{Access, Visitor, walk_argument};
 use camfort_syntax::{Argument, Part, Reference, StatementId};
 
-use super::{UseCollector, last_list};
+use super::UseCollector;
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::{SymbolicSum, sum_of};
 use crate::snapshot::designators::PartName;
@@ -180,7 +180,7 @@ impl<'t> UseCollector<'_, 't> {
     pub(super) fn collect_intrinsic(&mut self, function: &'static Intrinsic, call: &'t Reference) {
         let recorder = self.recorder;
         let name = PartName::Plain(self.recorder.texts.intern(function.name));
-        let Some(list) = last_list(call) else { return };
+        let Some(list) = call.last_list() else { return };
         if function.depends_on_element_order() {
             let arrays = list.items.iter().filter_map(Argument::expression);
             return arrays.for_each(|array| self.consume_value(UseKind::Sequence, array));

@@ -113,7 +113,7 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
                 UseKind::Equivalence
             }
             // The uses of an alias count as uses of the array.
-            Access::Selector if last_list(reference).is_none() && self.is_alias(reference) => UseKind::Read,
+            Access::Selector if reference.last_list().is_none() && self.is_alias(reference) => UseKind::Read,
             Access::Selector => UseKind::Sequence,
             _ => return self.collect_reference(reference, self.consumer.kind.clone(), access),
         };
@@ -482,8 +482,4 @@ pub(crate) fn has_defined_operator(kind: &ExpressionKind) -> bool {
 fn depends_on_storage(role: &UseKind) -> bool {
     matches!(role, UseKind::InputOutput | UseKind::Equivalence)
         || matches!(role, UseKind::Argument(name, None) if name.text() == "transfer")
-}
-
-fn last_list(reference: &Reference) -> Option<&ArgumentList> {
-    reference.parts.last()?.lists.first()
 }

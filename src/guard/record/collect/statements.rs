@@ -7,7 +7,7 @@ use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_statement, w
 use camfort_syntax::*;
 use thin_vec::ThinVec;
 
-use super::{UseCollector, last_list, listed_values};
+use super::{UseCollector, listed_values};
 use crate::snapshot::affine::{SymbolicSubscript, sum_of};
 use crate::snapshot::{ArrayUse, ImpliedLoop, LoopBounds, MentionKind, StorageUse, UseKind};
 
@@ -28,7 +28,7 @@ impl<'t> UseCollector<'_, 't> {
                 if let Some((keyword, source)) = options.iter().find(is_source) {
                     self.operands().has_source = self.recorder.text(keyword.name) == "source";
                     // `allocate(a, source=b)` gives `a` the bounds of `b`. The bounds of an expression start at 1.
-                    for object in objects.iter().filter(|object| last_list(object).is_none()) {
+                    for object in objects.iter().filter(|object| object.last_list().is_none()) {
                         self.operands().shares_bounds = true;
                         if !is_whole_variable(source) {
                             self.mention_reallocation(object);
@@ -156,7 +156,7 @@ impl<'t> UseCollector<'_, 't> {
 
     /// Collects `p => a`, or `p(0:) => a`, in which the list gives the pointer its bounds as an allocation does.
     fn collect_pointer_assignment(&mut self, pointer: &'t Reference, value: &'t Expression) {
-        let Some(list) = last_list(pointer) else {
+        let Some(list) = pointer.last_list() else {
             self.operands().shares_bounds = true;
             self.operands().is_association = true;
             self.reference(pointer, Access::PointerAssigned);
@@ -182,7 +182,7 @@ impl<'t> UseCollector<'_, 't> {
             let shapes = self.recorder.resolved.part_shapes(self.recorder.tree, self.id, reference);
             matches!(shapes.last(), Some(Some(shape)) if !shape.is_explicit)
         };
-        last_list(reference).is_none() && is_deferred()
+        reference.last_list().is_none() && is_deferred()
     }
 
     fn collect_loop_bounds(&mut self, kind: &'t StatementKind) {
@@ -229,7 +229,7 @@ impl<'t> UseCollector<'_, 't> {
 }
 
 fn is_whole_variable(value: &Expression) -> bool {
-    matches!(&value.kind, ExpressionKind::Reference(reference) if last_list(reference).is_none())
+    matches!(&value.kind, ExpressionKind::Reference(reference) if reference.last_list().is_none())
 }
 
 /// Returns the shape in `target = reshape(source, [shape])`, if it is a constructor and the target is a whole array.
@@ -240,7 +240,7 @@ fn reshape_shape(
 ) -> Option<Vec<SymbolicSubscript>> {
     let ExpressionKind::Reference(reference) = &value.kind else { return None };
     let (function, arguments) = context.intrinsic(reference)?;
-    if last_list(target).is_some() || function.shape != ResultShape::Reshaped {
+    if target.last_list().is_some() || function.shape != ResultShape::Reshaped {
         return None;
     }
     listed_extents(function.argument("shape", arguments, &context.tree.names)?, context)

@@ -90,11 +90,6 @@ impl FileRecord {
     }
 }
 
-/// Returns the subscripts in the last part of a designator, without those of a substring.
-pub(super) fn last_subscripts(reference: &Reference) -> &[Argument] {
-    reference.parts.last().and_then(|part| part.lists.first()).map_or(&[], |list| &list.items)
-}
-
 /// Converts the scan of one configuration.
 pub(super) struct Collector<'c, 't> {
     pub scan: &'c FileScan<'t>,
@@ -382,13 +377,13 @@ impl Collector<'_, '_> {
             }
             _ => constant(item.expression()).map(|index| index..=index),
         };
-        last_subscripts(reference).iter().map(range).collect()
+        reference.subscripts().iter().map(range).collect()
     }
 
     /// Hashes the subscripts in the last part of a reference.
     pub(super) fn subscript_hash(&self, id: StatementId, reference: &Reference) -> u64 {
         let context = self.scan.context(id);
-        let subscripts = last_subscripts(reference).iter().map(|subscript| context.resolve_argument(subscript));
+        let subscripts = reference.subscripts().iter().map(|subscript| context.resolve_argument(subscript));
         FxBuildHasher.hash_one(Vec::from_iter(subscripts))
     }
 

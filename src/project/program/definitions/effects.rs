@@ -6,7 +6,7 @@ use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
 use super::ExpressionClass;
-use super::collect::{Collector, last_subscripts};
+use super::collect::Collector;
 use super::expressions::ExpressionRecorder;
 use super::record::{Assignment, BoundsChange, Change, DefiningExpression, Subject, ValueChange};
 use super::size::SizeSum;
@@ -24,7 +24,7 @@ impl<'t> Collector<'_, 't> {
         if self.class == ExpressionClass::Sums {
             return self.assign_sum(change, write, value);
         }
-        let subscripts = last_subscripts(target);
+        let subscripts = target.subscripts();
         // `if (wet(i)) a(i) = 0` does not define all elements over which its loops run.
         let mut loops = Vec::new();
         if tree.statements[id].kind.action().is_none() {
@@ -119,7 +119,7 @@ impl<'t> Collector<'_, 't> {
     /// Returns the effect of a write on the bounds of its designator.
     pub(super) fn bounds_change(&self, change: &mut Change, write: &VariableWrite<'_>) -> BoundsChange {
         let (tree, id, reference) = (self.scan.tree, write.statement, &*write.reference);
-        let subscripts = reference.parts.last().and_then(|part| part.lists.first());
+        let subscripts = reference.last_list();
         let statement = tree.statements[id].kind.executed_statement();
         match (&write.kind, subscripts, statement) {
             (WriteKind::Allocated(_), Some(list), StatementKind::Allocate { objects, .. })

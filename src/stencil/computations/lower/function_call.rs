@@ -127,7 +127,7 @@ impl Lowering<'_, '_> {
     ) -> Option<NodeId> {
         let (context, span) = (self.evaluator.context, whole.span);
         let bound = context.resolved.binding_of(context.tree, context.statement, reference)?;
-        let argument_list = reference.parts.last()?.lists.first()?;
+        let argument_list = reference.last_list()?;
         let functions = self.unit.functions;
         let summary =
             functions.procedures.location_of_bound(&bound).and_then(|location| functions.function_reads_at(location));

@@ -45,7 +45,7 @@ impl Lowering<'_, '_> {
     /// Records the non-local arrays that a callee in this file reads.
     pub(super) fn record_nonlocal_reads(&mut self, reference: &Reference) {
         let context = self.context();
-        if let Some(list) = reference.parts.last().and_then(|last| last.lists.first()) {
+        if let Some(list) = reference.last_list() {
             let callees = self.unit.functions.procedures.candidate_callees(context.statement, reference);
             self.record_nonlocal_arrays(callees, list.span);
         }
