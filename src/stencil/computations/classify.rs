@@ -195,7 +195,7 @@ impl Classifier<'_, '_> {
                 // Whichever value `k` has in `b(k) = a(k+1)`, both sides have the same one.
                 match subscript.exact.as_deref().map(value).filter(|exact| self.is_on_left(exact)) {
                     Some(exact) => exact,
-                    None => return self.alternatives(values, subscript),
+                    None => return self.alternatives(values, subscript, is_written),
                 }
             }
             SubscriptKind::Range(values) => {
@@ -223,7 +223,7 @@ impl Classifier<'_, '_> {
     }
 
     /// Classifies a subscript that has one of several values.
-    fn alternatives(&self, indices: &[Index], subscript: &Subscript) -> SubscriptValues {
+    fn alternatives(&self, indices: &[Index], subscript: &Subscript, is_written: bool) -> SubscriptValues {
         let interior = || indices.iter().filter(|index| index.derivation.boundary_width.is_none());
         // A neighbour such as `i+2` leaves the grid in two iterations, so no wider boundary belongs to it.
         let reach = interior().map(|index| self.offset_from_left(index).unsigned_abs().max(1)).max();
@@ -239,7 +239,11 @@ impl Classifier<'_, '_> {
             // In `mod(i, n) + 1`, the value 1 only replaces the neighbour `i+1` at the end of the loop.
             let is_boundary =
                 index.derivation.boundary_width.is_some_and(|width| Some(width) <= reach) && !interior().any(is_near);
-            let value = if is_boundary { None } else { Some(self.value(index, subscript, false)) };
+            // The written name stands for all the values, so it is not the base of any.
+            let mut value = if is_boundary { None } else { Some(self.value(index, subscript, false)) };
+            if is_written && let Some((_, Some(based))) = &mut value {
+                based.from_constant = self.text_from_constant(index, subscript);
+            }
             values.push((value, index.derivation.origin));
         }
 

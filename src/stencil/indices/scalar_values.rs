@@ -9,7 +9,7 @@ use std::rc::Rc;
 use camfort_semantics::flow::{
     Definition, DefinitionKind, FlowPosition, SsaValue, VariableId, canonical_symbol, selector_of,
 };
-use camfort_semantics::names::{ScopeKind, SymbolId};
+use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
 use camfort_source::limits;
 use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::{Expression, StatementKind};
@@ -92,14 +92,25 @@ impl<'t> ValueContext<'t> {
         Some(values)
     }
 
-    /// Returns the first name in a chain of assignments that only add literals: `kx` after `k = kx; nl1 = k - 1`.
-    pub fn first_source(&self, mut position: FlowPosition, mut symbol: SymbolId) -> Option<SymbolId> {
-        for depth in 0..MAX_DEPTH {
-            let Some((defined, value)) = self.only_assignment(position, symbol) else {
-                return (depth > 0).then_some(symbol);
-            };
-            symbol = self.resolved.symbol_at(self.flow.statements[defined], ShiftedExpression::new(value).name?)?;
-            position = defined;
+    /// Returns a named constant from which a scalar may get `value` through assignments that only add literals, with
+    /// the value of that constant: `kx` after `k = kx; nl1 = k - 1`. The scalar may be that constant itself.
+    pub fn constant_source(&self, position: FlowPosition, symbol: SymbolId, value: i64) -> Option<(SymbolId, i64)> {
+        let mut pending = vec![(position, symbol, value)];
+        for _ in 0..MAX_DEPTH {
+            let (position, symbol, value) = pending.pop()?;
+            if matches!(self.resolved.symbol(symbol).kind, SymbolKind::Parameter(Some(known)) if known == value) {
+                return Some((symbol, value));
+            }
+
+            // With `im = i - 1` in the interior and `im = nx` at the border, only one assignment gives the value.
+            let usage = self.traceable_use(position, symbol);
+            let definitions = usage.and_then(|usage| self.flow.reaching_at_most(usage, VALUES)).unwrap_or_default();
+            pending.extend(definitions.iter().filter_map(|reaching| {
+                let definition = self.flow.effects.definitions[reaching.definition];
+                let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(self.right_side(definition)?);
+                let source = self.resolved.symbol_at(self.flow.statements[definition.position], name?)?;
+                Some((definition.position, source, value.checked_sub(offset)?))
+            }));
         }
         None
     }

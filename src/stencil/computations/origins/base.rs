@@ -38,14 +38,8 @@ impl Classifier<'_, '_> {
         subscript: &Subscript,
         is_written: bool,
     ) -> BasedIndex {
-        let ValueContext { resolved, flow, .. } = self.unit.values;
-        let written = match subscript.name_with_offset {
-            Some((name, offset)) if is_written => {
-                let symbol = resolved.symbol_at(flow.statements[self.position], name);
-                symbol.map(|symbol| (canonical_symbol(resolved, symbol), offset))
-            }
-            _ => None,
-        };
+        let resolved = self.unit.values.resolved;
+        let written = if is_written { self.written_name(subscript) } else { None };
 
         let is_constant =
             |&(symbol, _): &(SymbolId, i64)| matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
@@ -65,22 +59,32 @@ impl Classifier<'_, '_> {
             kind,
             name: base.map(|(symbol, _)| self.spelling(symbol, subscript.span).into()),
             written: if written == base { None } else { written.map(text) },
-            from_constant: written.and_then(|(name, _)| self.constant_base(name, index.form.as_constant()?)).map(text),
+            from_constant: if is_written { self.text_from_constant(index, subscript) } else { None },
             form: index.form.clone(),
             offset: base.map_or(index.form.constant_term(), |(_, offset)| offset),
             value_of_name: written.and_then(|(_, offset)| index.form.as_constant()?.checked_sub(offset)),
         }
     }
 
-    /// Returns the `value` of a subscript as a named constant plus an offset, if its variable was computed from that
-    /// constant. A comment with the bare number would fail at another resolution.
-    fn constant_base(&self, variable: SymbolId, value: i64) -> Option<(SymbolId, i64)> {
+    /// Returns the name and the offset of a subscript such as `k-1`, which belongs to the statement at this position.
+    fn written_name(&self, subscript: &Subscript) -> Option<(SymbolId, i64)> {
+        let ValueContext { resolved, flow, .. } = self.unit.values;
+        let (name, offset) = subscript.name_with_offset?;
+        Some((canonical_symbol(resolved, resolved.symbol_at(flow.statements[self.position], name)?), offset))
+    }
+
+    /// Returns one value of such a subscript as a named constant plus an offset, if its name is that constant or was
+    /// computed from it. A comment with the bare number would fail at another resolution.
+    pub(in crate::computations) fn text_from_constant(&self, index: &Index, subscript: &Subscript) -> Option<Box<str>> {
         let values @ ValueContext { resolved, flow, .. } = &self.unit.values;
-        let source = values.first_source(self.position, variable)?;
-        let constant = resolved.symbol(source);
-        let SymbolKind::Parameter(Some(base)) = constant.kind else { return None };
-        let is_visible = resolved.symbol_at(flow.statements[self.position], constant.name) == Some(source);
-        is_visible.then_some((source, value.checked_sub(base)?))
+        let value = index.form.as_constant()?;
+        let (name, offset) = self.written_name(subscript)?;
+        let (source, base) = values.constant_source(self.position, name, value.checked_sub(offset)?)?;
+        // A local variable may hide the constant.
+        if resolved.symbol_at(flow.statements[self.position], resolved.symbol(source).name) != Some(source) {
+            return None;
+        }
+        Some(shifted_name(&self.spelling(source, subscript.span), value.checked_sub(base)?).into())
     }
 
     /// Returns the name of a symbol, in the letter case that it has in a subscript.

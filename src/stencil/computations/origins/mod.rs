@@ -137,7 +137,7 @@ pub struct BasedIndex {
     pub name: Option<Box<str>>,
     /// The subscript as written, if it is another name plus a constant.
     pub written: Option<Box<str>>,
-    /// The subscript as a named constant plus a number, if its variable was computed from that constant.
+    /// The subscript as a named constant plus a number, if its name is that constant or was computed from it.
     pub from_constant: Option<Box<str>>,
     /// The value of the whole subscript.
     pub form: IndexSum,
