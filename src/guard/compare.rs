@@ -64,6 +64,8 @@ pub struct ProgramComparison {
     units: Vec<(usize, usize)>,
     indirect_allocations: Arc<[Vec<IndirectAllocation>; 2]>,
     kept: KeptArrays,
+    /// The arrays that a repair would keep although they may have to follow, unless this is a repair.
+    pub(crate) fixed_arrays: KeptArrays,
     /// Whether an adapted call needs no review. A [repair](Goal::Repair) must not trust its own edits.
     trusts_calls: bool,
 }
@@ -155,7 +157,12 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot, goal: Goal<'_>) ->
     };
     let (versions, changes) = matched.deduce_layouts([old, new], &kept);
     let calls = ProceduresByName::new(&versions, &changes);
-    ProgramComparison { footprints: footprint::compare(&versions, &calls), ..matched.classify(&versions, &calls) }
+    let mut comparison = matched.classify(&versions, &calls);
+    comparison.footprints = footprint::compare(&versions, &calls);
+    if matches!(goal, Goal::Report) && changes.has_followers() {
+        comparison.fixed_arrays = ChangedArrays::fixed_arrays(&versions);
+    }
+    comparison
 }
 
 impl ProgramComparison {
@@ -255,6 +262,7 @@ impl ProgramComparison {
             units: self.units.clone(),
             indirect_allocations: Arc::clone(&self.indirect_allocations),
             kept: changes.kept.clone(),
+            fixed_arrays: KeptArrays::default(),
             trusts_calls: self.trusts_calls,
         }
     }

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Location, Severity, sort_findings};
-use camfort_guard::{GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope, add_places};
+use camfort_guard::{ArrayFindings, GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope, add_places};
 use camfort_lint_rules::Family;
 use camfort_lint_rules::undefined::{ELEMENTS_NOT_DEFINED, NOT_ALLOCATED, Undefined};
 use camfort_linter::ArrayRules;
@@ -50,7 +50,7 @@ impl GuardRun<'_> {
         let search = OverrunSearch { driver, scope, changes, reported, options, other_files };
         let mut findings = search.new_findings(outcome);
         for error in findings.iter_mut().filter(|finding| finding.severity == Severity::Error) {
-            outcome.groups.iter_mut().for_each(|group| absorb_reviews(error, &mut group.uses));
+            outcome.groups.iter_mut().for_each(|group| absorb_reviews(error, group));
         }
         outcome.footprints.extend(findings);
     }
@@ -230,10 +230,11 @@ fn is_wanted(finding: &Finding) -> bool {
 }
 
 /// Removes the reviews of the uses that an error proves wrong. The error gets the reason and the evidence of the first.
-fn absorb_reviews(error: &mut Finding, uses: &mut Vec<Finding>) {
+fn absorb_reviews(error: &mut Finding, ArrayFindings { uses, disproved_uses, .. }: &mut ArrayFindings) {
     let places = Vec::from_iter([&error.location].into_iter().chain(&error.repeats));
     let is_proved = |doubt: &Location| places.iter().any(|place| place.encloses(doubt) || doubt.encloses(place));
     let reviews = Vec::from_iter(uses.extract_if(.., |doubt| doubt.rule.asks_for_review && is_proved(&doubt.location)));
+    disproved_uses.extend(reviews.iter().map(|_| error.location.clone()));
     let Some(review) = reviews.into_iter().next() else { return };
     error.add_remark(review.message);
     error.marks.extend(review.marks.into_iter().filter(|mark| !mark.is_primary));

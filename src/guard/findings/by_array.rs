@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::causes::MAX_NAMED_PLACES;
 use crate::compare::ProgramComparison;
-use crate::layout::array_report::{ArrayReport, Cause, ComparedUse, UseClass};
+use crate::layout::array_report::{ArrayReport, Cause, ComparedUse, Doubt, UseClass};
 use crate::layout::repair::nests::StridedNest;
 use crate::message::{Message, fortran, message, quoted};
 use crate::record::spelling::Speller;
@@ -94,6 +94,8 @@ pub struct ArrayFindings {
     pub heading: Option<Finding>,
     /// The findings about the array's uses, the most suspicious first.
     pub uses: Vec<Finding>,
+    /// The locations of the errors of other rules that have replaced a review, one for each review.
+    pub disproved_uses: Vec<Location>,
     /// Whether the array itself was edited, and has not only met a changed one or taken its layout.
     pub is_edited: bool,
     /// Whether the change requires no edits to the program.
@@ -140,6 +142,7 @@ fn array_findings(array: &ArrayReport, nests: &[StridedNest], speller: Speller<'
         array: array.array.clone(),
         heading: Some(heading),
         uses,
+        disproved_uses: Vec::new(),
         is_edited,
         is_harmless: array.is_harmless(),
     })
@@ -261,8 +264,12 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
         array_use.wrong_subscripts.iter().map(|(provenance, label)| (provenance.location(), print(label)));
     finding.marks = blamed_subscripts.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
     array_use.evidence.iter().for_each(|(provenance, label)| finding.cite(provenance.location(), print(label)));
-    if let Some(Cause::Assumption(assumption)) = array_use.cause {
-        finding.lower_severity(assumption);
+    match array_use.cause {
+        Some(Cause::Assumption(assumption)) => finding.lower_severity(assumption),
+        Some(Cause::Doubt(Doubt::Namesake)) => finding.set_help(
+            "if the project has several copies of the program, list the others under `exclude` in camfort.toml",
+        ),
+        _ => {}
     }
     let class = array_use.class.name();
     let unit = array_use.unit.as_ref().map(|unit| speller.spell(unit, &location)).unwrap_or_default();

@@ -149,6 +149,10 @@ fn add_repairs(
     let findings = groups.iter_mut().flat_map(|group| &mut group.uses);
     for finding in findings.filter(|finding| finding.rule != &rules::USE_FOLLOWS) {
         let Some(report) = explained.get(&finding.location) else { continue };
+        if matches!(&report.cause, Some(Cause::Bounds(array)) if comparison.fixed_arrays.contains(array)) {
+            finding.set_help("other code fixes this layout, so `--fix-code` keeps it, and passes copies where it can");
+            continue;
+        }
         match (obstacle(report), rewriting.suggestion(report)) {
             (Some(obstacle), _) if is_repair || !awaits_follower(report) => {
                 finding.add_remark(format!("No automatic fix: {obstacle}"));

@@ -1,14 +1,17 @@
 //! The lines with which the default output of `guard` opens: what has changed, and what is left to do.
 
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Severity};
-use rustc_hash::FxHashSet;
+use camfort_diagnostics::{Finding, Location, Severity};
+use rustc_hash::FxHashMap;
 
 use super::GuardOutcome;
 use super::by_array::{ArrayFindings, strided_loops_text};
 use crate::footprint::difference::quoted_list;
 use crate::record::RecordedVersions;
 use crate::rules::USE_NOT_COMPARED;
+
+/// The length of a heading, in bytes, beyond which its line omits the bounds.
+const MAX_HEADING_LENGTH: usize = 200;
 
 impl GuardOutcome {
     /// Returns the findings G001 that take the place of the headings: one for each edited array with uses left, one
@@ -17,12 +20,12 @@ impl GuardOutcome {
     pub fn overview(&self, recordings: &RecordedVersions, command: &str) -> Vec<Finding> {
         let (mut edited, mut reached, mut settled) = (Vec::new(), Vec::new(), Vec::new());
         let changed = self.comparison.arrays.iter().filter(|report| report.is_changed());
-        let changed = FxHashSet::from_iter(changed.map(|report| &report.array));
+        let changed = FxHashMap::from_iter(changed.map(|report| (&report.array, &report.layout)));
         for group in self.groups.iter().filter(|group| group.heading.is_some()) {
-            match (uses_left(group).next().is_some(), group.is_edited) {
+            match (self.count_left(group) > 0, group.is_edited) {
                 (true, true) => edited.push(group),
                 (true, false) => reached.push(group),
-                (false, is_edited) if !group.is_harmless && (is_edited || changed.contains(&group.array)) => {
+                (false, is_edited) if !group.is_harmless && (is_edited || changed.contains_key(&group.array)) => {
                     settled.push(group)
                 }
                 (false, _) => {}
@@ -34,12 +37,16 @@ impl GuardOutcome {
         // A line stands at the first of its arrays.
         let line = |groups: &[&ArrayFindings], subject: &dyn Fn(String) -> String| {
             let heading = groups.first()?.heading.as_ref()?;
+            let names = quoted_list(groups.iter().map(|group| group.array.name()));
+            let names = recordings.speller().print(&names, &heading.location);
             let message = match groups {
-                [group] if group.is_edited => heading.message.clone(),
-                _ => {
-                    let names = quoted_list(groups.iter().map(|group| group.array.name()));
-                    subject(recordings.speller().print(&names, &heading.location))
-                }
+                [group] if group.is_edited => match changed.get(&group.array) {
+                    Some(layout) if heading.message.len() > MAX_HEADING_LENGTH => {
+                        format!("{names} has a new layout: {}", layout.description())
+                    }
+                    _ => heading.message.clone(),
+                },
+                _ => subject(names),
             };
             let mut line = Finding::new(heading.rule, heading.location.clone(), message);
             line.add_remark(self.work_text(groups, command));
@@ -59,18 +66,27 @@ impl GuardOutcome {
         finding.repeats.iter().chain([&finding.location]).all(|place| self.repairable_uses.contains(place))
     }
 
+    /// Returns the number of the uses of an array that need an edit or a review.
+    fn count_left(&self, group: &ArrayFindings) -> usize {
+        // The baseline may have accepted an error.
+        let is_reported = |place: &&Location| self.footprints.iter().any(|error| error.location == **place);
+        uses_left(group).count() + group.disproved_uses.iter().filter(is_reported).count()
+    }
+
     /// Says how many uses of some arrays are left, and how many of them a command repairs.
     fn work_text(&self, groups: &[&ArrayFindings], command: &str) -> String {
-        let uses = Vec::from_iter(groups.iter().copied().flat_map(uses_left));
+        let count = groups.iter().map(|group| self.count_left(group)).sum();
+        let repairable =
+            groups.iter().copied().flat_map(uses_left).filter(|finding| self.is_repairable(finding)).count();
         let assumed =
             groups.iter().flat_map(|group| &group.uses).filter(|finding| finding.rule == &USE_NOT_COMPARED).count();
-        let left = format!("{} left", counted(uses.len(), "use"));
-        match (uses.len(), uses.iter().filter(|finding| self.is_repairable(finding)).count()) {
+        let left = format!("{} left", counted(count, "use"));
+        match (count, repairable) {
             (0, _) if assumed > 0 => format!("{} taken to be right (--verbose lists them)", counted(assumed, "use")),
             (0, _) => "no use is left".to_owned(),
             (_, 0) => left,
-            (count, repairable) if repairable == count => format!("{left}, which `{command}` repairs"),
-            (_, repairable) => format!("{left}, and `{command}` repairs {repairable}"),
+            _ if repairable == count => format!("{left}, which `{command}` repairs"),
+            _ => format!("{left}, and `{command}` repairs {repairable}"),
         }
     }
 }

@@ -133,3 +133,77 @@ fn staged_files_are_not_repaired() {
         assert_eq!(folder.run(&[command, "--staged", "--fix-code", "--diff"]).status, 0);
     }
 }
+
+#[test]
+fn no_repair_is_promised_for_an_array_that_may_have_unknown_callers() {
+    let source = "\
+subroutine apply(p, n, m)
+  real :: p(n,m)
+  call clear(p, n, m)
+end
+subroutine clear(x, n, m)
+  real :: x(n,m)
+  x(1,2) = 0
+end
+subroutine top
+  external apply
+  call solve(apply)
+end
+";
+    let swap = [("x(n,m)", "x(m,n)"), ("x(1,2)", "x(2,1)")];
+    let folder = edited(source, &swap);
+    let ran = folder.run(&["guard"]);
+    assert!(ran.output.contains("`--fix-code` keeps it") && !ran.output.contains("repairs"), "{}", ran.output);
+    assert!(folder.run(&["guard", "--fix-code"]).output.contains("one of the arrays keeps its layout"));
+
+    let known_callers = edited(&source.replace("  call solve(apply)\n", ""), &swap).run(&["guard"]);
+    assert!(known_callers.output.contains("--fix-code` repairs"), "{}", known_callers.output);
+}
+
+#[test]
+fn a_use_whose_review_an_error_replaces_is_left() {
+    let source = "\
+subroutine s(n, m, u)
+  interface
+    subroutine pack(n, m, field)
+      real :: field(n,m)
+    end subroutine
+  end interface
+  procedure(pack), pointer :: f
+  real :: u(n,m)
+  f => pack
+  call f(n, m, u)
+end
+subroutine pack(n, m, field)
+  real :: field(n,m)
+end
+";
+    let ran = edited(source, &[("u(n,m)", "u(m,n)")]).run(&["guard"]);
+    assert!(ran.output.contains("error[A013]") && ran.output.contains("1 use left"), "{}", ran.output);
+}
+
+#[test]
+fn long_bounds_are_left_to_the_verbose_report() {
+    let [first, second] =
+        ["x", "y"].map(|axis| format!("first_{axis}-width_of_the_halo:last_{axis}+width_of_the_halo"));
+    let source = format!("subroutine s\n  use grid\n  real :: a({first},{second})\n  a(1,2) = 0\nend\n");
+    let folder = edited(&source, &[(&format!("{first},{second}"), &format!("{second},{first}"))]);
+    let ran = folder.run(&["guard"]);
+    assert!(ran.output.contains("'a' has a new layout: dimensions 1 and 2 were swapped; 1 use left"), "{}", ran.output);
+    assert!(folder.run(&["guard", "--verbose"]).output.contains("'s::a' changed from (first_x"));
+}
+
+#[test]
+fn a_use_that_never_had_the_rank_of_its_array_is_a_review() {
+    let ran = edited("subroutine s\n  real :: t(4,6)\n  t(1,2,3) = 0\nend\n", &[("t(4,6)", "t(6,4)")]).run(&["guard"]);
+    assert!(ran.status == 3 && ran.output.contains("neither the old nor the new rank"), "{}", ran.output);
+}
+
+#[test]
+fn a_use_that_may_belong_to_a_copy_of_the_program_points_to_exclude() {
+    let module = "module header\n  real :: u(4,6)\nend module\n";
+    let user = "subroutine start\n  use header\n  u(1,6) = 1\nend\n";
+    let folder = committed(&[("model/header.f90", module), ("copy/header.f90", module), ("case/start.f90", user)]);
+    edit(&folder, "model/header.f90", "u(4,6)", "u(6,4)");
+    assert!(folder.run(&["guard"]).output.contains("list the others under `exclude`"));
+}

@@ -231,6 +231,13 @@ impl<'s> UsePair<'s> {
 
         let old_subscripts = self.old_subscripts();
         let new_subscripts = self.new_subscripts();
+        // Code for another build may never have matched this declaration.
+        if old_subscripts.len() == new_subscripts.len()
+            && ![layout.old_rank, layout.rank()].contains(&new_subscripts.len())
+        {
+            let message = message!(quoted(&new.text()), " matches neither the old nor the new rank of the array");
+            return UseVerdict::not_compared(Doubt::Subscripts, message);
+        }
         // The layout is unknown if `#if` and `#else` have changed differently. Then only a new rank is relied on.
         if new_subscripts.len() != layout.rank() && (layout.is_known || layout.rank() != layout.old_rank) {
             let message = rank_mismatch_message(new, new_subscripts.len(), layout);

@@ -48,6 +48,10 @@ pub(crate) struct Follower<'s> {
 }
 
 impl ChangedArrays<'_> {
+    pub(crate) fn has_followers(&self) -> bool {
+        !self.followers.is_empty()
+    }
+
     /// Reports the declarations and allocations of the followers. Only a fault at a link shows that they are stale,
     /// because a call may have been adapted instead, or the old bounds may have the same values.
     pub(crate) fn report_followers(&self, arrays: &mut ArrayReports) {
