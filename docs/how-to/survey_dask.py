@@ -64,7 +64,7 @@ def main():
             Path(files[-1]).write_text(task.result())
             task.release()
         merge = [options.program, "survey", "merge", "--format", options.format]
-        merge += ["--output", options.output] if options.output else []
+        merge += ["--output-file", options.output] if options.output else []
         status = subprocess.run(merge + files, check=False).returncode
     if cluster is not None:
         cluster.close()

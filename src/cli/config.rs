@@ -134,7 +134,7 @@ pub(super) struct FilesTable {
     pub types: Option<Located<Vec<String>>>,
     /// Additional preprocessor macros for these files, as `NAME` or `NAME=VALUE`.
     #[serde(default, deserialize_with = "list")]
-    pub define: Option<Located<Vec<String>>>,
+    pub defines: Option<Located<Vec<String>>>,
     /// The severity of rules in these files, by code or name.
     #[serde(default)]
     #[cfg_attr(all(test, feature = "schema"), schemars(schema_with = "super::schema_tests::rules_schema"))]

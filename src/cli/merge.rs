@@ -314,12 +314,12 @@ impl SettingsMerge<'_> {
     pub(super) fn per_file_settings(&mut self, allows_commands: bool) -> anyhow::Result<PerFileSettings> {
         let mut overrides = Vec::new();
         for table in &self.file.config.files {
-            let FilesTable { glob, form, fixed_line_length, types, define, rules, preprocess } = table;
+            let FilesTable { glob, form, fixed_line_length, types, defines, rules, preprocess } = table;
             self.check_glob(glob)?;
             let says_form = form.is_some() || fixed_line_length.is_some();
-            if !says_form && types.is_none() && define.is_none() && rules.is_empty() && preprocess.is_none() {
+            if !says_form && types.is_none() && defines.is_none() && rules.is_empty() && preprocess.is_none() {
                 let message =
-                    "this table sets nothing: add form, fixed-line-length, types, define, rules or preprocess";
+                    "this table sets nothing: add form, fixed-line-length, types, defines, rules or preprocess";
                 return Err(self.file.error(glob, message));
             }
             self.record("\n[[files]]", String::new(), String::new());
@@ -330,7 +330,7 @@ impl SettingsMerge<'_> {
             if let Some(length) = fixed_line_length {
                 self.record("fixed-line-length", line_length_text(&length.value.0), self.file.location_text(length));
             }
-            for (key, setting) in [("types", types), ("define", define)] {
+            for (key, setting) in [("types", types), ("defines", defines)] {
                 if let Some(setting) = setting {
                     let texts: Vec<String> = setting.value.iter().map(|text| toml_string(text)).collect();
                     self.record(key, format!("[{}]", texts.join(", ")), self.file.location_text(setting));
@@ -353,7 +353,7 @@ impl SettingsMerge<'_> {
             };
             overrides.push(GlobOverrides {
                 type_macros: values_of(types),
-                defines: values_of(define),
+                defines: values_of(defines),
                 expansion,
                 glob: glob.value.clone(),
                 form: form.as_ref().map(|form| form.value.0),

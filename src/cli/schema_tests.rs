@@ -101,7 +101,7 @@ glob = "old/**"
 form = "free"
 fixed-line-length = "none"
 types = ["MYREAL"]
-define = ["OLD"]
+defines = ["OLD"]
 rules = { S010 = "off" }
 preprocess = "fypp -n"
 

@@ -85,7 +85,7 @@ pub(crate) struct SurveyOutput {
     pub format: SurveyFormat,
     /// Write to FILE instead of standard output
     #[arg(short, long, value_name = "FILE")]
-    pub output: Option<PathBuf>,
+    pub output_file: Option<PathBuf>,
     /// With the format `full`, print all tables in place of the summary
     #[arg(long)]
     pub tables: bool,

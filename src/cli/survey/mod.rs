@@ -83,7 +83,7 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
         // One snapshot for all packages would keep the text of the whole corpus in memory.
         let sources = Files::default();
         run.survey_package(package, &sources)?;
-        report_path(arguments.output.output.as_deref()).map_or(Ok(()), |path| refuse_source(path, &sources))?;
+        report_path(arguments.output.output_file.as_deref()).map_or(Ok(()), |path| refuse_source(path, &sources))?;
     }
     run.progress.finish();
     if let Some(writer) = &mut run.rows {
@@ -120,7 +120,7 @@ fn open_rows(arguments: &SurveyArguments) -> anyhow::Result<(Option<NewFile>, Op
     if !arguments.output.format.is_rows() {
         return Ok((None, None));
     }
-    let file = report_path(arguments.output.output.as_deref()).map(begin_report).transpose()?;
+    let file = report_path(arguments.output.output_file.as_deref()).map(begin_report).transpose()?;
     if arguments.partial.is_some() {
         bail!("--partial stores only counts, so it cannot produce rows");
     }
@@ -163,7 +163,7 @@ fn print(
         // The rows were written during the survey.
         SurveyFormat::Rows => return Ok(()),
     };
-    terminal.set_output(output.output.as_deref(), Some(syntax), &Files::default())?;
+    terminal.set_output(output.output_file.as_deref(), Some(syntax), &Files::default())?;
     Ok(terminal.print(text.as_bytes())?)
 }
 

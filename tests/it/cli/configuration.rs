@@ -133,7 +133,7 @@ fn an_error_in_a_file_is_reported_with_its_location() {
         ("[[files]]\nglob = \"[\"\nform = \"free\"\n", "2:8: error parsing glob '['"),
         (
             "[[files]]\nglob = \"*.f\"\n",
-            "2:8: this table sets nothing: add form, fixed-line-length, types, define, rules or preprocess",
+            "2:8: this table sets nothing: add form, fixed-line-length, types, defines, rules or preprocess",
         ),
         ("exclude = [\"a\", \"{\"]\n", "1:17: error parsing glob '{'"),
         ("form = \n", "1:8: "),

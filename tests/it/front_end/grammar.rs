@@ -1,5 +1,5 @@
 //! Tests `grammar/fortran.toml`. Each example must parse as its listed statement, no rule of the standards may be
-//! missing, and `docs/reference/grammar.md` must be up to date. `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar`
+//! missing, and `docs/reference/grammar.md` must be up to date. `UPDATE_DOCS=1 cargo test --test it grammar`
 //! regenerates that page.
 
 use std::collections::BTreeMap;
@@ -213,7 +213,7 @@ fn page(grammar: &Grammar) -> String {
     let examples: usize = grammar.statement.iter().map(|form| form.examples.len()).sum();
     format!(
         "# Supported statements\n\n\
-         Generated from `grammar/fortran.toml` by `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar`. Do not edit.\n\n\
+         Generated from `grammar/fortran.toml` by `UPDATE_DOCS=1 cargo test --test it grammar`. Do not edit.\n\n\
          {rules} syntax rules of the Fortran standards define a statement, and each is listed here. With the extensions, there are {} forms \
          with {examples} examples in that file, and a test parses every example. This page shows at most two of each form. *Since* gives the oldest standard with the statement, or the dialect that an \
          extension comes from. INCLUDE lines, preprocessor lines, comments and directives are not statements, so they are not listed.\n\n\
@@ -229,9 +229,9 @@ fn page(grammar: &Grammar) -> String {
 fn the_page_in_docs_is_up_to_date() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/grammar.md");
     let page = page(&grammar());
-    if std::env::var_os("CAMFORT_WRITE_DOCS").is_some() {
+    if std::env::var_os("UPDATE_DOCS").is_some() {
         std::fs::write(&path, &page).expect("docs/ is there");
     }
     let stored_page = std::fs::read_to_string(&path).unwrap_or_default();
-    assert!(stored_page == page, "the page is old; `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar` regenerates it");
+    assert!(stored_page == page, "the page is old; `UPDATE_DOCS=1 cargo test --test it grammar` regenerates it");
 }

@@ -135,7 +135,7 @@ types = [\"MyType\"]
 [[files]]
 glob = \"a.*\"
 types = [\"calr\", \"integ\"]
-define = [\"N_LAST=9\"]
+defines = [\"N_LAST=9\"]
 ";
     let folder = Folder::with(&[("a.f90", source), ("b.f90", source), ("a.f", fixed), ("camfort.toml", tables)]);
     let tree = |path: &str| folder.run(&["debug", "unparse", path]).output.to_lowercase();
@@ -148,7 +148,7 @@ define = [\"N_LAST=9\"]
     assert!(fixed_form_tree.contains("integ :: a(3)") && fixed_form_tree.contains("integer :: x"), "{fixed_form_tree}");
     let shown_settings = folder.run(&["check", "--show-settings", "a.f90"]).output;
     assert!(
-        shown_settings.contains("types = [\"calr\", \"integ\"]") && shown_settings.contains("define = [\"N_LAST=9\"]"),
+        shown_settings.contains("types = [\"calr\", \"integ\"]") && shown_settings.contains("defines = [\"N_LAST=9\"]"),
         "{shown_settings}"
     );
 }

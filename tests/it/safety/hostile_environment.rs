@@ -71,7 +71,7 @@ fn devices_and_pipes_are_written_to_and_stay() {
         after(&folder, "mkfifo pipe; (cat pipe > copy) & true", "survey --format json -o pipe a.f90").status();
     assert_eq!(outcome.unwrap().code(), Some(0));
     assert!(fs::metadata(folder.path("pipe")).unwrap().file_type().is_fifo());
-    let direct = folder.run(&["survey", "--quiet", "--format", "json", "--output", "/dev/stdout", "a.f90"]);
+    let direct = folder.run(&["survey", "--quiet", "--format", "json", "-o", "/dev/stdout", "a.f90"]);
     assert!(direct.output.starts_with('{'), "{}", direct.output);
     let started = Instant::now();
     while folder.text("copy") != direct.output {
@@ -103,7 +103,7 @@ fn interrupted(environment: &[&str], signal: &str) -> (ExitStatus, Vec<String>) 
         fs::write(folder.path(&format!("src/{file}.f90")), KERNEL).unwrap();
     }
     let mut command = folder.external_command(environment[0]);
-    command.args(&environment[1..]).arg(PROGRAM).args(["survey", "--format", "rows", "--output", "rows.csv", "src"]);
+    command.args(&environment[1..]).arg(PROGRAM).args(["survey", "--format", "rows", "-o", "rows.csv", "src"]);
     let mut child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
     while child.try_wait().unwrap().is_none() && !names(&folder).iter().any(|name| name.ends_with(".tmp")) {
         std::thread::sleep(Duration::from_millis(1));

@@ -224,7 +224,7 @@ fn results_of_other_options_are_not_added() {
     assert!(outcome.notes.contains("paper true") && outcome.notes.contains("paper false"), "{}", outcome.notes);
     assert_eq!(folder.run(&["survey", "--partial", "a", "--paper", "two"]).status, 2);
     // Per-file settings count as options too.
-    fs::write(folder.path("camfort.toml"), "[[files]]\nglob = \"*.f90\"\nform = \"free\"\ndefine = [\"N=2\"]\n")
+    fs::write(folder.path("camfort.toml"), "[[files]]\nglob = \"*.f90\"\nform = \"free\"\ndefines = [\"N=2\"]\n")
         .unwrap();
     folder.run(&["survey", "--partial", "c", "one"]);
     let outcome = folder.run(&["survey", "merge", "a", "c"]);
@@ -258,7 +258,7 @@ fn usage_errors_and_missing_paths_are_reported() {
     let empty = Folder::with(&[("doc/readme.md", "")]);
     let outcome = empty.run(&["survey", "doc"]);
     assert_eq!((outcome.status, outcome.notes.as_str()), (0, "warning: no Fortran file found\n"));
-    let output_file_run = folder.run(&["survey", "--output", "tables.txt", "one"]);
+    let output_file_run = folder.run(&["survey", "-o", "tables.txt", "one"]);
     assert_eq!(
         (output_file_run.output.as_str(), folder.text("tables.txt")),
         ("", folder.run(&["survey", "one"]).output)
@@ -347,7 +347,7 @@ fn rows_are_what_the_tables_count() {
             "one,kernel.f90,5,5,step,a,true,0,1,induction-variables,neighbourhood,contiguous,origin,once,direct,false,1,2,(-1) (0),exact,exact,true,true,single-action,false,0,0,interp,2",
         ]
     );
-    folder.run(&["survey", "--format", "rows", "--output", "rows.csv", "one", "two", &corpus]);
+    folder.run(&["survey", "--format", "rows", "-o", "rows.csv", "one", "two", &corpus]);
     assert_eq!(folder.text("rows.csv"), rows);
     assert_eq!(folder.run(&["survey", "--format", "rows", "--partial", "a", "one"]).status, 2);
     folder.run(&["survey", "--partial", "a", "one"]);
