@@ -126,7 +126,7 @@ pub(super) struct OutputArguments {
     /// for missing specifications, and `shapes` adds the number of array checks, grouped by their result
     #[arg(long)]
     pub statistics: bool,
-    /// Print only errors, with no summary or progress
+    /// Print only the findings that fail the run, with no summary or progress
     #[arg(short, long, conflicts_with = "verbose")]
     pub quiet: bool,
     /// Also print notes, and the name of each modified file

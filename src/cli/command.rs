@@ -76,8 +76,8 @@ pub(super) enum Command {
     Survey(SurveyArguments),
     /// Find shape mismatches, out-of-bounds subscripts and undersized array arguments
     ///
-    /// An error is a statement that fails whenever it is reached. A warning is a statement that is correct only if two
-    /// extents are equal or an extent is 1. Findings that are probably harmless are notes.
+    /// An error is a statement that fails whenever it is reached. A warning is a statement that is very likely wrong.
+    /// Findings that are probably harmless are notes.
     #[command(after_help = SHAPES_EXAMPLES)]
     Shapes(ShapesArguments),
     /// Show the conditions on arguments and settings that keep the program from stopping

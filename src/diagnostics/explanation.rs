@@ -8,14 +8,21 @@ use super::{Example, Registry, Rule};
 /// The width at which paragraphs are wrapped.
 const WIDTH: usize = 88;
 
+/// The paragraph for [`Rule::is_rarely_harmful`].
+const RARELY_HARMFUL: &str = "
+In old code, `lint` usually gives only a note, unless you select this rule or set its
+level. `lint --since` and `lint --staged` report it in full.
+";
+
 /// Returns the page of one rule: its explanation, an example and its correction.
 pub fn rule_page(rule: &Rule) -> String {
     format!(
-        "## {} `{}` ({})\n\n{}\n**Example.**\n\n{}\n\n**Correction.**\n\n{}\n{}",
+        "## {} `{}` ({})\n\n{}{}\n**Example.**\n\n{}\n\n**Correction.**\n\n{}\n{}",
         rule.code,
         rule.name,
         rule.level.name(),
         wrapped_page(rule.explanation),
+        if rule.is_rarely_harmful { RARELY_HARMFUL } else { "" },
         code_block(rule.bad_example),
         correction(rule),
         fix_paragraph(rule),

@@ -109,7 +109,8 @@ const TERMS: &[(&[&str], &str)] = &[
         accepts this."),
     (&["assume"],
         "A relation between inputs that `--same-results` may rely on, such as `assume = [\"dzi == 1/dz\"]` under \
-        `[guard]` in `camfort.toml`."),
+        `[guard]` in `camfort.toml`. The facts about sizes under `[facts]` have the same key, and also serve `shapes` and \
+        `lint`."),
     (&["differ"],
         "On some invented input, the versions of a procedure gave different values (G012), or assigned other \
         elements or made other calls (G013)."),

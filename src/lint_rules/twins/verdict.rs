@@ -17,7 +17,7 @@ use super::suspicion::{FileSuspicions, TwinSuspicion};
 use super::usage::replaced_key;
 
 /// The minimum score of a warning. A hundred points multiply the odds of a mistake by e. The thresholds were chosen by
-/// reading the findings on public codes; corpus/found.md has the measurements.
+/// reading the findings on public codes.
 const MIN_WARNING_SCORE: i32 = 350;
 /// The minimum score of a warning about a scalar that is compared with a single twin. Two statements often share a
 /// scalar on purpose.

@@ -1,5 +1,5 @@
 //! The points that each piece of evidence (clue) adds to the score of a suspect token. Do not edit the rows by
-//! hand. corpus/found.md gives their origin, and compares them with the rows that corpus/scripts/fit_twins.py prints.
+//! hand. corpus/found.md gives their origin.
 //!
 //! The points are a logistic regression that separates real mistakes from the suspicions in correct code.
 

@@ -56,7 +56,7 @@ pub(super) fn violation_finding(
         Violation::Kind => {
             let (actual, explanation) = match access.kind {
                 ComputationKind::Stencil => ("a stencil", "The reads are relative to the element on the left side"),
-                ComputationKind::Access => ("an access", "The left side has no subscript that varies with the loop"),
+                ComputationKind::Access => ("an access", "No subscript of the left side is an origin of the reads"),
             };
             let label = format!("says {}", specification.kind);
             let message = format!("The computation is {actual}, but the specification of '{name}' {label}");

@@ -107,9 +107,8 @@ pub static KIND_DIFFERS: Rule = Rule {
     name: "kind-differs",
     level: Level::Error,
     explanation: "\
-**What it does.** Reports a region with `stencil` on an assignment whose left side has no subscript that varies with
-the loop, unless it assigns a scalar that feeds such a left side. It also reports a region with `access` on an
-assignment whose left side has such a subscript. An operator may have either word.
+**What it does.** Reports a region with `stencil` if no subscript of the left side is an origin of the reads, and a
+region with `access` if one is. A scalar counts as the element that it feeds. An operator may have either word.
 
 **Why it matters.** Either the keyword is wrong, or the left side has lost or gained a subscript by mistake.",
     bad_example: Example::File(
@@ -318,7 +317,8 @@ also reports an assignment that could not be parsed and may read an array.
 
 **Why it matters.** Without a specification, a later mistake in the subscripts goes unnoticed.
 
-**Options.** This rule is off by default. `--require` makes it an error.",
+**Options.** This rule runs only with `--require` or `require = true`, and is then an error. Neither a level nor
+`--select` turns it on.",
     bad_example: Example::File(PLAIN_LOOP),
     good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Insert the inferred specification"),

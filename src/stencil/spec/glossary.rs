@@ -38,9 +38,9 @@ use WordKind::{Attribute, Keyword, Modifier, Operator, OperatorAttribute, Region
 
 /// All words of the language.
 #[rustfmt::skip]
-pub const WORDS: [Word; 27] = [
+pub const WORDS: [Word; 28] = [
     word(Keyword, "stencil", "stencil", "Describes the arrays that the next statement reads, relative to the element that it assigns. A scalar counts as the element that it feeds."),
-    word(Keyword, "access", "access", "Like `stencil`, where no subscript on the left side gives the offsets an origin: an assignment to a scalar or to a scattered element, a condition or a CALL. The offsets count from the loop variables. It does not say which loop variable indexes which dimension. An operator may have either word."),
+    word(Keyword, "access", "access", "Like `stencil`, where no subscript on the left side gives the offsets an origin. Most such statements assign a scalar that feeds no array, such as a sum or a function's result, or an element such as `b(idx(i))` or `b(2*i)`. The others are conditions, masks, loop headers and calls. The offsets count from the loop variables, or from the common part of the subscripts. It does not say which loop variable indexes which dimension. An operator may have either word."),
     word(Keyword, "region", "region :: name =", "Gives a region a name, for the rest of the program unit and for the users of a module."),
     word(Modifier, "readOnce", "readOnce,", "No element is read twice. `infer` writes this only with `--regions` or `--paper`."),
     word(Modifier, "atMost", "atMost,", "The code reads no element outside the region, but may omit some."),
@@ -56,7 +56,8 @@ pub const WORDS: [Word; 27] = [
     word(Operator, "diff", "diff(dim=1)", "The first derivative at the offset `at`: `(q(i+1) - q(i-1))/(2*dx)`."),
     word(Operator, "diff2", "diff2(dim=1)", "The second derivative: `(q(i-1) - 2*q(i) + q(i+1))/dx**2`. `diff3` is the third, and so on."),
     word(Attribute, "dim", "dim=", "The dimension of the array, from 1. Beside `along=`, the default is 1."),
-    word(Attribute, "depth", "depth=", "The number of neighbours on each side that the region covers."),
+    word(Attribute, "depth", "depth=", "The number of neighbours that the region covers; for `centered`, on each side."),
+    word(Attribute, "by", "by=", "The offset of `shifted` that is nearest to 0."),
     word(Attribute, "nonpointed", "nonpointed", "Offset 0 is not read."),
     word(Attribute, "along", "along=", "The dimension of the left side whose subscript this dimension follows, if it is not the next one in order: `along=3` for `rho(k)` under `b(i,j,k)`."),
     word(Attribute, "free", "free", "The subscript follows a variable that is not on the left side."),
