@@ -360,10 +360,7 @@ pub struct Execution {
 impl Execution {
     /// Returns the reals that the run computes in any statement, and its inputs.
     pub fn values(&self) -> impl Iterator<Item = Fingerprint> {
-        let computed = self.traces.steps().filter_map(|step| match step {
-            Step::Operation(_, value, _) | Step::RealStore(_, value, _) => Some(*value),
-            _ => None,
-        });
+        let computed = self.traces.steps().filter_map(Step::value);
         computed.chain(self.inputs.iter().map(|input| input.data.fingerprint()))
     }
 }

@@ -105,6 +105,11 @@ impl Step {
         }
     }
 
+    /// Returns the real that this step computes or assigns, if any.
+    pub(crate) fn value(&self) -> Option<Fingerprint> {
+        if let Step::Operation(_, value, _) | Step::RealStore(_, value, _) = *self { Some(value) } else { None }
+    }
+
     /// Returns the effect of each operand on the value of this step.
     fn effects(&self) -> [Effect; 2] {
         match *self {
@@ -303,6 +308,35 @@ impl Traces {
             }
             Some((Trace(index as u32), effect))
         })
+    }
+
+    /// Returns the computed reals that have an exact effect on the `results`, the youngest first, with the bits that
+    /// they have when they are used. A copy or a conversion is not a use, because `real(dble(a)*b)` passes through
+    /// other bits, but ends with those of `a*b`.
+    pub fn used_reals(&self, results: &[Trace]) -> Vec<(Fingerprint, Trace)> {
+        let mut is_used = vec![false; self.nodes.len()];
+        results.iter().for_each(|&result| is_used[self.source(result).0 as usize] = true);
+        let mut reals = Vec::new();
+        for (trace, effect) in self.effects(results.iter().copied()) {
+            let (step, operands) = self.node(trace);
+            let (Some(value), Effect::Exact) = (step.value(), effect) else { continue };
+            for source in operands.map(|operand| self.source(operand)) {
+                is_used[source.0 as usize] |= self.step(source).value().is_some_and(|used| used.exact != value.exact);
+            }
+            // A constant has no node where it is written in place, so its assignment must not count either.
+            if is_used[trace.0 as usize] && self.constant_store(trace) == Trace::NONE {
+                reals.push((value, trace));
+            }
+        }
+        reals
+    }
+
+    /// Returns the node that gives a value, without the steps that only watch or select it.
+    fn source(&self, mut value: Trace) -> Trace {
+        while let (Step::Operand(..) | Step::Selection, [inner, _]) = *self.node(value) {
+            value = inner;
+        }
+        value
     }
 
     /// Returns the inputs that decide a value most directly, the nearest first, each with the condition that tested it,
