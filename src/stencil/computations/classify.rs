@@ -239,7 +239,8 @@ impl Classifier<'_, '_> {
             // In `mod(i, n) + 1`, the value 1 only replaces the neighbour `i+1` at the end of the loop.
             let is_boundary =
                 index.derivation.boundary_width.is_some_and(|width| Some(width) <= reach) && !interior().any(is_near);
-            // The written name stands for all the values, so it is not the base of any.
+            // The written name stands for all the values, so it is not the base of any. But each value may come from a
+            // named constant.
             let mut value = if is_boundary { None } else { Some(self.value(index, subscript, false)) };
             if is_written && let Some((_, Some(based))) = &mut value {
                 based.from_constant = self.text_from_constant(index, subscript);

@@ -92,14 +92,15 @@ impl<'t> ValueContext<'t> {
         Some(values)
     }
 
-    /// Returns a named constant from which a scalar may get `value` through assignments that only add literals, with
-    /// the value of that constant: `kx` after `k = kx; nl1 = k - 1`. The scalar may be that constant itself.
+    /// Returns the only named constant from which a scalar may get `value` through assignments that only add literals,
+    /// with the value of that constant: `kx` after `k = kx; nl1 = k - 1`. The scalar may be that constant itself.
     pub fn constant_source(&self, position: FlowPosition, symbol: SymbolId, value: i64) -> Option<(SymbolId, i64)> {
         let mut pending = vec![(position, symbol, value)];
+        let mut constants = Vec::new();
         for _ in 0..MAX_DEPTH {
-            let (position, symbol, value) = pending.pop()?;
+            let Some((position, symbol, value)) = pending.pop() else { break };
             if matches!(self.resolved.symbol(symbol).kind, SymbolKind::Parameter(Some(known)) if known == value) {
-                return Some((symbol, value));
+                constants.push((symbol, value));
             }
 
             // With `im = i - 1` in the interior and `im = nx` at the border, only one assignment gives the value.
@@ -112,7 +113,10 @@ impl<'t> ValueContext<'t> {
                 Some((definition.position, source, value.checked_sub(offset)?))
             }));
         }
-        None
+
+        // On a square grid, both `nx` and `ny` give the value.
+        constants.dedup();
+        if let [constant] = constants[..] { Some(constant) } else { None }
     }
 
     fn scalar_atom(&self, position: FlowPosition, symbol: SymbolId, version: FlowPosition) -> Index {

@@ -80,8 +80,8 @@ impl Classifier<'_, '_> {
         let value = index.form.as_constant()?;
         let (name, offset) = self.written_name(subscript)?;
         let (source, base) = values.constant_source(self.position, name, value.checked_sub(offset)?)?;
-        // A local variable may hide the constant.
-        if resolved.symbol_at(flow.statements[self.position], resolved.symbol(source).name) != Some(source) {
+        // The comment is written at the root, which may be outside the BLOCK that declares the constant.
+        if resolved.symbol_at(flow.statements[self.root], resolved.symbol(source).name) != Some(source) {
             return None;
         }
         Some(shifted_name(&self.spelling(source, subscript.span), value.checked_sub(base)?).into())
