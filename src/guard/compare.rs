@@ -64,7 +64,7 @@ pub struct ProgramComparison {
     units: Vec<(usize, usize)>,
     indirect_allocations: Arc<[Vec<IndirectAllocation>; 2]>,
     kept: KeptArrays,
-    /// The arrays that a repair would keep although they may have to follow, unless this is a repair.
+    /// The arrays whose layout `--fix-code` would not change. The set is empty during a repair.
     pub(crate) fixed_arrays: KeptArrays,
     /// Whether an adapted call needs no review. A [repair](Goal::Repair) must not trust its own edits.
     trusts_calls: bool,

@@ -150,7 +150,7 @@ fn add_repairs(
     for finding in findings.filter(|finding| finding.rule != &rules::USE_FOLLOWS) {
         let Some(report) = explained.get(&finding.location) else { continue };
         if matches!(&report.cause, Some(Cause::Bounds(array)) if comparison.fixed_arrays.contains(array)) {
-            finding.set_help("other code fixes this layout, so `--fix-code` keeps it, and passes copies where it can");
+            finding.set_help("other code depends on this layout, so `--fix-code` keeps it, and tries to pass copies");
             continue;
         }
         match (obstacle(report), rewriting.suggestion(report)) {

@@ -7,6 +7,7 @@ use rustc_hash::FxHashMap;
 use super::GuardOutcome;
 use super::by_array::{ArrayFindings, strided_loops_text};
 use crate::footprint::difference::quoted_list;
+use crate::message::{Message, message, quoted};
 use crate::record::RecordedVersions;
 use crate::rules::USE_NOT_COMPARED;
 
@@ -37,16 +38,15 @@ impl GuardOutcome {
         // A line stands at the first of its arrays.
         let line = |groups: &[&ArrayFindings], subject: &dyn Fn(String) -> String| {
             let heading = groups.first()?.heading.as_ref()?;
-            let names = quoted_list(groups.iter().map(|group| group.array.name()));
-            let names = recordings.speller().print(&names, &heading.location);
+            let print = |text: Message| recordings.speller().print(&text, &heading.location);
             let message = match groups {
                 [group] if group.is_edited => match changed.get(&group.array) {
                     Some(layout) if heading.message.len() > MAX_HEADING_LENGTH => {
-                        format!("{names} has a new layout: {}", layout.description())
+                        print(message!(quoted(&group.array), " has a new layout: ", layout.description()))
                     }
                     _ => heading.message.clone(),
                 },
-                _ => subject(names),
+                _ => subject(print(quoted_list(groups.iter().map(|group| group.array.name())))),
             };
             let mut line = Finding::new(heading.rule, heading.location.clone(), message);
             line.add_remark(self.work_text(groups, command));

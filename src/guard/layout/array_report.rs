@@ -78,6 +78,8 @@ pub(crate) enum Doubt {
     Mention,
     /// Several modules, types or procedures have one name, and the use may concern any of them.
     Namesake,
+    /// The name now denotes the array of another module or type.
+    OtherOwner,
 }
 
 impl Doubt {
@@ -94,7 +96,7 @@ impl Doubt {
             Doubt::Strides => "the elements may have to stay next to each other in memory",
             Doubt::Callee => "the callee may depend on the order of the elements in memory",
             Doubt::Mention => "this is not a use whose subscripts can be rewritten",
-            Doubt::Namesake => "the name may denote another array",
+            Doubt::Namesake | Doubt::OtherOwner => "the name may denote another array",
         }
     }
 }

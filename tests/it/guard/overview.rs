@@ -189,7 +189,7 @@ fn long_bounds_are_left_to_the_verbose_report() {
     let source = format!("subroutine s\n  use grid\n  real :: a({first},{second})\n  a(1,2) = 0\nend\n");
     let folder = edited(&source, &[(&format!("{first},{second}"), &format!("{second},{first}"))]);
     let ran = folder.run(&["guard"]);
-    assert!(ran.output.contains("'a' has a new layout: dimensions 1 and 2 were swapped; 1 use left"), "{}", ran.output);
+    assert!(ran.output.contains("'s::a' has a new layout: dimensions 1 and 2 were swapped; 1 use"), "{}", ran.output);
     assert!(folder.run(&["guard", "--verbose"]).output.contains("'s::a' changed from (first_x"));
 }
 
@@ -197,6 +197,13 @@ fn long_bounds_are_left_to_the_verbose_report() {
 fn a_use_that_never_had_the_rank_of_its_array_is_a_review() {
     let ran = edited("subroutine s\n  real :: t(4,6)\n  t(1,2,3) = 0\nend\n", &[("t(4,6)", "t(6,4)")]).run(&["guard"]);
     assert!(ran.status == 3 && ran.output.contains("neither the old nor the new rank"), "{}", ran.output);
+
+    // This use had the rank of its own branch.
+    let source = "subroutine s\n#ifdef A\n  real :: t(4,6,2)\n#else\n  real :: t(4,6)\n#endif\n\
+        #ifdef A\n  t(1,2,1) = 0\n#else\n  t(1,2) = 0\n#endif\nend\n";
+    let edits = [("t(4,6,2)", "t(4,6,2,3)"), ("t(4,6)", "t(4,6,1,3)"), ("t(1,2)", "t(1,2,1,1)")];
+    let ran = edited(source, &edits).run(&["guard"]);
+    assert!(ran.status == 1 && ran.output.contains("but the array now has rank 4"), "{}", ran.output);
 }
 
 #[test]

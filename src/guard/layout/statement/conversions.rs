@@ -145,14 +145,17 @@ impl<'s> ComparedStatement<'_, 's> {
             }
             UseKind::Argument(_, Some(_)) => {
                 let Some((_, dummy)) = self.calls.dummy(self.unit, array_use) else {
-                    return Err("the callee is missing or is chosen at run time, so its layout is unknown");
+                    return Err("the callee could not be identified, so its layout is unknown");
                 };
                 // Even with INTENT(IN), a TARGET or VOLATILE dummy array can tell a copy from the original.
                 let keeps_address = dummy.is_target || dummy.is_volatile || self.needs_whole_array(array_use, dummy);
-                if !is_value && (!dummy.is_intent_in || keeps_address) {
+                if !is_value && !dummy.is_intent_in {
                     return Err(
                         "one of the arrays keeps its layout, and only an INTENT(IN) dummy array can get a copy",
                     );
+                }
+                if !is_value && keeps_address {
+                    return Err("one of the arrays keeps its layout, and the callee may tell a copy from the original");
                 }
                 true
             }

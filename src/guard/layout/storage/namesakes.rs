@@ -31,7 +31,7 @@ pub(crate) fn report_redirected_uses(versions: &AlignedVersions<'_>, arrays: &mu
             {
                 let owner = quoted(new.array.owner_name());
                 let message = message!(quoted(&new.name), " now belongs to another ", owner, ", with other bounds");
-                let report = ComparedUse::not_compared(Doubt::Namesake, &new.provenance, &unit.path, message);
+                let report = ComparedUse::not_compared(Doubt::OtherOwner, &new.provenance, &unit.path, message);
                 arrays.add(&new.array, report);
             }
         }

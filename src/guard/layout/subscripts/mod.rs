@@ -232,7 +232,8 @@ impl<'s> UsePair<'s> {
         let old_subscripts = self.old_subscripts();
         let new_subscripts = self.new_subscripts();
         // Code for another build may never have matched this declaration.
-        if old_subscripts.len() == new_subscripts.len()
+        if layout.is_known
+            && old_subscripts.len() == new_subscripts.len()
             && ![layout.old_rank, layout.rank()].contains(&new_subscripts.len())
         {
             let message = message!(quoted(&new.text()), " matches neither the old nor the new rank of the array");
