@@ -126,10 +126,11 @@ impl PathState {
     }
 }
 
-/// The context that supplies symbolic values when two execution paths are merged.
+/// Supplies symbolic values when two execution paths are merged. It keeps the paths independent of their executor.
 pub(super) trait MergeContext {
     fn builder(&mut self) -> &mut ValueBuilder;
 
+    /// Returns the value that a storage slot has on a path that has not set it.
     fn initial_value(&mut self, slot: SlotNumber) -> SymbolicValue;
 }
 
