@@ -106,7 +106,7 @@ impl Step {
     }
 
     /// Returns the real that this step computes or assigns, if any.
-    pub(crate) fn value(&self) -> Option<Fingerprint> {
+    pub fn value(&self) -> Option<Fingerprint> {
         if let Step::Operation(_, value, _) | Step::RealStore(_, value, _) = *self { Some(value) } else { None }
     }
 

@@ -245,11 +245,11 @@ impl Witness<'_> {
         let traces = &self.runs[New].traces;
         let known = FxHashSet::from_iter(self.runs[Old].values());
         let exact_values = FxHashSet::from_iter(known.iter().map(|value| value.exact));
-        let is_rounded = |&trace: &Trace| match traces.step(trace) {
-            Step::Operation(_, value, _) | Step::RealStore(_, value, _) => {
-                exact_values.contains(&value.exact) && !known.contains(value)
-            }
-            _ => false,
+        let is_rounded = |&trace: &Trace| {
+            traces
+                .step(trace)
+                .value()
+                .is_some_and(|value| exact_values.contains(&value.exact) && !known.contains(&value))
         };
         let slice = traces.slice([output]);
         let rest = &slice[slice.iter().position(is_rounded).unwrap_or(slice.len())..];

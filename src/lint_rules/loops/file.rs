@@ -141,11 +141,11 @@ fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<O
             record(ArrayKey { symbol, components: Vec::new() }, bounds);
         }
         let StatementKind::Allocate { objects, .. } = statement.kind.executed_statement() else { continue };
-        for parts in objects.iter().map(|object| &object.parts) {
-            if let Some(symbol) = parts.first().and_then(|first| symbol(first.name.name))
-                && let Some(list) = parts.last().and_then(|last| last.lists.first())
+        for object in objects {
+            if let Some(symbol) = object.parts.first().and_then(|first| symbol(first.name.name))
+                && let Some(list) = object.last_list()
             {
-                record(ArrayKey::new(symbol, parts), list.items.iter().map(allocated_range).collect());
+                record(ArrayKey::new(symbol, &object.parts), list.items.iter().map(allocated_range).collect());
             }
         }
     }

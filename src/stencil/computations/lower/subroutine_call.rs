@@ -125,9 +125,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         let statement = flow.statements[position];
         let functions = unit.functions;
         let no_arguments = || Cow::Owned(ArgumentList { items: ThinVec::new(), span });
-        let last = procedure.parts.last();
-        let list = last.and_then(|part| part.lists.first()).map_or_else(no_arguments, Cow::Borrowed);
-        let name = last.map_or("", |part| tree.names.text(part.name.name));
+        let list = procedure.last_list().map_or_else(no_arguments, Cow::Borrowed);
+        let name = procedure.parts.last().map_or("", |part| tree.names.text(part.name.name));
         let mut call = SubroutineCall { unit, position, name, summary: None, interface: None, list, span };
 
         if let [part] = procedure.parts.as_slice() {
