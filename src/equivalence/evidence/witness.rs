@@ -169,7 +169,7 @@ impl Witness<'_> {
         let variant = &self.runner.variant;
         let is_computed = |side: Side, Output { value, .. }: &Output| {
             matches!(value.data, Data::Real(..) | Data::Complex(..))
-                && matches!(self.runs[side].traces.step(value.trace), Step::Operation(..) | Step::RealStore(..))
+                && self.runs[side].traces.step(value.trace).value().is_some()
         };
         is_computed(Old, before)
             && is_computed(New, after)
