@@ -136,11 +136,12 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
     // Only these specifications count reads.
     let inference = analyse::<AllSpecifications>(&view, StencilOptions { regions: true, ..StencilOptions::default() });
     let mut specifications_by_array: BTreeMap<String, Vec<&InferredSpecification>> = BTreeMap::new();
-    // The functions and the masks of a kernel have specifications of their own.
+    // The functions and the masks of a kernel have specifications of their own. Statement functions are named `sf…`.
     let roots = inference
         .computations
         .iter()
-        .filter(|root| root.is_root && root.is_assignment && root.unit.eq_ignore_ascii_case("kernel"));
+        .filter(|root| root.is_root && root.is_assignment && root.unit.eq_ignore_ascii_case("kernel"))
+        .filter(|root| !view.texts().bytes(root.span).starts_with(b"sf"));
     for specification in roots.flat_map(|root| &root.specifications) {
         for variable in &specification.variables {
             specifications_by_array.entry(variable.to_lowercase()).or_default().push(specification);
