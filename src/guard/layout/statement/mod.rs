@@ -30,6 +30,7 @@ use super::shapes::agreement::ShapeComparer;
 use super::storage::contiguity::Contiguity;
 use super::subscripts::loops::UnitLoops;
 use super::subscripts::new_dimensions::NewDimensions;
+use super::subscripts::own_bounds::{asks_own_array, margin};
 use super::subscripts::ranges::{Misfit, ranges_of};
 use super::subscripts::removed_uses::RemovedUses;
 use super::subscripts::sections::ConvertedUse;
@@ -39,7 +40,10 @@ use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
 use crate::influence::Influence;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::{Atom, NewNames, SymbolicSubscript, is_inquiry, renamed_sum, replace_references};
+use crate::snapshot::affine::{
+    Atom, NewNames, SymbolicSubscript, is_never_negative, minus, renamed_sum, replace_references,
+};
+use crate::snapshot::footprints::range_ends;
 use crate::snapshot::{ArrayUse, LoopBounds, Site, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
@@ -361,12 +365,22 @@ impl<'s> ComparedStatement<'_, 's> {
         layout: &LayoutChange,
         context: &UseContext<'_>,
     ) -> Option<UseVerdict> {
-        let asks_array = |range: &SymbolicSubscript| range.has_name(read.name.path()) && range.names().any(is_inquiry);
+        let reaches_new_elements = |(dimension, range): (usize, &SymbolicSubscript)| {
+            let ends = range_ends(range).map_or(range.ends(), |(first, last)| [Some(first), Some(last)]);
+            (0..2).any(|end| {
+                let Some(index) = ends[end].filter(|index| asks_own_array(index, read)) else { return false };
+                let margin = margin(index, read, (dimension, end), self.changes);
+                layout
+                    .bounds
+                    .get(dimension)
+                    .is_none_or(|change| !is_never_negative(&minus(&margin, &change.growth[end])))
+            })
+        };
         let is_doubtful = read.role == UseKind::Read
             && layout.is_resized()
             && !layout.moves_indices()
             && self.changes.has_only_recorded_uses(&read.array)
-            && ranges_of(read, &context.new_loops).iter().any(asks_array)
+            && ranges_of(read, &context.new_loops).iter().enumerate().any(reaches_new_elements)
             && !self.setters.reach_ends(&read.array);
         let message = || message!(quoted(&read.text()), " now reads new elements, which may have no value");
         is_doubtful.then(|| UseVerdict::not_compared(Doubt::NewElements, message()))

@@ -8,6 +8,7 @@ pub(crate) mod directives;
 pub(crate) mod loops;
 pub(crate) mod new_dimensions;
 pub(crate) mod new_elements;
+pub(crate) mod own_bounds;
 pub(crate) mod ranges;
 pub(crate) mod removed_dimensions;
 pub(crate) mod removed_uses;

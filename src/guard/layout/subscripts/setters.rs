@@ -11,6 +11,7 @@ use camfort_source::limits::Cutoff;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::loops::UnitLoops;
+use super::own_bounds::{asks_own_array, margin};
 use super::ranges::{ranges_of, reads_values};
 use crate::align::AlignedVersions;
 use crate::layout::calls::ProceduresByName;
@@ -128,6 +129,12 @@ impl<'a, 's> Setters<'a, 's> {
         let (array_use, MovedEnd { dimension, end, bounds }) = (site.array_use, moved);
         let loops = UnitLoops::new(site.unit, self.versions.statements[position].as_ref(), self.calls.changes);
         let range = ranges_of(array_use, &loops.around(site.index)).get(dimension).cloned();
+        // An unedited `size(w)-1` is the end of the interior, but a new one may be meant to stop at the old end.
+        let is_unedited = || {
+            let old_use = loops.uses_with_history(site.index, |new| std::ptr::eq(new, array_use)).pop();
+            let old = old_use.and_then(|(_, old)| old).zip(loops.around_old(site.index));
+            old.is_some_and(|(old, around)| range.as_ref().is_some_and(|range| ranges_of(old, &around).contains(range)))
+        };
         let index = match &range {
             Some(section @ SymbolicSubscript::Section(..)) => section.ends()[end],
             Some(range) => range_ends(range).map(|(index, _)| index),
@@ -140,7 +147,10 @@ impl<'a, 's> Setters<'a, 's> {
             {
                 true
             }
-            _ if names_in_sum(index).any(is_inquiry) => names_in_sum(index).any(|name| name == array_use.name.path()),
+            _ if names_in_sum(index).any(is_inquiry) => {
+                asks_own_array(index, array_use)
+                    && (is_unedited() || is_zero(&margin(index, array_use, (dimension, end), self.calls.changes)))
+            }
             // `w(1)` is a boundary value, but `w(4)` was the end of `w(4)`.
             (Some(_), Some([old, _])) => index != old,
             (None, Some(_)) => false,
