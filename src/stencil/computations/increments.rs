@@ -4,19 +4,15 @@
 
 use camfort_math::operator::Rational;
 use camfort_semantics::flow::{FlowPosition, VariableId};
-use camfort_source::limits::{self, Threshold};
+use camfort_source::limits;
 
 use super::Computation;
 use super::contribution::Root;
 use super::lines::is_only_assignment;
-use super::parts::chain_length;
+use super::parts::{MAX_SHORT_SUM, chain_length};
 use super::search::FlowSearch;
 use super::unit::UnitContext;
 use crate::formula::{MAX_NODES, Operation};
-
-/// The most definitions of a scalar for which the totals are always found. Each total has all earlier terms, so their
-/// cost is quadratic.
-const MAX_SHORT_SUM: Threshold = 32;
 
 /// Returns the increment of an assignment that adds to a scalar with many definitions, without a search of the earlier
 /// terms. Returns `None` if the increment reads no array.

@@ -4,7 +4,7 @@
 //! that meets a limit, the scalars with the most assignments give way, and the other parts keep their comments.
 
 use camfort_semantics::flow::FlowPosition;
-use camfort_source::limits::Cutoff;
+use camfort_source::limits::{Cutoff, Threshold};
 
 use super::contribution::{Contribution, Root};
 use super::describe::has_no_offset;
@@ -13,6 +13,10 @@ use super::unit::UnitContext;
 
 /// The maximum number of parts of a statement that are described. It admits a sum over 9×9×9 points.
 const MAX_PARTS: Cutoff = Cutoff::new(1024, "assignments to scalars that flow to one statement");
+
+/// The most definitions of a scalar that the search always follows from one to the next. Each may be reached by all
+/// earlier ones, so their cost is quadratic.
+pub(super) const MAX_SHORT_SUM: Threshold = 32;
 
 /// Returns the parts of a root that are described, in source order.
 pub(super) fn described_parts(unit: &UnitContext<'_>, root: &Root) -> Vec<FlowPosition> {

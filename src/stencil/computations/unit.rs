@@ -56,6 +56,8 @@ pub(super) struct UnitMemo {
     pub outlived_selectors: Cache<SymbolId, bool>,
     /// The results of calls that have been lowered, by the position of the call and the variable.
     pub call_results: Cache<(FlowPosition, VariableId), Option<Rc<LoweredStatement>>>,
+    /// Whether a scalar has many definitions, and only counts.
+    pub long_counters: Cache<VariableId, bool>,
     /// The frames of the scalars in each outermost loop.
     pub frames: Cache<LoopId, Rc<Frames>>,
     /// The assignments to scalars that have been lowered.

@@ -2,13 +2,14 @@
 
 use std::cell::LazyCell;
 
-use camfort_semantics::flow::{Definition, DefinitionKind, FlowPosition, Use, VariableId};
+use camfort_semantics::flow::{Definition, DefinitionId, DefinitionKind, FlowPosition, Use, VariableId};
 use fixedbitset::FixedBitSet;
 
 use super::StatementReads;
 use super::distances::{DistanceId, Distances};
 use super::node::{FlowNode, FlowNodeId, Nodes};
 use crate::computations::lower::SubroutineCall;
+use crate::computations::parts::MAX_SHORT_SUM;
 use crate::computations::unit::UnitContext;
 
 /// The definitions that reach the inputs of one node. The inputs are the right side of an assignment, or the arguments
@@ -39,7 +40,8 @@ pub(super) struct FlowEdge {
     pub(super) may_be_history: bool,
 }
 
-/// Returns the definitions that reach a node. The result may lack the edges of the variable that is `not_followed`.
+/// Returns the definitions that reach a node. The result may lack the edges of the variable that is `not_followed`,
+/// and those within a [long counter](is_long_counter).
 pub(super) fn reaching_definitions(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
@@ -71,7 +73,9 @@ pub(super) fn reaching_definitions(
                 is_unlisted,
             ));
         }
-        if Some(variable) == not_followed && !unit.has_unparsed_definitions() {
+        if Some(variable) == not_followed && !unit.has_unparsed_definitions()
+            || unit.values.assigned_scalar(node.position()) == Some(variable) && is_long_counter(unit, variable)
+        {
             continue;
         }
         let consumer = LazyCell::new(|| unit.values.next_consumer(index));
@@ -102,6 +106,28 @@ pub(super) fn reaching_definitions(
         }
     }
     inflow
+}
+
+/// Returns whether an integer has many definitions, and each depends only on its earlier value, as `k = k + 1` does. No
+/// read flows along such a chain. The searches without origins still follow it: a summary needs the value on entry, and
+/// the survey the length.
+fn is_long_counter(unit: &UnitContext<'_>, variable: VariableId) -> bool {
+    let flow = unit.values.flow;
+    let only_counts = |&id: &DefinitionId| {
+        let Definition { kind, position, .. } = flow.effects.definitions[id];
+        let is_own_value = |index: usize| {
+            let Use { variable: used, is_data_flow, .. } = flow.effects.uses[index];
+            !is_data_flow || used == variable && !unit.values.may_be_set_by_missing_include(index)
+        };
+        kind == DefinitionKind::Assignment
+            && flow.uses_at(position).all(is_own_value)
+            && unit.assignment(position).is_some_and(|lowered| lowered.reads.is_empty() && lowered.inputs.is_empty())
+    };
+    let definitions = flow.values.definitions.items(variable);
+    definitions.len() > MAX_SHORT_SUM
+        && unit.uses_origins
+        && unit.values.is_integer(flow.effects.variables.symbol(variable))
+        && unit.memo.long_counters.get_or_compute(variable, || definitions.iter().all(only_counts))
 }
 
 /// Adds the nodes that flow into a node through values that have not been visited yet, and returns the number of values
