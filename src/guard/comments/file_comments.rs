@@ -223,7 +223,7 @@ fn claimed_reads(
         // All subscripts are fixed, as in `a(1,n)`, so the reads are recorded without offsets.
         Err(omission) if omission.reason == Reason::AbsoluteOnly => {
             let reads = omission.classified.iter();
-            let reads = reads.map(|read| (read.statement, read.span, vec![None; read.coordinates.len()]));
+            let reads = reads.map(|read| (read.statement, read.span, read.coordinates.iter().map(|_| None).collect()));
             Some(array_reads(input, computation, &omission.spelling, reads))
         }
         Err(_) => None,

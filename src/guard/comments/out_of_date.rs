@@ -104,7 +104,7 @@ impl<'c> UseOutcomes<'c> {
             return None;
         }
         let layout = read.reads.iter().find_map(|(_, reference)| self.references.get(&position(reference)));
-        let rank = read.offsets.first().map_or(0, Vec::len);
+        let rank = read.offsets.first().map_or(0, |offsets| offsets.len());
         Some(ReadChange {
             layout: layout.map_or_else(|| LayoutChange::identity(rank), |layout| (*layout).clone()),
             has_shift: outcome.iter().any(|outcome| outcome.has_shift),

@@ -1,12 +1,13 @@
 //! Products of powers of names, such as `c**2/dx`.
 
+use compact_str::CompactString;
 use serde::{Deserialize, Serialize};
 
 /// A product of integer powers of names. Names are compared regardless of letter case.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct NamedFactors(
     /// The names in alphabetical order, each with a power other than 0.
-    Vec<(Box<str>, i32)>,
+    Vec<(CompactString, i32)>,
 );
 
 impl NamedFactors {
@@ -51,7 +52,7 @@ impl NamedFactors {
 /// Multiplies powers. A name keeps its first spelling.
 impl<'n> FromIterator<(&'n str, i32)> for NamedFactors {
     fn from_iter<I: IntoIterator<Item = (&'n str, i32)>>(powers: I) -> Self {
-        let mut product: Vec<(Box<str>, i32)> = Vec::new();
+        let mut product: Vec<(CompactString, i32)> = Vec::new();
         for (name, power) in powers {
             match product.iter_mut().find(|(factor, _)| factor.eq_ignore_ascii_case(name)) {
                 Some((_, total)) => *total = total.saturating_add(power),

@@ -62,6 +62,14 @@ impl Monomial {
         self.powers.iter().find(|(candidate, _)| *candidate == variable).map_or(0, |&(_, exponent)| exponent)
     }
 
+    /// Returns the product of two monomials, of which at most one has an infinitesimal.
+    fn times(self, other: &Monomial) -> Option<Monomial> {
+        let start = Monomial { infinitesimal: self.infinitesimal.or(other.infinitesimal), ..self };
+        let product = other.powers.iter().copied().try_fold(start, Monomial::times_power)?;
+        let cancels = product.infinitesimal.is_some_and(|variable| product.exponent(variable) < 0);
+        if cancels { product.made_finite() } else { Some(product) }
+    }
+
     fn times_power(mut self, (variable, exponent): (Variable, i32)) -> Option<Monomial> {
         match self.powers.binary_search_by_key(&variable, |&(candidate, _)| candidate) {
             Ok(index) if self.powers[index].1 == -exponent => drop(self.powers.remove(index)),
@@ -116,17 +124,30 @@ impl Polynomial {
     }
 
     pub fn scaled(mut self, factor: Rational) -> Option<Self> {
+        // Most nodes of a formula have this coefficient.
+        if factor.into_raw() == (1, 1) {
+            return Some(self);
+        }
         for (_, coefficient) in &mut self.0 {
             *coefficient = coefficient.times(factor)?;
         }
         Some(if factor.is_zero() { Polynomial::default() } else { self })
     }
 
-    pub fn times(&self, other: &Polynomial, budget: &mut Budget) -> Option<Self> {
+    pub fn times(mut self, other: &Polynomial, budget: &mut Budget) -> Option<Self> {
         if MAX_PRODUCTS.is_exceeded_by(self.0.len() * other.0.len()) {
             return None;
         }
         budget.spend(self.0.len() * other.0.len()).ok()?;
+        // Most factors have one finite term, so the product is computed in place.
+        if let [(right, number)] = &other.0[..]
+            && right.infinitesimal.is_none()
+        {
+            for (monomial, coefficient) in &mut self.0 {
+                (*monomial, *coefficient) = (std::mem::take(monomial).times(right)?, coefficient.times(*number)?);
+            }
+            return Polynomial::from_terms(self.0);
+        }
         // A number changes neither the monomials nor their order.
         if let [(monomial, number)] = &self.0[..]
             && *monomial == Monomial::default()
@@ -139,12 +160,7 @@ impl Polynomial {
             for (right, coefficient) in
                 other.0.iter().filter(|(right, _)| right.infinitesimal.and(left.infinitesimal).is_none())
             {
-                let start = Monomial { infinitesimal: left.infinitesimal.or(right.infinitesimal), ..left.clone() };
-                let mut product = right.powers.iter().copied().try_fold(start, Monomial::times_power)?;
-                if product.infinitesimal.is_some_and(|variable| product.exponent(variable) < 0) {
-                    product = product.made_finite()?;
-                }
-                terms.push((product, left_coefficient.times(*coefficient)?));
+                terms.push((left.clone().times(right)?, left_coefficient.times(*coefficient)?));
             }
         }
         Polynomial::from_terms(terms)

@@ -149,6 +149,9 @@ pub fn rounded_fraction(value: f64) -> Option<Rational> {
 /// Returns the value of a unit in the last digit of a constant that may have been rounded: 0.0001 for 0.7709. Returns 0
 /// for an integer, and for a number that is too short, such as 0.75.
 pub fn last_place(value: f64) -> f64 {
+    if value.fract() == 0.0 {
+        return 0.0;
+    }
     let text = format!("{:e}", value.abs());
     let (mantissa, exponent) = text.split_once('e').unwrap_or_default();
     let digit_count = (mantissa.replace('.', "").len() as i32).min(MAX_RELIABLE_DIGITS);

@@ -1,29 +1,34 @@
 //! Finite sets of integers, stored as ranges so that their cost does not depend on their size.
 
+use smallvec::SmallVec;
+
 use super::extent::Extent;
+
+/// Inclusive ranges. Most sets have one, or two around the origin.
+type Ranges = SmallVec<(i64, i64), 2>;
 
 /// A finite, non-empty set of integers: sorted inclusive ranges that neither overlap nor touch.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct IntegerSet {
-    ranges: Vec<(i64, i64)>,
+    ranges: Ranges,
 }
 
 impl IntegerSet {
     pub fn single(value: i64) -> Self {
-        IntegerSet { ranges: vec![(value, value)] }
+        IntegerSet::range((value, value))
     }
 
     /// Creates the set of an inclusive range, whose end must not be less than its start.
     pub(super) fn range(range: (i64, i64)) -> Self {
-        IntegerSet { ranges: vec![range] }
+        IntegerSet { ranges: Ranges::from([range]) }
     }
 
     /// Returns the union of inclusive ranges in any order, or `None` if it is empty. A range with `first > last` is
     /// empty.
     pub fn from_ranges(ranges: impl IntoIterator<Item = (i64, i64)>) -> Option<Self> {
-        let mut sorted_ranges: Vec<_> = ranges.into_iter().filter(|(first, last)| first <= last).collect();
+        let mut sorted_ranges: Ranges = ranges.into_iter().filter(|(first, last)| first <= last).collect();
         sorted_ranges.sort_unstable();
-        let mut merged_ranges: Vec<(i64, i64)> = Vec::with_capacity(sorted_ranges.len());
+        let mut merged_ranges = Ranges::new();
         for (first, last) in sorted_ranges {
             match merged_ranges.last_mut() {
                 Some(previous) if first <= previous.1.saturating_add(1) => previous.1 = previous.1.max(last),
@@ -51,7 +56,7 @@ impl IntegerSet {
 
     /// Returns the complement within the range of `i64`, or `None` if it is empty.
     pub fn complement(&self) -> Option<Self> {
-        IntegerSet { ranges: vec![(i64::MIN, i64::MAX)] }.difference(self)
+        IntegerSet::range((i64::MIN, i64::MAX)).difference(self)
     }
 
     pub fn union(&self, other: &Self) -> Self {
@@ -61,7 +66,7 @@ impl IntegerSet {
 
     /// Returns the elements of this set that are not in the other, or `None` if there are none.
     pub fn difference(&self, other: &Self) -> Option<Self> {
-        let mut rest = Vec::new();
+        let mut rest = Ranges::new();
         let mut removed_ranges = other.ranges.iter().peekable();
         for &(first, last) in &self.ranges {
             // `cursor` is the first undecided element, or `None` after the greatest integer.
@@ -88,7 +93,7 @@ impl IntegerSet {
 impl Extent for IntegerSet {
     fn intersection(&self, other: &Self) -> Option<Self> {
         let (mut left, mut right) = (self.ranges.iter().peekable(), other.ranges.iter().peekable());
-        let mut overlaps = Vec::new();
+        let mut overlaps = Ranges::new();
         while let (Some(&&(left_first, left_last)), Some(&&(right_first, right_last))) = (left.peek(), right.peek()) {
             overlaps.push((left_first.max(right_first), left_last.min(right_last)));
             if left_last < right_last {

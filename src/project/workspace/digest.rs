@@ -2,12 +2,16 @@
 
 use std::hash::{Hash, Hasher};
 
+use camfort_source::limits::Hint;
 use serde::Serialize;
 use twox_hash::XxHash3_128;
 
+/// The number of bytes that most hashed values fit in.
+const USUAL_LENGTH: Hint = 512;
+
 /// Returns a 128-bit hash, which is wide enough that different values do not collide in practice.
 pub fn digest(value: &(impl Hash + ?Sized)) -> u128 {
-    let mut hasher = WideHasher::default();
+    let mut hasher = WideHasher(Vec::with_capacity(USUAL_LENGTH));
     value.hash(&mut hasher);
     hasher.digest()
 }

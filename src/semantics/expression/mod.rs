@@ -16,7 +16,9 @@ use std::hash::{BuildHasher, Hash, Hasher};
 use std::sync::Arc;
 
 use camfort_syntax::BinaryOperator;
+use compact_str::CompactString;
 use rustc_hash::FxBuildHasher;
+use smallvec::SmallVec;
 
 pub use self::name_path::NamePath;
 use crate::names::PartClass;
@@ -61,13 +63,13 @@ pub enum Form {
     /// Conditions with their values, and then the value for all other cases: `(c?a:b)`.
     Conditional,
     /// A variable, a named constant or a function.
-    Name(Box<str>),
+    Name(CompactString),
     /// A component of the only part.
     Component {
         /// The [path](ResolvedExpression::path) that ends in the component.
-        path: Box<str>,
+        path: CompactString,
         /// The component's own name.
-        name: Box<str>,
+        name: CompactString,
     },
     /// An array or a function, followed by its subscripts or arguments: `a(i,j)`.
     Reference,
@@ -150,7 +152,7 @@ impl ResolvedExpression {
 
     fn classified(mut form: Form, mut parts: Vec<Self>, class: PartClass) -> Self {
         match &mut form {
-            Form::Component { path, name } => *path = format!("{}%{name}", parts[0].path()).into(),
+            Form::Component { path, name } => *path = [parts[0].path(), "%", name].into_iter().collect(),
             // `-i-1` must have one tree, whether it is built at once or from `-i`.
             Form::Operation(operators) if continues_chain(parts[0].form(), &operators[0]) => {
                 let first = parts.remove(0);
@@ -204,7 +206,7 @@ impl ResolvedExpression {
 
     /// Returns the component of this structure with a lower-case name.
     pub fn with_component(self, name: &str) -> Self {
-        ResolvedExpression::new(Form::Component { path: Box::default(), name: name.into() }, vec![self])
+        ResolvedExpression::new(Form::Component { path: CompactString::default(), name: name.into() }, vec![self])
     }
 
     /// Returns the expression in parentheses.
@@ -256,12 +258,12 @@ impl ResolvedExpression {
     }
 
     /// Returns the names of the [path](Self::path), from left to right.
-    pub fn part_names(&self) -> Vec<&str> {
+    pub fn part_names(&self) -> SmallVec<&str, 4> {
         match self.form() {
-            Form::Name(name) => vec![name],
-            Form::Component { name, .. } => [self.parts()[0].part_names(), vec![name]].concat(),
+            Form::Name(name) => SmallVec::from([name.as_str()]),
+            Form::Component { name, .. } => self.parts()[0].part_names().into_iter().chain([name.as_str()]).collect(),
             Form::Reference | Form::Image => self.parts()[0].part_names(),
-            _ => Vec::new(),
+            _ => SmallVec::new(),
         }
     }
 

@@ -3,6 +3,7 @@
 use std::fmt::{self, Display, Formatter};
 use std::ops::Deref;
 
+use compact_str::CompactString;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use smallvec::SmallVec;
 
@@ -12,7 +13,7 @@ use super::ResolvedExpression;
 /// text, and is serialised as that.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct NamePath {
-    text: String,
+    text: CompactString,
     /// The offset in `text` after each name.
     ends: SmallVec<u32, 4>,
 }
@@ -58,7 +59,7 @@ impl NamePath {
 
     /// Returns whether this is another path or a part of it, as `grid%nx` is a part of `grid`. Letter case matters.
     pub fn is_within(&self, outer: &NamePath) -> bool {
-        self.ends.starts_with(&outer.ends) && self.text.starts_with(&outer.text)
+        self.ends.starts_with(&outer.ends) && self.text.starts_with(outer.text.as_str())
     }
 
     /// Returns the path in lower case.

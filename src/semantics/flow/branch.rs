@@ -7,6 +7,7 @@ use camfort_syntax::{
     CaseRange, DoControl, Expression, StatementId, StatementKind, Tree, construct_part, declarative, jump,
 };
 use oxc_index::IndexSlice;
+use smallvec::SmallVec;
 
 use super::graph::{BlockId, ControlFlow};
 use super::position::FlowPosition;
@@ -19,7 +20,7 @@ pub enum BranchChoice<'t> {
         /// The condition.
         condition: &'t Expression,
         /// For each successor block, the value that the condition has when control goes to that block.
-        outcomes: Vec<bool>,
+        outcomes: SmallVec<bool, 2>,
     },
     /// SELECT CASE. If no case matches, control goes to the successor that is not in `cases`.
     Case {

@@ -13,6 +13,7 @@ use camfort_project::workspace::FileView;
 use camfort_source::limits::{self, Cutoff};
 use camfort_source::{DependentLines, Span};
 use camfort_syntax::{ConstructKind, StatementId, StatementKind, Tree, declarative};
+use compact_str::CompactString;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{assigned_names, has_conditional_code, lower_case, word_ranges};
@@ -30,7 +31,7 @@ pub(crate) struct Combinations<'p> {
 }
 
 /// The statements that give each name a value, each with the code in which that value can be used.
-type Definitions = FxHashMap<String, BTreeSet<(Span, Span)>>;
+type Definitions = FxHashMap<CompactString, BTreeSet<(Span, Span)>>;
 
 impl<'p> Combinations<'p> {
     /// Finds the combinations for `statements`, whose spans refer to [`FileView::all_texts`].
@@ -114,7 +115,7 @@ pub(crate) fn is_among<'v>(view: &'v FileView<'_>, spans: &BTreeSet<Span>) -> im
 
 /// The uses in a file of the statement functions whose branches its configurations [skip](skipped_names).
 struct SkippedFunctions {
-    names: FxHashSet<String>,
+    names: FxHashSet<CompactString>,
     /// The [scopes](scope) of the CALL statements that may compute scalars from these functions.
     call_scopes: BTreeSet<Span>,
 }
@@ -140,7 +141,7 @@ impl SkippedFunctions {
     }
 
     /// Returns whether the functions may affect some statements, given all the names in these.
-    fn may_affect(&self, names: &FxHashSet<String>, statements: &FxHashSet<Span>) -> bool {
+    fn may_affect(&self, names: &FxHashSet<CompactString>, statements: &FxHashSet<Span>) -> bool {
         !self.names.is_disjoint(names)
             || self.call_scopes.iter().any(|scope| statements.iter().any(|&statement| scope.encloses(statement)))
     }
@@ -148,8 +149,9 @@ impl SkippedFunctions {
 
 /// Returns the lower-case names of the statement functions and constants whose branches the configurations of a file
 /// leave to other includers, and of the procedures of the file that use these, directly or not.
-pub(super) fn skipped_names(view: &FileView<'_>, views: &[FileView<'_>]) -> FxHashSet<String> {
-    let mut names = FxHashSet::from_iter(view.skipped_headers().iter().flat_map(|(_, names)| names).cloned());
+pub(super) fn skipped_names(view: &FileView<'_>, views: &[FileView<'_>]) -> FxHashSet<CompactString> {
+    let mut names =
+        FxHashSet::from_iter(view.skipped_headers().iter().flat_map(|(_, names)| names).map(CompactString::from));
     let mut known_count = 0;
     while names.len() > known_count {
         known_count = names.len();
@@ -160,7 +162,7 @@ pub(super) fn skipped_names(view: &FileView<'_>, views: &[FileView<'_>]) -> FxHa
                     && tree.source.texts.is_in_root(statement.span)
                     && mentions_any(tree.source.texts.bytes(statement.span), &names)
                 {
-                    names.insert(tree.unit_name_text(unit).to_owned());
+                    names.insert(tree.unit_name_text(unit).into());
                 }
             }
         }
@@ -168,7 +170,7 @@ pub(super) fn skipped_names(view: &FileView<'_>, views: &[FileView<'_>]) -> FxHa
     names
 }
 
-fn mentions_any(text: &[u8], names: &FxHashSet<String>) -> bool {
+fn mentions_any(text: &[u8], names: &FxHashSet<CompactString>) -> bool {
     word_ranges(text).any(|word| names.contains(&lower_case(&text[word])))
 }
 

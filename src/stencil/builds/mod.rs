@@ -26,6 +26,7 @@ use std::ops::Range;
 use camfort_project::workspace::FileView;
 use camfort_source::{Span, disabled_lines, is_name_byte};
 use camfort_syntax::{StatementId, Tree, declarative};
+use compact_str::CompactString;
 use rustc_hash::FxHashSet;
 
 use crate::computations::first_on_line;
@@ -126,8 +127,8 @@ fn word_ranges(text: &[u8]) -> impl Iterator<Item = Range<usize>> {
     })
 }
 
-fn lower_case(word: &[u8]) -> String {
-    String::from_utf8_lossy(word).to_ascii_lowercase()
+fn lower_case(word: &[u8]) -> CompactString {
+    word.iter().map(|byte| char::from(byte.to_ascii_lowercase())).collect()
 }
 
 /// Returns the words that source text gives a value, as in `name = …` or `name => …`.
@@ -138,6 +139,6 @@ fn assigned_words(text: &[u8]) -> impl Iterator<Item = &[u8]> {
 }
 
 /// Returns the [`assigned_words`] of source text in lower case.
-fn assigned_names(text: &[u8]) -> impl Iterator<Item = String> {
+fn assigned_names(text: &[u8]) -> impl Iterator<Item = CompactString> {
     assigned_words(text).map(lower_case)
 }

@@ -22,7 +22,7 @@ pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn Summary
 
     let (mut merged, mut varying_names) = (FileReadSummaries::default(), FxHashSet::default());
     add_builds(&mut merged, &mut varying_names, &views, library);
-    if merged.functions.keys().chain(merged.subroutines.keys()).any(|(_, name)| skipped_names.contains(name)) {
+    if merged.functions.keys().chain(merged.subroutines.keys()).any(|(_, name)| skipped_names.contains(name.as_str())) {
         add_builds(&mut merged, &mut varying_names, &view.function_configurations(), library);
     }
     merged

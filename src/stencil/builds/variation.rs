@@ -4,6 +4,7 @@
 //! The search is in the source text, because the tree shows the choice of only one build. It follows scalars and
 //! procedures by name, regardless of the order of statements.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -99,7 +100,11 @@ impl<'v> Variations<'v> {
         let macros =
             all_macros.iter().enumerate().map(|(position, (name, found))| (name.as_bytes(), (position, found.form)));
         let macros: MacrosByName<'_> = macros.collect();
-        let (mut pending, mentions) = variations.index_statements(&macros);
+        let (mut pending, words) = variations.index_statements(&macros);
+        // In most files, no name varies.
+        let mentions = LazyCell::new(|| mentions_of_names(tree, &words));
+        let names = variations.symbols.keys().map(|&symbol| resolved.symbol(symbol).name);
+        pending.extend(names.filter_map(|name| mentions.get(&name)).flatten());
         // After `k = HALO`, each statement that mentions `k` is scanned again, until nothing is new.
         while let Some(id) = pending.pop_first() {
             let variation = variations.scan(id, &macros);
@@ -118,16 +123,13 @@ impl<'v> Variations<'v> {
         Variations { value_texts, ..variations }
     }
 
-    /// Returns the statements that may vary by themselves, and the statements that mention each name.
-    fn index_statements(
-        &self,
-        macros: &MacrosByName<'_>,
-    ) -> (BTreeSet<StatementId>, FxHashMap<Name, Vec<StatementId>>) {
-        let (tree, mut mentions) = (self.tree, FxHashMap::<Name, Vec<_>>::default());
+    /// Returns the statements that may vary by themselves, and the words of the statements.
+    fn index_statements(&self, macros: &MacrosByName<'_>) -> (BTreeSet<StatementId>, Vec<(&'v [u8], StatementId)>) {
+        let (tree, mut words) = (self.tree, Vec::new());
         let may_vary = |&id: &StatementId| tree.source.is_fypp || has_missing_part(tree, id);
         let mut statements: BTreeSet<StatementId> = tree.statements.indices().filter(may_vary).collect();
         if statements.is_empty() && self.macros.is_empty() && self.symbols.is_empty() {
-            return (statements, mentions);
+            return (statements, words);
         }
 
         for id in tree.statements.indices() {
@@ -143,14 +145,10 @@ impl<'v> Variations<'v> {
                 if macros.contains_key(word) {
                     statements.insert(id);
                 }
-                if let Some(name) = name_of(tree, word) {
-                    mentions.entry(name).or_default().push(id);
-                }
+                words.push((word, id));
             }
         }
-        let names = self.symbols.keys().map(|&symbol| self.resolved.symbol(symbol).name);
-        statements.extend(names.filter_map(|name| mentions.get(&name)).flatten());
-        (statements, mentions)
+        (statements, words)
     }
 
     /// Returns whether the reads of a procedure may depend on the build.
@@ -454,7 +452,7 @@ fn names_assigned_by_macros(tree: &Tree, macros: &VaryingMacros) -> Vec<Name> {
         {
             // The macro may expand to an assignment to any of its arguments, or to any name in its body.
             let arguments = word_ranges(arguments).map(|word| lower_case(&arguments[word]));
-            let words = arguments.chain(varying_macro.inner_names.iter().cloned());
+            let words = arguments.chain(varying_macro.inner_names.iter().map(Into::into));
             names.extend(words.filter_map(|word| tree.names.get(&word)));
         }
     }
@@ -479,6 +477,15 @@ fn lines_with_equals_sign(mut rest: &[u8]) -> impl Iterator<Item = &[u8]> {
         let end = memchr::memchr(b'\n', &rest[sign..]).map_or(rest.len(), |length| sign + length);
         Some(&rest.split_off(..end)?[start..])
     })
+}
+
+/// Returns the statements that mention each name, given the words of the statements.
+fn mentions_of_names(tree: &Tree, words: &[(&[u8], StatementId)]) -> FxHashMap<Name, Vec<StatementId>> {
+    let mut mentions = FxHashMap::<_, Vec<_>>::default();
+    for (name, id) in words.iter().filter_map(|&(word, id)| Some((name_of(tree, word)?, id))) {
+        mentions.entry(name).or_default().push(id);
+    }
+    mentions
 }
 
 /// Returns the name that a word of source text spells, if the tree has it.

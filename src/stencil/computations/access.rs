@@ -8,6 +8,7 @@ use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_source::limits::Threshold;
 use camfort_syntax::StatementId;
+use smallvec::SmallVec;
 
 use super::coordinate::{ClassifiedRead, Coordinate};
 use super::{Interpretation, Reason};
@@ -34,7 +35,7 @@ pub(super) fn lone_offsets(offsets: impl Iterator<Item = i64> + Clone) -> BTreeS
 
 /// The indices of one read, which the paper calls a subscript scheme. Each dimension has an encoded index (see
 /// [`camfort_math::region::DecodedIndex`]), or `None` if it is unconstrained.
-pub type Offsets = Vec<Option<i64>>;
+pub type Offsets = SmallVec<Option<i64>, 4>;
 
 /// The spellings of named constants that form whole subscripts, keyed by dimension (from 0) and encoded index.
 pub type ConstantNames = BTreeMap<(usize, i64), Box<str>>;

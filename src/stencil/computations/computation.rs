@@ -185,11 +185,19 @@ impl Computation {
     ///
     /// The reason why no specification can describe the reads in this way.
     pub fn describe(&self, index: usize, interpretation: &Interpretation) -> Description {
-        let (array, spelling, classified) = parts_of(&self.arrays[index]);
-        let others =
-            self.shared_arrays.get(&index).into_iter().flatten().map(|(left, description)| (left, description));
+        let mut description = self.measure(index, interpretation);
+        // An empty list shows that some reads of the line are unknown, and must stay empty.
+        if self.descriptions_on_line(index).all(|(_, description)| !parts_of(description).2.is_empty()) {
+            *classified_mut(&mut description) = parts_of(&self.arrays[index]).2.to_vec();
+        }
+        description
+    }
+
+    /// Like [`Self::describe`], but the result has no classified reads.
+    pub(crate) fn measure(&self, index: usize, interpretation: &Interpretation) -> Description {
+        let (array, spelling, _) = parts_of(&self.arrays[index]);
         let mut parts = Vec::new();
-        for (left, description) in [(&self.left, &self.arrays[index])].into_iter().chain(others) {
+        for (left, description) in self.descriptions_on_line(index) {
             match parts_of(description) {
                 (.., []) => return description.clone(),
                 (.., reads) => parts.push((left, reads)),
@@ -203,8 +211,12 @@ impl Computation {
             };
             parts.drain(..parts.iter().position(|part| !is_in_place(part)).unwrap_or(0));
         }
-        let mut description = relate(array, spelling, &parts, interpretation);
-        *classified_mut(&mut description) = classified.to_vec();
-        description
+        relate(array, spelling, &parts, interpretation)
+    }
+
+    /// Returns the description of an array in each statement of the line, with the left side there.
+    fn descriptions_on_line(&self, index: usize) -> impl Iterator<Item = (&LeftSide, &Description)> {
+        let others = self.shared_arrays.get(&index).into_iter().flatten();
+        [(&self.left, &self.arrays[index])].into_iter().chain(others.map(|(left, description)| (left, description)))
     }
 }

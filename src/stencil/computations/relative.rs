@@ -1,18 +1,18 @@
 //! Makes the reads of one array relative to the left side, and detects repeated reads.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use camfort_math::region::{ANY_FIXED, DecodedIndex, Direction};
 use camfort_semantics::expression::NamePath;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxBuildHasher, FxHashSet};
 use smallvec::SmallVec;
 
 use super::access::lone_offsets;
 use super::coordinate::{ClassifiedRead, Coordinate, LeftSide};
-use super::origins::{Measure, has_unrelated_constants, measure};
+use super::origins::{Measure, Measures, has_unrelated_constants, measure};
 use super::{
     ArrayAccess, BaseKind, ConstantNames, Description, Interpretation, Offsets, OpenSubscript, Reason,
     RelatedConstants, RelativeRead, UndescribedArray,
@@ -83,7 +83,7 @@ pub(super) fn new_access(
         array: array.clone(),
         spelling: spelling.clone(),
         kind: parts[0].0.kind,
-        reads: Vec::new(),
+        reads: Vec::with_capacity(reads().count()),
         read_once: !has_repeated_read(reads().map(|read| (&read.coordinates, read))),
         default_dimensions: vec![None; parts[0].1[0].coordinates.len()],
         skips_left_dimension: false,
@@ -110,7 +110,7 @@ pub(super) fn finish(mut access: ArrayAccess, problem: Option<(Reason, Span)>) -
         return Err(UndescribedArray::new(&access.array, &access.spelling, problem));
     }
     if access.reads.len() > 1 {
-        let mut seen_reads = FxHashSet::default();
+        let mut seen_reads = FxHashSet::with_capacity_and_hasher(access.reads.len(), FxBuildHasher);
         access.reads.retain(|read| seen_reads.insert((read.offsets.clone(), read.span, read.statement, read.element)));
     }
     Ok(access)
@@ -127,7 +127,7 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
             RelatedConstants::All => true,
         };
     let usage = |dimension| measure(left, reads, dimension, access.interpretation.dimension(dimension), is_related);
-    let measures: Vec<Vec<Measure>> = (0..reads[0].coordinates.len()).map(usage).collect();
+    let measures: SmallVec<Measures, 4> = (0..reads[0].coordinates.len()).map(usage).collect();
     let is_stencil = |measure: &Measure| match measure {
         Measure::Left(..) | Measure::Row(..) => true,
         Measure::Free(_) => access.interpretation.has_free_origin && left.array.is_some(),
@@ -139,8 +139,8 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     access.skips_left_dimension = skips_left_dimension(left, reads, &measures, is_related);
 
     // Different sums may denote the same element away from the boundary.
-    let element = |number: usize| -> Vec<Result<(usize, i64), &Coordinate>> {
-        let place = |(measures, coordinate): (&Vec<Measure>, _)| match measures[number] {
+    let element = |number: usize| -> SmallVec<Result<(usize, i64), &Coordinate>, 4> {
+        let place = |(measures, coordinate): (&Measures, _)| match measures[number] {
             Measure::Left(origin, offset) => Ok((origin, offset)),
             Measure::Row(..) | Measure::Free(_) | Measure::Fixed(..) | Measure::Open(_) => Err(coordinate),
         };
@@ -149,7 +149,7 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     access.read_once =
         access.read_once && !has_repeated_read((0..reads.len()).map(|number| (element(number), &reads[number])));
 
-    let lone_in = |measures: &Vec<Measure>| lone_offsets(measures.iter().filter_map(Measure::offset));
+    let lone_in = |measures: &Measures| lone_offsets(measures.iter().filter_map(Measure::offset));
     let lone: SmallVec<_, 4> = measures.iter().map(lone_in).collect();
     for (number, read) in reads.iter().enumerate() {
         let mut offsets = Offsets::new();
@@ -216,14 +216,9 @@ fn is_neighbour_offset(
 }
 
 /// Returns whether the left side has more moving subscripts and rows than an array follows, as in `b(i,j) = a(i,1)`.
-fn skips_left_dimension(
-    left: &LeftSide,
-    reads: &[ClassifiedRead],
-    measures: &[Vec<Measure>],
-    is_related: bool,
-) -> bool {
+fn skips_left_dimension(left: &LeftSide, reads: &[ClassifiedRead], measures: &[Measures], is_related: bool) -> bool {
     // Neighbours around a free origin take the place of a dimension of the left side, as in `p(lo:hi) - p(lo-1:hi-1)`.
-    let follows_left = |measures: &&Vec<Measure>| {
+    let follows_left = |measures: &&Measures| {
         measures.iter().any(|measure| matches!(measure, Measure::Left(..) | Measure::Row(..)))
             || measures
                 .windows(2)
@@ -250,9 +245,9 @@ fn skips_left_dimension(
 
 /// Returns, for each array dimension, the dimension of the left side (from 1) that it follows without `along`. The
 /// dimensions that follow a moving subscript are matched in order, except in a factor of a matrix product.
-fn default_dimensions(left: &LeftSide, measures: &[Vec<Measure>], is_factor: bool) -> Vec<Option<usize>> {
+fn default_dimensions(left: &LeftSide, measures: &[Measures], is_factor: bool) -> Vec<Option<usize>> {
     let origin = |measure: &Measure| if let Measure::Left(origin, _) = measure { Some(*origin) } else { None };
-    let has_row = |measures: &Vec<Measure>| measures.iter().any(|measure| matches!(measure, Measure::Row(..)));
+    let has_row = |measures: &Measures| measures.iter().any(|measure| matches!(measure, Measure::Row(..)));
     // Under `d(1,j)`, `pointed(dim=1)` must not describe both `c(j)` and `c(1)`, so the second needs `along`.
     let is_used = |dimension| {
         measures.iter().flatten().filter_map(origin).any(|used| {
@@ -263,7 +258,7 @@ fn default_dimensions(left: &LeftSide, measures: &[Vec<Measure>], is_factor: boo
         || measures.iter().filter(|measures| has_row(measures)).count() > 1 || left.moving_dimensions().all(is_used);
 
     let mut moving_dimensions = left.moving_dimensions();
-    let default = |(dimension, measures): (usize, &Vec<Measure>)| match measures.iter().find_map(origin) {
+    let default = |(dimension, measures): (usize, &Measures)| match measures.iter().find_map(origin) {
         Some(origin) if is_factor => Some(origin + 1),
         Some(_) => moving_dimensions.next().map(|origin| origin + 1),
         None => (has_row(measures) && rows_have_default()).then_some(dimension + 1),
@@ -290,9 +285,8 @@ pub fn specifiable_offsets(reads: &[RelativeRead], is_retained: impl Fn(usize) -
 }
 
 /// Returns whether two separate references read the same element. Each read comes with a key for its element.
-fn has_repeated_read<'r, K: Ord>(mut reads: impl Iterator<Item = (K, &'r ClassifiedRead)>) -> bool {
-    let mut first_references: BTreeMap<K, (Span, u32)> = BTreeMap::new();
-    reads.any(|(key, read)| {
-        *first_references.entry(key).or_insert((read.span, read.ordinal)) != (read.span, read.ordinal)
-    })
+fn has_repeated_read<'r, K: Ord>(reads: impl Iterator<Item = (K, &'r ClassifiedRead)>) -> bool {
+    let mut references: SmallVec<_, 4> = reads.map(|(key, read)| (key, (read.span, read.ordinal))).collect();
+    references.sort_unstable_by(|(left, _), (right, _)| left.cmp(right));
+    references.array_windows().any(|[(key, reference), (next_key, next)]| key == next_key && reference != next)
 }

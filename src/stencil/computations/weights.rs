@@ -13,6 +13,7 @@ use camfort_semantics::flow::FlowPosition;
 use camfort_source::Span;
 use oxc_index::IndexVec;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+use smallvec::SmallVec;
 
 use super::classify::Classifier;
 use super::contribution::SharedDistance;
@@ -167,8 +168,8 @@ impl SplicedAssignment {
 
         let mut fields = BTreeMap::new();
         let mut definitions = ArrayDefinitions::new();
-        let mut samples = IndexVec::new();
-        let mut index_hashes = IndexVec::new();
+        let mut samples = IndexVec::with_capacity(self.elements.len());
+        let mut index_hashes = IndexVec::with_capacity(self.elements.len());
         for (element, site) in self.elements.iter_enumerated() {
             // The elements of a table must differ even if their array has no description.
             let classifier =
@@ -185,7 +186,7 @@ impl SplicedAssignment {
             let lines = only_read
                 .into_iter()
                 .flat_map(|read| (0..read.coordinates.len()).map(move |number| line(read, number)));
-            let (lines, offsets): (Vec<_>, Point) = lines.unzip();
+            let (lines, offsets): (SmallVec<_, 4>, Point) = lines.unzip();
             let origins = lines.iter().map(|line| FxBuildHasher.hash_one(line)).collect();
 
             // `q(i,1)` and `q(i+1,1)` are in one field, but the component `q(i,2)` is in another.

@@ -197,6 +197,7 @@ pub enum Operation {
 pub(crate) const MAX_NODES: Cutoff = Cutoff::new(2048, "operations in one formula");
 
 impl Operation {
+    #[inline]
     pub fn operands(&self) -> SmallVec<NodeId, 4> {
         match self {
             Operation::Number | Operation::Symbol(_) | Operation::Element(_) => SmallVec::new(),

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use camfort_semantics::expression::{Form, NamePath, Operator, ResolvedExpression};
+use smallvec::SmallVec;
 
 /// An unknown value.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -40,7 +41,7 @@ impl Symbol {
     }
 
     /// Returns the names of the [path](Self::path), from left to right.
-    pub fn part_names(&self) -> Vec<&str> {
+    pub fn part_names(&self) -> SmallVec<&str, 4> {
         self.expression().map(ResolvedExpression::part_names).unwrap_or_default()
     }
 

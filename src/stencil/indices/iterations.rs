@@ -190,8 +190,9 @@ impl<'a, 't> Iterations<'a, 't> {
             return is_free(from + 1, to);
         }
 
-        let mut visited = FixedBitSet::new();
-        let mut pending = Vec::from_iter(is_free(from + 1, control.blocks[first].last + 1).then_some(first));
+        let mut visited = FixedBitSet::with_capacity(control.blocks.len());
+        let mut pending =
+            SmallVec::<_, 8>::from_iter(is_free(from + 1, control.blocks[first].last + 1).then_some(first));
         while let Some(block) = pending.pop() {
             // At the limit, the cautious answer is that a path exists.
             if !self.try_count(1) {
@@ -204,8 +205,7 @@ impl<'a, 't> Iterations<'a, 't> {
                 }
                 // A path through the header or out of the loop has left the iteration.
                 let is_inside = next != header && positions.contains(&statements.first);
-                if is_inside && is_free(statements.first, statements.last + 1) && !visited.contains(next.index()) {
-                    visited.grow_and_insert(next.index());
+                if is_inside && is_free(statements.first, statements.last + 1) && !visited.put(next.index()) {
                     pending.push(next);
                 }
             }

@@ -116,7 +116,8 @@ impl ShortForm<'_> {
     }
 }
 
-/// Returns the reads of an array as `check` measures them under an interpretation.
+/// Returns the reads of an array as `check` measures them under an interpretation. The result may lack the classified
+/// reads.
 pub(super) fn measured_as<'a>(
     computation: &Computation,
     index: usize,
@@ -126,7 +127,7 @@ pub(super) fn measured_as<'a>(
     if !computation.has_interpretations(index) {
         return Some(Cow::Borrowed(access));
     }
-    computation.describe(index, interpretation).ok().map(Cow::Owned)
+    computation.measure(index, interpretation).ok().map(Cow::Owned)
 }
 
 /// Returns whether a slip in a dimension is caught although a short form does not say whether it is free or fixed, or

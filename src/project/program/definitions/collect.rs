@@ -82,7 +82,8 @@ impl FileRecord {
 
     /// Sorts the lists for the searches.
     fn finish(mut self) -> Self {
-        self.changes.sort_by(|left, right| left.subject.word().cmp(right.subject.word()));
+        // A change is large, and this sort moves each only once.
+        self.changes.sort_by_cached_key(|change| change.subject.word().to_owned());
         let words = self.changes.iter().map(|change| change.subject.word()).collect::<BTreeSet<_>>();
         self.overview.changed_words = words.into_iter().map(str::to_owned).collect();
         self.overview.aliases.sort_unstable();

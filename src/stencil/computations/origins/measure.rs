@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::region::DecodedIndex;
+use smallvec::SmallVec;
 
 use super::DimensionUse;
 use super::windows::literal_points;
@@ -26,6 +27,9 @@ pub(crate) enum Measure {
     Open(Option<Reason>),
 }
 
+/// The measure of each read of an array in one dimension.
+pub(crate) type Measures = SmallVec<Measure, 4>;
+
 impl Measure {
     pub(crate) fn offset(&self) -> Option<i64> {
         match *self {
@@ -43,7 +47,7 @@ pub(crate) fn measure(
     dimension: usize,
     usage: &DimensionUse,
     is_related: bool,
-) -> Vec<Measure> {
+) -> Measures {
     // On a line with several statements, a specification may have offsets for one and fixed indices for another.
     let is_listed = |index| matches!(index, Measure::Fixed(code, _) if usage.listed_indices.contains(&code));
     let relates_constants =
@@ -104,7 +108,7 @@ fn measure_as_used(
     dimension: usize,
     usage: &DimensionUse,
     follows_left: bool,
-) -> Vec<Measure> {
+) -> Measures {
     // Beside a subscript that moves, an invariant one is a fixed index.
     let any_moves = reads.iter().any(|read| read.moves_in(dimension));
     let may_be_offset = |read: &&ClassifiedRead| usage.uses_offsets && read.moves_in(dimension) == any_moves;
@@ -119,11 +123,15 @@ fn measure_as_used(
         let (left_dimension, offset) = origin_on_left(left, read, dimension, !usage.uses_fixed)?;
         Some(if any_moves { Measure::Left(left_dimension, offset) } else { Measure::Row(left_dimension, offset) })
     };
-    let measures: Vec<Option<Measure>> = reads.iter().map(from_left).collect();
+    let measures: SmallVec<Option<Measure>, 4> = reads.iter().map(from_left).collect();
     if usage.is_window
         && let Some(points) = literal_points(reads, dimension)
     {
         return window_measures(&points, &measures);
+    }
+
+    if measures.iter().all(Option::is_some) {
+        return measures.into_iter().flatten().collect();
     }
 
     // The other reads may share an origin that is not on the left side, as in `s = f(m-1) + f(m)`.
@@ -159,7 +167,7 @@ fn measure_as_used(
 }
 
 /// Measures the points of a window from the row on the left side that some of them follow, or else from 0.
-fn window_measures(points: &[i64], from_left: &[Option<Measure>]) -> Vec<Measure> {
+fn window_measures(points: &[i64], from_left: &[Option<Measure>]) -> Measures {
     let row = points.iter().zip(from_left).find_map(|(point, measure)| {
         let Some(Measure::Row(dimension, offset)) = *measure else { return None };
         Some((dimension, point.saturating_sub(offset)))

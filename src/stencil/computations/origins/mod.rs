@@ -15,7 +15,7 @@ mod shifted;
 mod windows;
 
 pub(super) use choice::{GridDimensions, common_parts};
-pub(super) use measure::{Measure, has_unrelated_constants, measure, numbered_rows, origin_on_left};
+pub(super) use measure::{Measure, Measures, has_unrelated_constants, measure, numbered_rows, origin_on_left};
 pub(super) use shifted::{ShiftedDimensions, is_shifted};
 pub(super) use windows::{Windows, is_small};
 

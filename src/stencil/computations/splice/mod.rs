@@ -261,6 +261,8 @@ impl<'a, 't> Splice<'a, 't> {
         distance: &Distance,
     ) -> Option<NodeId> {
         let mut copies: IndexVec<NodeId, NodeId> = IndexVec::with_capacity(statement.nodes.len());
+        self.nodes.reserve(statement.nodes.len());
+        self.facts.reserve(statement.nodes.len());
         let mut scalars = statement.scalars.iter().peekable();
         for (id, original) in statement.nodes.iter_enumerated() {
             let mut node = original.with_operands(|operand| copies[operand]);
