@@ -7,9 +7,11 @@ use camfort_diagnostics::Rule;
 use camfort_math::region::{Component, DecodedIndex, Direction};
 use camfort_project::analysis::{Analysis, Context, analyse};
 use camfort_project::workspace::{FileView, Project, SourceOptions, SummaryLookup};
+use camfort_semantics::flow::{assignment_of, is_statement_function};
 use camfort_stencil::computations::FileReadSummaries;
 use camfort_stencil::infer::{Approximation, ComputationKind, Inference, InferredSpecification};
 use camfort_stencil::{AnalysisDepth, StencilOptions, Stencils, rules, summarise};
+use camfort_syntax::StatementId;
 use tempfile::TempDir;
 
 use super::kernel::{Index, Kernel, Read};
@@ -136,12 +138,16 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
     // Only these specifications count reads.
     let inference = analyse::<AllSpecifications>(&view, StencilOptions { regions: true, ..StencilOptions::default() });
     let mut specifications_by_array: BTreeMap<String, Vec<&InferredSpecification>> = BTreeMap::new();
-    // The functions and the masks of a kernel have specifications of their own. Statement functions are named `sf…`.
+    let defines_function = |id: StatementId| {
+        let assignment = assignment_of(&view.tree().statements[id].kind);
+        assignment.is_some_and(|(target, ..)| is_statement_function(view.names(), id, target))
+    };
+    // The functions and the masks of a kernel have specifications of their own.
     let roots = inference
         .computations
         .iter()
         .filter(|root| root.is_root && root.is_assignment && root.unit.eq_ignore_ascii_case("kernel"))
-        .filter(|root| !view.texts().bytes(root.span).starts_with(b"sf"));
+        .filter(|root| !defines_function(root.statement));
     for specification in roots.flat_map(|root| &root.specifications) {
         for variable in &specification.variables {
             specifications_by_array.entry(variable.to_lowercase()).or_default().push(specification);
