@@ -10,20 +10,19 @@ use crate::snapshot::footprints::{inquiry_atom, substituted};
 
 /// Returns whether an index changes with the bounds of the array that it is used in. `size(w(1:n))` does not.
 pub(crate) fn asks_own_array(index: &SymbolicSum, array_use: &ArrayUse) -> bool {
-    let is_size_of_part = |atom: &Atom| {
-        let Some(("size", [array, ..])) = atom.as_intrinsic_call() else { return false };
-        array.subscripts().is_some() && !reaches_upper_end(array)
-    };
     names_in_sum(index).any(is_inquiry)
         && names_in_sum(index).any(|name| name == array_use.name.path())
         && !index.atoms().all(is_size_of_part)
 }
 
-/// Returns whether a designator has a section without an upper end, as `w(2:,1)` does.
-fn reaches_upper_end(array: &Atom) -> bool {
-    let is_open =
-        |subscript: &Atom| *subscript.form() == Form::Section && *subscript.parts()[1].form() == Form::Omitted;
-    array.subscripts().into_iter().flatten().any(is_open)
+/// Returns whether an atom is the size of a section whose upper end is written, as `size(w(1:n,:),1)` is.
+fn is_size_of_part(atom: &Atom) -> bool {
+    let Some(("size", [array, rest @ ..])) = atom.as_intrinsic_call() else { return false };
+    let Some(subscripts) = array.subscripts() else { return false };
+    let dimension = rest.first().and_then(Atom::as_integer);
+    let sections = subscripts.iter().filter(|subscript| *subscript.form() == Form::Section).zip(1..);
+    let mut counted = sections.filter(|&(_, number)| dimension.is_none_or(|dimension| dimension == number));
+    counted.all(|(section, _)| *section.parts()[1].form() != Form::Omitted)
 }
 
 /// Returns the distance of such an index from the new lower (0) or upper (1) end of its dimension. In `w(0:n)`, the
