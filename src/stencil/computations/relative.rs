@@ -109,7 +109,8 @@ pub(super) fn finish(mut access: ArrayAccess, problem: Option<(Reason, Span)>) -
     if let Some(problem) = problem {
         return Err(UndescribedArray::new(&access.array, &access.spelling, problem));
     }
-    if access.reads.len() > 1 {
+    // Reads in source order are distinct.
+    if !access.reads.is_sorted_by(|previous, next| previous.span < next.span) {
         let mut seen_reads = FxHashSet::with_capacity_and_hasher(access.reads.len(), FxBuildHasher);
         access.reads.retain(|read| seen_reads.insert((read.offsets.clone(), read.span, read.statement, read.element)));
     }

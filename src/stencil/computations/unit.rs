@@ -3,6 +3,7 @@
 use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
 
+use camfort_semantics::expression::ResolvedExpression;
 use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, VariableId};
 use camfort_semantics::names::SymbolId;
 use camfort_source::limits::Cutoff;
@@ -62,6 +63,8 @@ pub(super) struct UnitMemo {
     pub frames: Cache<LoopId, Rc<Frames>>,
     /// The assignments to scalars that have been lowered.
     pub lowered: Cache<FlowPosition, Option<Rc<LoweredStatement>>>,
+    /// The expression of each name, which all its uses share.
+    pub variables: Cache<Name, ResolvedExpression>,
     /// The number of reads that have an identity so far.
     read_count: Cell<u32>,
     /// The number of function references and associate names that have been inlined so far.

@@ -334,7 +334,8 @@ impl Lowering<'_, '_> {
 
     pub(super) fn designator_of(&self, reference: &Reference) -> ResolvedExpression {
         let name = |part: &Part| self.context().tree.names.text(part.name.name);
-        let first = ResolvedExpression::variable(name(&reference.parts[0]));
+        let variable = || ResolvedExpression::variable(name(&reference.parts[0]));
+        let first = self.unit.memo.variables.get_or_compute(reference.parts[0].name.name, variable);
         reference.parts[1..].iter().map(name).fold(first, ResolvedExpression::with_component)
     }
 
