@@ -28,6 +28,7 @@ mod masks;
 mod names;
 mod naming;
 mod quotient;
+mod readings;
 mod sample;
 mod spacing;
 mod structure;
