@@ -174,8 +174,8 @@ impl Computation {
 
     /// Returns whether a statement that reads the array at a position in `arrays` has a constant subscript on its left.
     pub(crate) fn has_constant_on_left(&self, index: usize) -> bool {
-        let others = self.shared_arrays.get(&index).into_iter().flatten().map(|(left, _)| left);
-        others.chain([&self.left]).flat_map(LeftSide::bases).any(|(_, base)| base.form.as_constant().is_some())
+        let mut bases = self.descriptions_on_line(index).flat_map(|(left, _)| left.bases());
+        bases.any(|(_, base)| base.form.as_constant().is_some())
     }
 
     /// Describes the array at a position in `arrays` under an interpretation, together with its other reads on the
