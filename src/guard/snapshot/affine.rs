@@ -89,6 +89,11 @@ pub(crate) fn minus(left: &SymbolicSum, right: &SymbolicSum) -> SymbolicSum {
     plus_scaled(left, -1, right)
 }
 
+/// Returns the number of indices from `first` to `last`.
+pub(crate) fn index_count(first: &SymbolicSum, last: &SymbolicSum) -> SymbolicSum {
+    shifted(&minus(last, first), 1)
+}
+
 /// Returns the last of `count` consecutive indices.
 pub(crate) fn last_index(first: &SymbolicSum, count: &SymbolicSum) -> SymbolicSum {
     plus_scaled(&shifted(first, -1), 1, count)

@@ -369,7 +369,7 @@ impl<'s> ComparedStatement<'_, 's> {
             let ends = range_ends(range).map_or(range.ends(), |(first, last)| [Some(first), Some(last)]);
             (0..2).any(|end| {
                 let Some(index) = ends[end].filter(|index| asks_own_array(index, read)) else { return false };
-                let margin = margin(index, read, (dimension, end), self.changes);
+                let margin = margin(index, read, (dimension, end), self.changes.bounds(&read.array));
                 layout
                     .bounds
                     .get(dimension)

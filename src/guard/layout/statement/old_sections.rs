@@ -10,7 +10,7 @@ use camfort_syntax::UnitKind;
 use super::{ComparedStatement, UseContext};
 use crate::layout::repair::{BoundsOrigin, NewSubscript, Replacement};
 use crate::layout::storage::contiguity::lost_contiguity;
-use crate::layout::subscripts::BOUND_INQUIRIES;
+use crate::layout::subscripts::own_bounds::BOUND_INQUIRIES;
 use crate::snapshot::affine::{
     SymbolicSubscript, SymbolicSum, designators_in_sum, is_never_negative, is_zero, plus_scaled,
 };

@@ -33,9 +33,7 @@ use crate::snapshot::affine::{
 };
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind, subscripted};
-
-/// The intrinsic functions that give the lower and the upper end of a dimension.
-pub(super) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
+use own_bounds::{asks_own_array, margin};
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum UseMessage {
@@ -346,8 +344,10 @@ impl<'s> UsePair<'s> {
                 return Some(change.growth[end].clone());
             }
             // `a(:ubound(a,1)-1)` has one element less than `a(:)`, whatever the bounds are.
-            if let (None, Some(margin)) = (old, new.as_ref().and_then(|new| self.margin(new, dimension, end))) {
-                return Some(minus(&change.growth[end], &margin));
+            if let (None, Some(new)) = (old, new)
+                && asks_own_array(new, self.new)
+            {
+                return Some(minus(&change.growth[end], &margin(new, self.new, (dimension, end), self.bounds)));
             }
             let old = old.clone().or_else(|| Some(plus_scaled(&old_ends.as_ref()?[end], 1, &change.shift)))?;
             let new = new.clone().or_else(|| Some(new_ends.as_ref()?[end].clone()))?;
@@ -356,19 +356,6 @@ impl<'s> UsePair<'s> {
         let growth = [gain(0, old_first, first)?, gain(1, old_last, last)?];
         // With a stride, as in `a(1:n:2)`, a distance between indices is not a number of elements.
         (old_stride == stride && (stride.is_none() || growth.iter().all(is_zero))).then_some(growth)
-    }
-
-    /// Returns the number of elements between an index and an end, if the index has LBOUND or UBOUND of its dimension.
-    fn margin(self, index: &SymbolicSum, dimension: usize, end: usize) -> Option<SymbolicSum> {
-        let is_bound = |atom: &&Atom| {
-            let Some((function, [array, number])) = atom.as_intrinsic_call() else { return false };
-            function == BOUND_INQUIRIES[end]
-                && array.as_array_element().is_none()
-                && array.path() == self.new.name.path()
-                && number.as_integer() == Some(dimension as i64 + 1)
-        };
-        let bound = SymbolicSum::atom(index.atoms().find(is_bound)?.clone());
-        Some(if end == 0 { minus(index, &bound) } else { minus(&bound, index) })
     }
 
     /// Returns whether the subscript in a current dimension differs from the expected one.

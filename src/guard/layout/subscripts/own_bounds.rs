@@ -3,10 +3,13 @@
 use camfort_project::workspace::Side::New;
 use camfort_semantics::expression::Form;
 
-use crate::layout::ChangedArrays;
+use crate::layout::BoundsPair;
 use crate::snapshot::ArrayUse;
-use crate::snapshot::affine::{Atom, SymbolicSum, is_inquiry, minus, names_in_sum, plus_scaled};
+use crate::snapshot::affine::{Atom, SymbolicSum, index_count, is_inquiry, minus, names_in_sum};
 use crate::snapshot::footprints::{inquiry_atom, substituted};
+
+/// The intrinsic functions that give the lower and the upper end of a dimension.
+pub(crate) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
 
 /// Returns whether an index changes with the bounds of the array that it is used in. `size(w(1:n))` does not.
 pub(crate) fn asks_own_array(index: &SymbolicSum, array_use: &ArrayUse) -> bool {
@@ -31,10 +34,10 @@ pub(crate) fn margin(
     index: &SymbolicSum,
     array_use: &ArrayUse,
     (dimension, end): (usize, usize),
-    changes: &ChangedArrays<'_>,
+    bounds: Option<BoundsPair<'_>>,
 ) -> SymbolicSum {
     let inquiry = |function| SymbolicSum::atom(inquiry_atom(function, &array_use.name, dimension));
-    let bounds = changes.bounds(&array_use.array).and_then(|bounds| bounds[New].get(dimension));
+    let bounds = bounds.and_then(|bounds| bounds[New].get(dimension));
     let (lower, upper) = (bounds.map_or_else(|| inquiry("lbound"), |bounds| bounds.lower()), inquiry("ubound"));
     let value = |atom: &Atom| {
         let (function, [array, rest @ ..]) = atom.as_intrinsic_call()? else { return None };
@@ -46,7 +49,7 @@ pub(crate) fn margin(
             _ if !is_dimension || array.path() != array_use.name.path() || array.subscripts().is_some() => None,
             "lbound" => Some(lower.clone()),
             "ubound" => Some(upper.clone()),
-            "size" => Some(plus_scaled(&minus(&upper, &lower), 1, &SymbolicSum::constant(1))),
+            "size" => Some(index_count(&lower, &upper)),
             _ => None,
         }
     };

@@ -148,20 +148,22 @@ impl<'a, 's> Setters<'a, 's> {
                 true
             }
             _ if names_in_sum(index).any(is_inquiry) => {
+                let declared = self.calls.changes.bounds(&array_use.array);
                 asks_own_array(index, array_use)
-                    && (is_unedited() || is_zero(&margin(index, array_use, (dimension, end), self.calls.changes)))
+                    && (is_unedited() || is_zero(&margin(index, array_use, (dimension, end), declared)))
             }
             // `w(1)` is a boundary value, but `w(4)` was the end of `w(4)`.
             (Some(_), Some([old, _])) => index != old,
             (None, Some(_)) => false,
             (number, None) => number.is_some() && end == 1 && !array_use.spans(dimension),
         };
-        // Nothing shows which loops suit an unrelated bound, unless the author has rewritten them.
-        let is_rewritten = || {
+        // Nothing shows which loops suit an unrelated bound, unless the author has rewritten them. An edit of the
+        // subscript alone does not count.
+        let has_rewritten_loops = || {
             loops.around_old(site.index).is_none_or(|old| ranges_of(array_use, &old).get(dimension) != range.as_ref())
                 && self.calls.changes.has_unrelated_ends(&array_use.array)
         };
-        if !index.is_none_or(follows_bound) && !is_rewritten() {
+        if !index.is_none_or(follows_bound) && !has_rewritten_loops() {
             return false;
         }
         match array_use.role {

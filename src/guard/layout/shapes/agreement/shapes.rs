@@ -7,7 +7,7 @@ use rustc_hash::FxHashMap;
 
 use crate::layout::procedures::Procedures;
 use crate::snapshot::affine::{
-    Atom, SymbolicSubscript, SymbolicSum, last_index, minus, replace_references, shifted, written,
+    Atom, SymbolicSubscript, SymbolicSum, index_count, last_index, replace_references, written,
 };
 use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
 use crate::snapshot::{
@@ -71,9 +71,9 @@ impl<'s> Shape<'s> {
                 dimensions.push(selected_elements(subscript, &lower, &upper));
             }
             if rank == 1 {
-                inquiries.insert(Atom::intrinsic_call("size", [name.clone()]), count(&lower, &upper));
+                inquiries.insert(Atom::intrinsic_call("size", [name.clone()]), index_count(&lower, &upper));
             }
-            inquiries.insert(inquiry("size"), count(&lower, &upper));
+            inquiries.insert(inquiry("size"), index_count(&lower, &upper));
             inquiries.insert(inquiry("lbound"), lower);
             inquiries.insert(inquiry("ubound"), upper);
         }
@@ -91,7 +91,7 @@ impl<'s> Shape<'s> {
         let bounds = Vec::from_iter(dummy.bounds.iter().map(|bounds| substituted_subscript(bounds, &value)));
         let dimensions = bounds.iter().map(|bounds| Dimension {
             first: bounds.lower(),
-            extent: bounds.upper().map(|upper| count(&bounds.lower(), upper)),
+            extent: bounds.upper().map(|upper| index_count(&bounds.lower(), upper)),
         });
         Shape {
             dimensions: dimensions.collect(),
@@ -118,10 +118,6 @@ fn hidden_constant(name: &Atom, owner: &UnitSnapshot, user: &UnitSnapshot) -> Op
     is_hidden.then(|| SymbolicSum::constant(*value))
 }
 
-fn count(first: &SymbolicSum, last: &SymbolicSum) -> SymbolicSum {
-    shifted(&minus(last, first), 1)
-}
-
 /// Returns the elements that a subscript selects. For a vector or a stride, the extent is an opaque `size(…)`.
 fn selected_elements(subscript: &SymbolicSubscript, lower: &SymbolicSum, upper: &SymbolicSum) -> Dimension {
     let SymbolicSubscript::Section(first, last, stride) = subscript else {
@@ -130,7 +126,7 @@ fn selected_elements(subscript: &SymbolicSubscript, lower: &SymbolicSum, upper: 
         return Dimension { first, extent: Some(extent) };
     };
     let first = first.as_ref().unwrap_or(lower);
-    let span = count(first, last.as_ref().unwrap_or(upper));
+    let span = index_count(first, last.as_ref().unwrap_or(upper));
     let extent = match stride {
         Some(stride) => {
             let section = Atom::section([Atom::natural(1), written(&span), written(stride)].map(Some));
