@@ -189,24 +189,30 @@ impl<'a, 't> Iterations<'a, 't> {
         if first == last && from < to {
             return is_free(from + 1, to);
         }
+        if !is_free(from + 1, control.blocks[first].last + 1) || !is_free(control.blocks[last].first, to) {
+            return false;
+        }
 
+        // The search goes backward, because a scalar is usually overwritten shortly before its use.
         let mut visited = FixedBitSet::with_capacity(control.blocks.len());
-        let mut pending =
-            SmallVec::<_, 8>::from_iter(is_free(from + 1, control.blocks[first].last + 1).then_some(first));
+        let mut pending = SmallVec::<_, 8>::from([last]);
         while let Some(block) = pending.pop() {
             // At the limit, the cautious answer is that a path exists.
             if !self.try_count(1) {
                 return true;
             }
-            for next in self.successors(block) {
-                let statements = control.blocks[next];
-                if next == last && is_free(statements.first, to) {
+            for previous in control.predecessors(block) {
+                let leads_here = || self.successors(previous).contains(&block);
+                if previous == first && leads_here() {
                     return true;
                 }
                 // A path through the header or out of the loop has left the iteration.
-                let is_inside = next != header && positions.contains(&statements.first);
-                if is_inside && is_free(statements.first, statements.last + 1) && !visited.put(next.index()) {
-                    pending.push(next);
+                let statements = control.blocks[previous];
+                let is_inside = previous != header && positions.contains(&statements.first);
+                let is_open = is_inside && is_free(statements.first, statements.last + 1);
+                if is_open && !visited.contains(previous.index()) && leads_here() {
+                    visited.insert(previous.index());
+                    pending.push(previous);
                 }
             }
         }
