@@ -217,6 +217,10 @@ fn tensor_product(weights: &Weights, dimensions: &[usize]) -> Option<Vec<Term>> 
         };
         terms = terms.iter().flat_map(|term| factors.iter().map(|next| product(term, next))).collect::<Option<_>>()?;
     }
+    // The name of a single line has been verified already.
+    if dimensions.len() < 2 {
+        return Some(terms);
+    }
     let term_weights: Vec<Weights> = terms.iter().map(|term| term.weights(pivot.len()).ok()).collect::<Option<_>>()?;
     (Weights::sum(term_weights.iter().flat_map(Weights::entries))? == *weights).then_some(terms)
 }

@@ -128,7 +128,9 @@ fn word_ranges(text: &[u8]) -> impl Iterator<Item = Range<usize>> {
 }
 
 fn lower_case(word: &[u8]) -> CompactString {
-    word.iter().map(|byte| char::from(byte.to_ascii_lowercase())).collect()
+    let mut name = CompactString::from_utf8(word).unwrap_or_default();
+    name.make_ascii_lowercase();
+    name
 }
 
 /// Returns the words that source text gives a value, as in `name = …` or `name => …`.

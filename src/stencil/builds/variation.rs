@@ -15,7 +15,6 @@ use camfort_source::{LineRole, LogicalStatement, MacroForm, SourceForm, Span, Va
 use camfort_syntax::{DoControl, Name, StatementId, StatementKind, Tree};
 use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
-use smallvec::SmallVec;
 
 use super::{assigned_names, assigned_words, lower_case, word_ranges};
 use crate::computations::{ArrayAccess, Computation, IndexReading, Reason, RelativeRead, statements_on_line};
@@ -490,9 +489,7 @@ fn mentions_of_names(tree: &Tree, words: &[(&[u8], StatementId)]) -> FxHashMap<N
 
 /// Returns the name that a word of source text spells, if the tree has it.
 fn name_of(tree: &Tree, word: &[u8]) -> Option<Name> {
-    let mut word = SmallVec::<u8, 64>::from(word);
-    word.make_ascii_lowercase();
-    tree.names.get(str::from_utf8(&word).ok()?)
+    tree.names.get(&lower_case(word))
 }
 
 /// Returns whether a missing include file lies among the continuation lines of a statement.
