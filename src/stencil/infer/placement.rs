@@ -78,9 +78,12 @@ impl Inference {
                 || computation.protection() == Some(Protection::Nothing)
         });
         for part in self.computations.iter_mut().filter(|computation| !computation.is_root) {
-            // The root accounts for the arrays that only pass through a part.
+            // The root accounts for the arrays that only pass through a part. Their sources remain, because the part
+            // still reads them.
             for omitted in std::mem::take(&mut part.omitted) {
-                part.sources.retain(|source| !source.name.eq_ignore_ascii_case(&omitted.variable));
+                let sources =
+                    part.sources.iter_mut().filter(|source| source.name.eq_ignore_ascii_case(&omitted.variable));
+                sources.for_each(|source| source.shows_neighbour = false);
             }
             let is_shown = |name: &str| {
                 part.sources.iter().any(|source| source.shows_neighbour && source.name.eq_ignore_ascii_case(name))
