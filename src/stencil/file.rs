@@ -21,10 +21,11 @@ use super::check::{
     specified_totals,
 };
 use super::computations::{
-    self, ArrayAccess, Computation, FileReadSummaries, IndexReading, Request, Selection, detailed_computations,
+    self, ArrayAccess, Computation, FileReadSummaries, IndexReading, ReadSummaries, Request, Selection,
+    detailed_computations, requested_computations,
 };
 use super::formula::is_element_factor;
-use super::infer::{self, Demand, DraftCache, Inference, InferenceRequest};
+use super::infer::{self, Demand, DraftCache, Inference, InferenceRequest, OpenComments, WrittenComments};
 use super::library::{ForeignValues, ProgramLibrary};
 use super::options::StencilOptions;
 
@@ -42,7 +43,7 @@ pub enum AnalysisDepth {
     /// may write fewer.
     MissingStencils,
     /// Like `Inference`, but a computation that is evidently pointwise and has no specification may list no arrays, and
-    /// a part has only the specifications that a plain `infer` may write.
+    /// the others may have only the specifications that a plain `infer` writes.
     StencilInference,
     /// All computations, with their inferred specifications.
     Inference,
@@ -109,36 +110,38 @@ impl Stencils {
         context: &'v Context<'_, FileReadSummaries>,
         depth: AnalysisDepth,
     ) -> StencilFile<'v> {
-        self.analyse_statements(view, context, depth, &|_| true)
+        self.analyse_statements(view, context, depth, OpenComments::ALL)
     }
 
-    /// Like [`Stencils::analyse_file`], but may omit the computations of the statements that `is_wanted` rejects.
+    /// Like [`Stencils::analyse_file`], but may omit everything on which the `open` comments do not depend.
     pub(crate) fn analyse_statements<'v>(
         &'v self,
         view: &'v FileView<'v>,
         context: &'v Context<'_, FileReadSummaries>,
         depth: AnalysisDepth,
-        is_wanted: &dyn Fn(StatementId) -> bool,
+        open: OpenComments<'_>,
     ) -> StencilFile<'v> {
         let mut file = self.with_specifications(view, context, depth);
         if file.needs_computations() {
-            self.add_computations(&mut file, context, is_wanted);
+            self.add_computations(&mut file, context, open);
         }
         file
     }
 
-    /// Like [`Stencils::analyse_statements`], but as if only the wanted statements had specifications.
+    /// Like [`Stencils::analyse_statements`], but as if only the open statements had specifications.
     pub(crate) fn analyse_specified<'v>(
         &'v self,
         view: &'v FileView<'v>,
         context: &'v Context<'_, FileReadSummaries>,
         depth: AnalysisDepth,
-        is_wanted: &dyn Fn(StatementId) -> bool,
+        open: OpenComments<'_>,
     ) -> StencilFile<'v> {
         let mut file = self.with_specifications(view, context, depth);
-        file.specifications.attached.retain(|comment| comment.construct_end.is_some() || is_wanted(comment.statement));
+        file.specifications
+            .attached
+            .retain(|comment| comment.construct_end.is_some() || (open.allows_comment)(comment.statement));
         if file.needs_computations() {
-            self.add_computations(&mut file, context, is_wanted);
+            self.add_computations(&mut file, context, open);
         }
         file
     }
@@ -172,7 +175,7 @@ impl Stencils {
         &self,
         file: &mut StencilFile<'_>,
         context: &Context<'_, FileReadSummaries>,
-        is_wanted: &dyn Fn(StatementId) -> bool,
+        open: OpenComments<'_>,
     ) {
         let view = file.view.clone();
         let comments = file.specifications.attached.iter();
@@ -198,20 +201,20 @@ impl Stencils {
             specified,
             keeps_details,
             omits_long_totals: file.depth.is_by_lines() && !self.options.paper,
-            is_wanted,
+            is_wanted: open.allows_comment,
             has_operator,
             has_element_factor,
             follows_indices,
-            library,
         };
-        (file.computations, file.cutoffs) =
-            limits::watch(|| computations::computations(view.tree(), view.names(), request));
+        let procedures = view.procedures();
+        let summaries = &ReadSummaries::new(&procedures, library);
+        (file.computations, file.cutoffs) = limits::watch(|| requested_computations(summaries, request));
         ReachedCutoff::record_all(file.cutoffs.iter().cloned());
 
         // A comment must hold in every build, so it cannot describe `a(i+HALO)` if the build chooses the macro.
         let builds = (!file.computations.is_empty()).then(|| Builds {
             variations: Variations::new(&view),
-            openmp: OpenMpBuild::new(file.configured_view, &file.computations, request),
+            openmp: OpenMpBuild::new(file.configured_view, &file.computations, request, library),
         });
         let withdraw = |computation: &mut Computation| {
             builds.iter().for_each(|builds| withdraw_varying(computation, &builds.variations, builds.openmp.as_ref()));
@@ -220,12 +223,12 @@ impl Stencils {
         if self.options.paper {
             // The paper describes each array in one way and has no operators, so the later steps do not apply.
             computations::restrict_to_paper(view.tree(), view.names(), &mut file.computations);
-            file.inference = file.demand().map(|demand| self.checked_inference(file, &demand)).unwrap_or_default();
+            file.inference = self.checked_inference(file, open);
             return;
         }
 
         if let Some(builds) = builds.as_ref().filter(|_| !specified.is_empty()) {
-            self.take_indices_as_specified(file, &builds.variations, request);
+            self.take_indices_as_specified(file, summaries, &builds.variations, request);
         }
         for index in specified_totals(file.check_input(&file.scopes()), &mut self.solver()) {
             if let Some(total) = file.computations[index].total.take() {
@@ -235,24 +238,27 @@ impl Stencils {
 
         // Inference comes first, because a comment can change how the reads of its arrays are described.
         let mut detailed_statements = BTreeSet::new();
-        if let Some(demand) = file.demand() {
-            // The set-up may change an operator, but not whether a statement needs one.
-            if let Some(builds) = builds.as_ref().filter(|_| !self.options.regions && !file.depth.is_by_lines()) {
-                detailed_statements = file.statements_needing_detail();
-                file.detail.computations =
-                    file.detailed_computations(&detailed_statements, library, &builds.variations);
-            }
-            file.inference = self.checked_inference(file, &demand);
+        // The set-up may change an operator, but not whether a statement needs one.
+        if let Some(builds) = builds.as_ref().filter(|_| !self.options.regions && !file.depth.is_by_lines()) {
+            detailed_statements = file.statements_needing_detail(open);
+            file.detail.computations = file.detailed_computations(&detailed_statements, summaries, &builds.variations);
         }
+        file.inference = self.checked_inference(file, open);
         let descriptions = describe_as_specified(file.check_input(&file.scopes()), false);
         apply_descriptions(&mut file.computations, descriptions, &withdraw);
         if let Some(builds) = &builds {
-            self.add_detail(file, &detailed_statements, library, &builds.variations);
+            self.add_detail(file, &detailed_statements, summaries, library, &builds.variations);
         }
     }
 
     /// Describes a statement with its indices [as they are written](IndexReading), if its comments do so.
-    fn take_indices_as_specified(&self, file: &mut StencilFile<'_>, variations: &Variations<'_>, request: Request<'_>) {
+    fn take_indices_as_specified(
+        &self,
+        file: &mut StencilFile<'_>,
+        summaries: &ReadSummaries<'_>,
+        variations: &Variations<'_>,
+        request: Request<'_>,
+    ) {
         let specified = &disputed_indices(file.check_input(&file.scopes()), &mut self.solver());
         if specified.is_empty() {
             return;
@@ -261,9 +267,9 @@ impl Stencils {
         let is_wanted = &|statement| specified.contains(&statement);
         let request =
             Request { selection, specified, is_wanted, follows_indices: false, omits_long_totals: false, ..request };
-        let mut candidates = computations::computations(file.view.tree(), file.view.names(), request);
+        let mut candidates = requested_computations(summaries, request);
         candidates.retain(|computation| specified.contains(&computation.statement));
-        let openmp = OpenMpBuild::new(file.configured_view, &candidates, request);
+        let openmp = OpenMpBuild::new(file.configured_view, &candidates, request, summaries.library);
         candidates.iter_mut().for_each(|computation| withdraw_varying(computation, variations, openmp.as_ref()));
         for (index, computation) in
             better_computations(file.check_input(&file.scopes()), candidates, &mut self.solver())
@@ -273,7 +279,8 @@ impl Stencils {
     }
 
     /// Infers the demanded specifications of a file, and keeps those that `check` accepts.
-    fn checked_inference(&self, file: &StencilFile<'_>, demand: &Demand) -> Inference {
+    fn checked_inference(&self, file: &StencilFile<'_>, open: OpenComments<'_>) -> Inference {
+        let Some(demand) = &file.demand(open) else { return Inference::default() };
         let scopes = file.scopes();
         let request = InferenceRequest {
             demand,
@@ -292,6 +299,7 @@ impl Stencils {
         &self,
         file: &mut StencilFile<'_>,
         known_statements: &BTreeSet<StatementId>,
+        summaries: &ReadSummaries<'_>,
         library: &ProgramLibrary<'_>,
         variations: &Variations<'_>,
     ) {
@@ -301,7 +309,7 @@ impl Stencils {
         let mut computations = std::mem::take(&mut file.detail.computations);
         computations.retain(|computation| statements.contains(&computation.statement));
         let (new, cutoffs) =
-            limits::watch(|| file.detailed_computations(&(&statements - known_statements), library, variations));
+            limits::watch(|| file.detailed_computations(&(&statements - known_statements), summaries, variations));
         computations.extend(new);
         // A lack of detail may leave a claim unchecked, but casts no doubt on a refutation at the same statement.
         file.cutoffs.extend(cutoffs.iter().cloned().chain(library.cutoffs.take()).map(|mut cutoff| {
@@ -435,17 +443,20 @@ impl StencilFile<'_> {
     }
 
     /// Returns the specifications that the depth of the analysis needs, if it needs any.
-    fn demand(&self) -> Option<Demand> {
+    fn demand<'d>(&'d self, open: OpenComments<'d>) -> Option<Demand<'d>> {
         match self.depth {
             AnalysisDepth::Lines | AnalysisDepth::Specified | AnalysisDepth::Computations => None,
             AnalysisDepth::MissingStencils => Some(Demand::Missing(covered_arrays(self.check_input(&self.scopes())))),
-            AnalysisDepth::StencilInference => Some(Demand::Written),
+            AnalysisDepth::StencilInference => {
+                Some(Demand::Written(WrittenComments::new(self.view.tree(), &self.computations, open)))
+            }
             AnalysisDepth::Inference => Some(Demand::All),
         }
     }
 
     /// Returns the stencils whose weights may depend on a set-up routine, or show only if a range is unrolled.
-    fn statements_needing_detail(&self) -> BTreeSet<StatementId> {
+    fn statements_needing_detail(&self, open: OpenComments<'_>) -> BTreeSet<StatementId> {
+        let Some(demand) = self.demand(open) else { return BTreeSet::new() };
         let may_gain = |computation: &&Computation| {
             (computation.is_root || computation.is_part)
                 && computation.reads_neighbour
@@ -453,6 +464,7 @@ impl StencilFile<'_> {
                 && !computation.has_build_dependent_formula()
                 && (computation.formula.as_ref().is_ok_and(|formula| formula.may_use_set_up)
                     || computation.arrays.iter().flatten().any(ArrayAccess::has_range))
+                && demand.may_need_operator(computation)
         };
         self.computations.iter().filter(may_gain).map(|computation| computation.statement).collect()
     }
@@ -461,14 +473,13 @@ impl StencilFile<'_> {
     fn detailed_computations(
         &self,
         statements: &BTreeSet<StatementId>,
-        library: &ProgramLibrary<'_>,
+        summaries: &ReadSummaries<'_>,
         variations: &Variations<'_>,
     ) -> Vec<Computation> {
         let as_written = self.computations.iter().filter(|found| found.index_reading == IndexReading::AsWritten);
         let as_written = &BTreeSet::from_iter(as_written.map(|computation| computation.statement)) & statements;
-        let (tree, names) = (self.view.tree(), self.view.names());
-        let mut computations = detailed_computations(tree, names, &(statements - &as_written), true, library);
-        computations.extend(detailed_computations(tree, names, &as_written, false, library));
+        let mut computations = detailed_computations(summaries, &(statements - &as_written), true);
+        computations.extend(detailed_computations(summaries, &as_written, false));
         computations.sort_by_key(Computation::id);
         computations.iter_mut().for_each(|computation| variations.withdraw_dependent(computation));
         computations

@@ -17,6 +17,7 @@ use compact_str::CompactString;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{assigned_names, has_conditional_code, lower_case, word_ranges};
+use crate::computations::statements_on_line;
 
 /// The scope of a statement whose [own scope](scope) is unknown.
 const EVERYWHERE: Span = Span { start: 0, end: u32::MAX };
@@ -105,12 +106,16 @@ impl<'p> Combinations<'p> {
     }
 }
 
-/// Returns the test for the statements of a configuration that have some spans in [`FileView::all_texts`].
+/// Returns the test for the statements of a configuration that have some spans in [`FileView::all_texts`], or share
+/// their line, and so their comments, with such a statement.
 pub(crate) fn is_among<'v>(view: &'v FileView<'_>, spans: &BTreeSet<Span>) -> impl Fn(StatementId) -> bool + use<'v> {
     let (tree, translate) = (view.tree(), view.primary().all_texts().span_converter(view.texts()));
     // A statement with a conditional continuation line ends elsewhere in each configuration.
     let starts = FxHashSet::from_iter(spans.iter().map(|span| span.start));
-    move |id| starts.contains(&translate(tree.statements[id].span).start)
+    move |id| {
+        let mut on_line = tree.statements[statements_on_line(tree, id)].iter();
+        on_line.any(|statement| starts.contains(&translate(statement.span).start))
+    }
 }
 
 /// The uses in a file of the statement functions whose branches its configurations [skip](skipped_names).

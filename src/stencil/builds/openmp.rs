@@ -8,7 +8,8 @@ use camfort_source::{Comment, Span};
 use camfort_syntax::{StatementId, Tree, UnitId};
 
 use crate::computations::{
-    ArrayAccess, Computation, ComputationId, Offsets, Reason, Request, Selection, computations, parts_of,
+    ArrayAccess, Computation, ComputationId, Offsets, ReadSummaries, Reason, Request, Selection, SummaryLibrary,
+    parts_of, requested_computations,
 };
 use crate::formula::Obstacle;
 
@@ -31,6 +32,7 @@ impl<'t> OpenMpBuild<'t> {
         view: &'t FileView<'_>,
         known_computations: &[Computation],
         request: Request<'_>,
+        library: &dyn SummaryLibrary,
     ) -> Option<Self> {
         let (tree, texts) = (view.tree(), view.texts());
         let units = affected_units(view, known_computations.iter().map(|computation| computation.unit).collect());
@@ -53,7 +55,7 @@ impl<'t> OpenMpBuild<'t> {
         let originals = BTreeMap::from_iter(specified.filter_map(|id| Some((build.counterpart(id)?, id))));
         let has_operator = &|id| originals.get(&id).is_some_and(|&original| (request.has_operator)(original));
         let unit_paths = BTreeSet::from_iter(build.units.iter().map(|&unit| tree.unit_path(unit)));
-        let (tree, resolved) = (other_view.tree(), other_view.names());
+        let tree = other_view.tree();
         let units =
             BTreeSet::from_iter(tree.units.indices().filter(|&unit| unit_paths.contains(&tree.unit_path(unit))));
         let is_wanted = &|id: StatementId| tree.unit_of[id].is_some_and(|unit| units.contains(&unit));
@@ -62,7 +64,7 @@ impl<'t> OpenMpBuild<'t> {
         let selection = if request.selection == Selection::Stencils { Selection::All } else { request.selection };
         let specified = &originals.keys().copied().collect();
         let request = Request { selection, specified, is_wanted, has_operator, ..request };
-        build.computations = computations(tree, resolved, request);
+        build.computations = requested_computations(&ReadSummaries::new(&other_view.procedures(), library), request);
         Some(build)
     }
 

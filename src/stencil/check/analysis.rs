@@ -18,7 +18,7 @@ use super::verdict::{SpecificationVerdicts, Verdict};
 use crate::attach::specified_spans;
 use crate::builds::{Combinations, OpenLines, has_conditional_code, is_among, is_auxiliary, summarise_for_any_build};
 use crate::computations::FileReadSummaries;
-use crate::infer::without_covered;
+use crate::infer::{OpenComments, without_covered};
 use crate::{AnalysisDepth, Infer, InferOptions, InferOutcome, StencilOptions, Stencils, rules};
 
 /// The options of `check`.
@@ -206,7 +206,11 @@ impl Check {
     ) -> CheckOutcome {
         let is_wanted = is_among(view, statements);
         let check = |depth| {
-            self.stencils.check(&self.stencils.analyse_specified(view, context, depth, &is_wanted), false, None)
+            self.stencils.check(
+                &self.stencils.analyse_specified(view, context, depth, OpenComments::for_statements(&is_wanted)),
+                false,
+                None,
+            )
         };
         let quick_result = check(AnalysisDepth::Lines);
         if all_hold(&quick_result) { quick_result } else { check(AnalysisDepth::Specified) }.into()
@@ -241,7 +245,12 @@ impl Check {
     ) -> CheckOutcome {
         let open_statements = missing.open_lines.statements(view);
         let is_open = |id| open_statements.contains(&id);
-        let mut file = self.stencils.analyse_statements(view, context, AnalysisDepth::MissingStencils, &is_open);
+        let mut file = self.stencils.analyse_statements(
+            view,
+            context,
+            AnalysisDepth::MissingStencils,
+            OpenComments::for_statements(&is_open),
+        );
         let inference = std::mem::take(&mut file.inference);
         let checked_file = self.stencils.check(&file, true, None);
         missing.add(view, inference, &checked_file.covered);

@@ -13,10 +13,12 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use camfort_math::symbolic::Affine;
 use camfort_project::program::definitions::Relation;
+use camfort_semantics::flow::UnitFlow;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{BoundProcedure, ImportOrigin, PassedObject, Resolved, ScopeKind, Shape, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation, Summaries};
@@ -231,7 +233,7 @@ impl SummaryLibrary for NoLibrary {
 pub struct ReadSummaries<'t> {
     pub procedures: &'t FileProcedures<'t>,
     /// The procedures of other files.
-    pub(super) library: &'t dyn SummaryLibrary,
+    pub(crate) library: &'t dyn SummaryLibrary,
     /// The array lower bounds that are not constants.
     pub lower_bounds: LowerBounds<'t>,
     pub(super) definitions: FileDefinitions<'t>,
@@ -240,6 +242,7 @@ pub struct ReadSummaries<'t> {
     pub(super) function_summaries: Summaries<UnitId, Option<Arc<FunctionReads>>>,
     pub(super) subroutine_summaries: Summaries<UnitId, Option<Arc<SubroutineReads>>>,
     pub(super) opaque_functions: Cache<UnitId, Option<Arc<OpaqueFunction>>>,
+    pub(super) flows: Cache<UnitId, Rc<UnitFlow>>,
 }
 
 impl<'t> ReadSummaries<'t> {
@@ -256,6 +259,7 @@ impl<'t> ReadSummaries<'t> {
             function_summaries: Summaries::default(),
             subroutine_summaries: Summaries::default(),
             opaque_functions: Cache::default(),
+            flows: Cache::default(),
         }
     }
 

@@ -139,12 +139,10 @@ pub struct Request<'r> {
     pub has_element_factor: bool,
     /// Whether [indices are followed](ValueContext::follows_indices).
     pub follows_indices: bool,
-    /// The summaries of the procedures in other files.
-    pub library: &'r dyn SummaryLibrary,
 }
 
 impl Request<'_> {
-    /// The request for all computations of a file on its own.
+    /// The request for all computations of a file.
     pub const ALL: Self = Request {
         selection: Selection::All,
         specified: &BTreeSet::new(),
@@ -154,14 +152,19 @@ impl Request<'_> {
         has_operator: &|_| false,
         has_element_factor: false,
         follows_indices: true,
-        library: &NoLibrary,
     };
 }
 
-/// Returns the requested computations of a file in source order.
+/// Returns the requested computations of a file in source order, without the procedures of other files.
 pub fn computations(tree: &Tree, resolved: &Resolved, request: Request<'_>) -> Vec<Computation> {
+    requested_computations(&ReadSummaries::new(&FileProcedures::new(tree, resolved), &NoLibrary), request)
+}
+
+/// Like [`computations`], for the file that `summaries` belong to and with the procedures that these know.
+pub(crate) fn requested_computations(summaries: &ReadSummaries<'_>, request: Request<'_>) -> Vec<Computation> {
+    let FileProcedures { tree, resolved, .. } = *summaries.procedures;
     let request = Request { keeps_details: request.keeps_details || !request.specified.is_empty(), ..request };
-    let Request { selection, specified, is_wanted, follows_indices, library, .. } = request;
+    let Request { selection, specified, is_wanted, follows_indices, .. } = request;
     let may_be_root = |id| may_be_in_root(tree, resolved, id) || may_read_neighbour(tree, id);
     let has_specification = |statements: &[StatementId]| statements.iter().any(|id| specified.contains(id));
     let is_needed = |_, statements: &[StatementId]| {
@@ -172,7 +175,7 @@ pub fn computations(tree: &Tree, resolved: &Resolved, request: Request<'_>) -> V
     };
     let mut computations = Vec::new();
     let shifted = ShiftedDimensions::default();
-    for_each_unit(tree, resolved, Origins::All { follows_indices }, library, is_needed, |unit| {
+    for_each_unit(summaries, Origins::All { follows_indices }, is_needed, |unit| {
         unit.records_subscripts = request.has_element_factor;
         // A specification of a construct, and the explanation of a failure, need all roots of their unit.
         if selection == Selection::Stencils || !has_specification(&unit.values.flow.statements.raw) {
@@ -191,12 +194,10 @@ pub fn computations(tree: &Tree, resolved: &Resolved, request: Request<'_>) -> V
 /// Describes some assignments with their short loops and sums unrolled, and with the values of module variables. The
 /// result is in source order, and omits the assignments to which that adds nothing. An assignment that adds to a scalar
 /// is described by its total, and not by its increment.
-pub fn detailed_computations(
-    tree: &Tree,
-    resolved: &Resolved,
+pub(crate) fn detailed_computations(
+    summaries: &ReadSummaries<'_>,
     statements: &BTreeSet<StatementId>,
     follows_indices: bool,
-    library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
     let mut computations = Vec::new();
     if statements.is_empty() {
@@ -204,12 +205,13 @@ pub fn detailed_computations(
     }
     let shifted = ShiftedDimensions::default();
     let is_needed = |_, unit_statements: &[StatementId]| unit_statements.iter().any(|id| statements.contains(id));
-    for_each_unit(tree, resolved, Origins::All { follows_indices }, library, is_needed, |unit| {
+    for_each_unit(summaries, Origins::All { follows_indices }, is_needed, |unit| {
         let mut search = FlowSearch::new(unit);
         for position in statements.iter().filter_map(|&statement| unit.values.flow.position(statement)) {
             let root = unit.non_root(&mut search, position, true).map(|root| Root { is_root: true, ..root });
             let statement = unit.values.flow.statements[position];
-            let computation = at_statement(tree, statement, || describe::describe_in_detail(unit, &shifted, root?));
+            let computation =
+                at_statement(unit.values.tree, statement, || describe::describe_in_detail(unit, &shifted, root?));
             computations.extend(
                 computation.map(|computation| Computation { loops: enclosing_loops(unit, position), ..computation }),
             );
@@ -310,6 +312,9 @@ fn unit_roots(
 ) -> Vec<Computation> {
     let ValueContext { tree, flow, .. } = unit.values;
     let describe_root = |root: &Root| {
+        if !unit.concerns_wanted(root) {
+            return None;
+        }
         let statement = flow.statements[root.position];
         let is_pointwise = !specified.contains(&statement)
             && is_alone_on_line(tree, statement)
@@ -323,7 +328,7 @@ fn unit_roots(
             describe(root)
         };
         debug_assert!(!(is_pointwise && computation.reads_neighbour));
-        Computation { is_pointwise, ..computation }
+        Some(Computation { is_pointwise, ..computation })
     };
 
     let (mut roots, covered_positions) = unit.describe_roots(search, false, describe_root);
@@ -396,8 +401,11 @@ fn non_roots(
             }
             unit.non_root(search, position, is_assignment)
         });
-        let non_roots = Vec::from_iter(non_roots.filter(|root| !(is_optional && describe::is_pointwise(unit, root))));
-        for root in non_roots {
+        let is_needed = |root: &Root| {
+            (unit.concerns_wanted(root) || specified.contains(&statement) || !is_alone_on_line(tree, statement))
+                && !(is_optional && describe::is_pointwise(unit, root))
+        };
+        for root in Vec::from_iter(non_roots.filter(is_needed)) {
             let has_reads = !root.contributions.is_empty();
             let is_part = parts.contains(&ComputationId { statement, is_assignment: root.is_assignment });
             // A part such as `half = 0.5` has nothing to annotate, but a comment above it must still be checked.
@@ -417,8 +425,9 @@ fn non_roots(
 pub fn survey_computations(tree: &Tree, resolved: &Resolved, library: &dyn SummaryLibrary) -> Vec<SurveyComputation> {
     let mut computations = Vec::new();
     let is_needed = |_, statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, id));
-    for_each_unit(tree, resolved, Origins::Loops, library, is_needed, |unit| {
-        let describe = |root: &Root| forms::survey_computation(unit, root);
+    let procedures = FileProcedures::new(tree, resolved);
+    for_each_unit(&ReadSummaries::new(&procedures, library), Origins::Loops, is_needed, |unit| {
+        let describe = |root: &Root| Some(forms::survey_computation(unit, root));
         computations.extend(unit.describe_roots(&mut FlowSearch::new(unit), true, describe).0);
     });
     computations.sort_by_key(|entry: &SurveyComputation| entry.computation.statement);
@@ -436,15 +445,12 @@ enum Origins {
 
 /// Analyses each program unit that `is_needed` accepts, given its statements.
 fn for_each_unit(
-    tree: &Tree,
-    resolved: &Resolved,
+    summaries: &ReadSummaries<'_>,
     origins: Origins,
-    library: &dyn SummaryLibrary,
     is_needed: impl Fn(UnitId, &[StatementId]) -> bool,
     mut visit: impl FnMut(&mut UnitContext<'_>),
 ) {
-    let procedures = FileProcedures::new(tree, resolved);
-    let summaries = ReadSummaries::new(&procedures, library);
+    let procedures @ &FileProcedures { tree, resolved, .. } = summaries.procedures;
     let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
     for (unit, statements) in procedures.all_statements().iter_enumerated() {
         // The computations of a template or generic subprogram depend on its instance.
@@ -452,7 +458,7 @@ fn for_each_unit(
             continue;
         }
         let flow = summaries.conservative_flow(unit);
-        let edges = NamedEdges::new(&summaries, &flow);
+        let edges = NamedEdges::new(summaries, &flow);
         let call_results: &CallResults<'_> =
             &|evaluator, callee, argument| summaries.call_results(evaluator, callee, argument);
         let values = ValueContext {
@@ -461,7 +467,7 @@ fn for_each_unit(
             changed_by_internal: &changed_by_internal,
             ..ValueContext::new(tree, resolved, &flow, &summaries.lower_bounds)
         };
-        let mut context = UnitContext::new(values, &summaries, origins != Origins::Loops);
+        let mut context = UnitContext::new(values, summaries, origins != Origins::Loops);
         at_statement(tree, tree.units[unit].first, || visit(&mut context));
     }
 }

@@ -31,14 +31,14 @@ struct Operands {
 }
 
 impl UnitContext<'_> {
-    /// Calls `describe` on each root that varies with a loop or section, in source order, and returns the results with
-    /// the positions of the roots and of their parts. The `Root` values are not retained, because they can be large.
+    /// Calls `describe` on each root that varies with a loop or section, in source order, and returns its results with
+    /// the positions of all roots and of their parts. The `Root` values are not retained, because they can be large.
     /// `includes_fixed_reads` adds the assignments whose array reads have no induction variable (paper, section 2.1).
     pub(super) fn describe_roots<T>(
         &self,
         search: &mut FlowSearch<'_, '_>,
         includes_fixed_reads: bool,
-        mut describe: impl FnMut(&Root) -> T,
+        mut describe: impl FnMut(&Root) -> Option<T>,
     ) -> (Vec<T>, FixedBitSet) {
         let ValueContext { tree, resolved, flow, .. } = self.values;
         let may_be_root = |&position: &FlowPosition| {
@@ -66,11 +66,12 @@ impl UnitContext<'_> {
             // An abandoned search may have missed the read that varies, so its statement is reported as a root.
             if root.contributions.iter().any(|contribution| root.is_incomplete || is_relative(contribution)) {
                 in_root.extend(absorbed_indices);
-                roots.insert(position, describe(&root));
+                in_root.insert(position.index());
+                roots.extend(describe(&root).map(|described| (position, described)));
             } else if includes_fixed_reads && !root.contributions.is_empty() && !in_non_root.contains(position.index())
             {
                 in_non_root.extend(absorbed_indices);
-                non_roots.insert(position, describe(&Root { is_root: false, ..root }));
+                non_roots.extend(describe(&Root { is_root: false, ..root }).map(|described| (position, described)));
             }
         };
 
@@ -84,7 +85,6 @@ impl UnitContext<'_> {
 
         // With cyclic flow, a statement may be visited before the root that it is part of.
         non_roots.retain(|&position, _| !in_root.contains(position.index()));
-        in_root.extend(roots.keys().map(|position| position.index()));
         roots.append(&mut non_roots);
         (roots.into_values().collect(), in_root)
     }
@@ -117,7 +117,7 @@ impl UnitContext<'_> {
                 continue;
             }
             let root = search.contributions(position);
-            if root.is_incomplete || root.contributions.is_empty() {
+            if root.is_incomplete || root.contributions.is_empty() || !self.concerns_wanted(&root) {
                 covered_positions.extend(root.parts.iter().map(|part| part.index()));
                 continue;
             }
@@ -149,8 +149,11 @@ impl UnitContext<'_> {
             let Some(Operands { lowered, is_specifiable, has_two_elements }) = self.operands_at(position) else {
                 continue;
             };
-            let mut computation =
-                Computation { is_origin_root: true, ..describe(&search.operand_reads(position, lowered)) };
+            let root = search.operand_reads(position, lowered);
+            if !self.concerns_wanted(&root) {
+                continue;
+            }
+            let mut computation = Computation { is_origin_root: true, ..describe(&root) };
             // No comment can describe these operands, but the report lists their arrays with that reason.
             if !is_specifiable {
                 computation.withdraw(|_| Some((Reason::NotAComputation, tree.statements[statement].span)));

@@ -1,6 +1,7 @@
 //! Computes the read summaries of a file's procedures ([`super::function`]).
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 use std::sync::Arc;
 
 use camfort_semantics::flow::{BlockId, Effects, FlowPosition, UnitFlow, VariableId, Variables, unit_flow};
@@ -77,8 +78,9 @@ impl<'t> ReadSummaries<'t> {
     }
 
     /// Returns the flow of a unit. Only pure functions are assumed to have no side effects.
-    pub(super) fn conservative_flow(&self, unit: UnitId) -> UnitFlow {
-        self.flow(unit, self.effects_assuming(unit, &|symbol| self.procedures.is_pure(symbol)))
+    pub(super) fn conservative_flow(&self, unit: UnitId) -> Rc<UnitFlow> {
+        let effects = || self.effects_assuming(unit, &|symbol| self.procedures.is_pure(symbol));
+        self.flows.get_or_compute(unit, || Rc::new(self.flow(unit, effects())))
     }
 
     fn flow(&self, unit: UnitId, effects: Effects) -> UnitFlow {

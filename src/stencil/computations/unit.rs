@@ -12,6 +12,7 @@ use camfort_syntax::{Name, StatementId, StatementKind};
 use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::contribution::Root;
 use super::coordinate::Frame;
 use super::function::ReadSummaries;
 use super::lines::whole_lines;
@@ -35,7 +36,9 @@ pub struct UnitContext<'t> {
     pub uses_origins: bool,
     /// Whether the elements of formulas keep their subscripts, by which an operator or a definition may name them.
     pub(super) records_subscripts: bool,
-    /// The positions at which no root is wanted.
+    /// The positions whose computations are not wanted.
+    unwanted_positions: FixedBitSet,
+    /// The unwanted positions that are not even searched for roots.
     skipped_positions: FixedBitSet,
     pub(super) memo: UnitMemo,
 }
@@ -77,8 +80,9 @@ pub(super) struct UnitMemo {
 impl<'t> UnitContext<'t> {
     /// Creates the context, with empty caches.
     pub fn new(values: ValueContext<'t>, functions: &'t ReadSummaries<'t>, uses_origins: bool) -> Self {
-        let (skipped_positions, memo) = Default::default();
-        UnitContext { values, functions, uses_origins, records_subscripts: true, skipped_positions, memo }
+        let (unwanted_positions, skipped_positions, memo) = Default::default();
+        let records_subscripts = true;
+        UnitContext { values, functions, uses_origins, records_subscripts, unwanted_positions, skipped_positions, memo }
     }
 
     /// Skips the statements on which the comments of the wanted ones do not depend. The comment on a scalar depends on
@@ -92,6 +96,9 @@ impl<'t> UnitContext<'t> {
             positions.insert(position.index());
             scalar_loops.extend(self.defines_scalar(position).then(|| flow.loops.innermost(position)));
         }
+        self.unwanted_positions = positions.clone();
+        self.unwanted_positions.toggle_range(..);
+
         for body in scalar_loops.iter().flatten().map(|&id| flow.positions_of(id)) {
             positions.insert_range(body.start().index()..body.end().index() + 1);
         }
@@ -105,6 +112,11 @@ impl<'t> UnitContext<'t> {
 
     pub(super) fn is_skipped(&self, position: FlowPosition) -> bool {
         self.skipped_positions.contains(position.index())
+    }
+
+    /// Returns whether the computation of a root, or of one of its parts, is wanted.
+    pub(super) fn concerns_wanted(&self, root: &Root) -> bool {
+        root.parts.iter().chain([&root.position]).any(|position| !self.unwanted_positions.contains(position.index()))
     }
 
     /// Returns the identity for a new read.

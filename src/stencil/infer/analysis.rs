@@ -14,10 +14,10 @@ use camfort_syntax::nesting::Omission;
 use camfort_syntax::{StatementId, Tree};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::branches::Candidates;
+use super::candidates::Candidates;
 use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions, is_shared};
 use super::outcome::InferOutcome;
-use super::{CommentStyle, DraftCache, Inference, InferenceFilter, branches, infer};
+use super::{CommentStyle, DraftCache, Inference, InferenceFilter, OpenComments, branches, infer};
 use crate::builds::{Combinations, OpenLines, is_among, summarise_for_any_build};
 use crate::check::{CheckedFile, Verdict};
 use crate::computations::FileReadSummaries;
@@ -30,7 +30,7 @@ pub struct InferOptions {
     pub stencils: StencilOptions,
     /// The filter that restricts inference to a procedure, a range of lines or an array.
     pub filter: InferenceFilter,
-    /// Whether the arrays of evidently pointwise statements may be missing from the result, unless they are annotated.
+    /// Whether the arrays that get no comment may be missing from the result, as those of pointwise statements are.
     /// This saves time if the result is not listed.
     pub omits_pointwise: bool,
     /// In an update, the arrays to annotate even if their statements show no neighbour. An update also reports the
@@ -123,8 +123,8 @@ impl Infer {
         let candidates = RefCell::new(Candidates::from(open_lines));
         let analyse = &|view: &FileView<'_>| self.outcome(view, &context.for_view(view), &mut candidates.borrow_mut());
         let (primary, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        branches::merge_configurations(view, primary, other_outcomes, &|combination, statements| {
-            self.infer_in_combination(combination, context, statements).0
+        branches::merge_configurations(view, primary, other_outcomes, &|combination, candidates, statements| {
+            self.infer_in_combination(combination, context, candidates, statements).0
         })
     }
 
@@ -183,8 +183,9 @@ impl Infer {
         candidates: &Candidates,
     ) -> (Inference, CheckedFile) {
         let open_statements = candidates.open_lines.statements(view);
-        let is_open = |id| open_statements.contains(&id);
-        self.infer_statements(view, &|depth| self.stencils.analyse_statements(view, context, depth, &is_open))
+        let allows_comment = &|id| open_statements.contains(&id);
+        let open = OpenComments { allows_comment, allows_operator: &candidates.operator_test(view) };
+        self.infer_statements(view, &|depth| self.stencils.analyse_statements(view, context, depth, open))
     }
 
     /// Infers the specifications of some statements in one of the [`Combinations`], which only votes on these. Their
@@ -193,10 +194,15 @@ impl Infer {
         &self,
         view: &FileView<'_>,
         context: &Context<'_, FileReadSummaries>,
+        candidates: &Candidates,
         statements: &BTreeSet<Span>,
     ) -> (Inference, CheckedFile) {
-        let (context, is_wanted) = (context.for_view(view), is_among(view, statements));
-        self.infer_statements(view, &|depth| self.stencils.analyse_specified(view, &context, depth, &is_wanted))
+        let context = context.for_view(view);
+        let open = OpenComments {
+            allows_comment: &is_among(view, statements),
+            allows_operator: &candidates.operator_test(view),
+        };
+        self.infer_statements(view, &|depth| self.stencils.analyse_specified(view, &context, depth, open))
     }
 
     /// Infers and checks the specifications of the statements that a function analyses.
@@ -265,7 +271,7 @@ impl Infer {
         let Combinations { views, untested } = Combinations::new(view, &statements);
         // A configuration objects to the comment of each included statement for which it proposes none.
         for (combination, _) in &views {
-            let (inference, checked_file) = self.infer_in_combination(combination, context, &statements);
+            let (inference, checked_file) = self.infer_in_combination(combination, context, &candidates, &statements);
             inclusions.extend(self.configuration_inclusions(combination, &inference, &checked_file)?);
         }
         // A combination that was not analysed may read other elements, so it counts as a disagreement. A file that

@@ -53,4 +53,9 @@ impl ArraySource {
                 && access.reads.iter().any(|read| read.offsets.contains(&Some(UNKNOWN_FIXED))),
         }
     }
+
+    /// Returns whether only scalars bring the neighbours of the array to the line of the computation.
+    pub(super) fn is_brought(&self) -> bool {
+        self.reads_neighbour && !self.shows_neighbour
+    }
 }

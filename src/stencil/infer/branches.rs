@@ -10,14 +10,15 @@ use camfort_source::Span;
 use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::candidates::Candidates;
 use super::convert::as_bound;
 use super::included::is_shared;
 use super::{Approximation, InferOutcome, Inference, InferredComputation, InferredSpecification, Reason};
-use crate::builds::{Combinations, OpenLines, has_conditional_code, is_in_optional_term, line_starts};
+use crate::builds::{Combinations, has_conditional_code, is_in_optional_term};
 use crate::computations::ComputationId;
 
-/// Infers the specifications of the statements with some spans in one of the [`Combinations`].
-type Vote<'v> = dyn Fn(&FileView<'_>, &BTreeSet<Span>) -> Inference + 'v;
+/// Infers the specifications of the candidates with some spans in one of the [`Combinations`].
+type Vote<'v> = dyn Fn(&FileView<'_>, &Candidates, &BTreeSet<Span>) -> Inference + 'v;
 
 /// Merges the outcomes of the other preprocessor configurations into the outcome of the primary configuration.
 ///
@@ -48,20 +49,21 @@ pub(super) fn merge_configurations(
     merged.insertions = insertions.into_values().flatten().collect();
 
     let translate = view.all_texts().span_converter(view.texts());
-    // A statement outside the conditionals occurs in every configuration, but is listed once. The condition and the
-    // assignment of a one-line IF have the same span, so the key distinguishes them.
-    let mut seen_spans: FxHashSet<(Span, bool)> = merged
+    // A statement outside the conditionals occurs in every configuration, but is listed once, even if a conditional
+    // continuation line moves its end. The condition and the assignment of a one-line IF have the same span, so the key
+    // distinguishes them.
+    let mut listed: FxHashSet<(u32, bool)> = merged
         .inference
         .computations
         .iter()
-        .map(|computation| (translate(computation.span), computation.is_assignment))
+        .map(|computation| (translate(computation.span).start, computation.is_assignment))
         .collect();
     let mut first_id = view.tree().statements.len() as u32;
     for (further_view, mut outcome) in views[1..].iter().zip(other_outcomes) {
         let translate = view.all_texts().span_converter(further_view.texts());
         let renumber = |statement: StatementId| StatementId::from_raw(first_id + statement.raw());
         for computation in outcome.inference.computations {
-            let is_new = seen_spans.insert((translate(computation.span), computation.is_assignment));
+            let is_new = listed.insert((translate(computation.span).start, computation.is_assignment));
             if is_new {
                 merged.inference.computations.push(relocated(computation, &translate, &renumber));
             }
@@ -87,40 +89,6 @@ pub(super) fn merge_configurations(
     }
     merged.inference.computations.sort_by_key(|computation| computation.span);
     merged
-}
-
-/// The statements of a file that have a specification in all configurations so far that compile them. No other
-/// statement gets a comment, so a further configuration need not analyse it. Spans refer to [`FileView::all_texts`].
-#[derive(Default)]
-pub(super) struct Candidates {
-    /// The spans of the statements that have had a specification, by their [line](line_starts).
-    annotated: BTreeSet<(u32, Span)>,
-    pub open_lines: OpenLines,
-}
-
-impl From<OpenLines> for Candidates {
-    fn from(open_lines: OpenLines) -> Self {
-        Candidates { open_lines, ..Candidates::default() }
-    }
-}
-
-impl Candidates {
-    /// Adds the result of a configuration.
-    pub(super) fn add(&mut self, view: &FileView<'_>, inference: &Inference) {
-        let lines = FxHashMap::from_iter(line_starts(view));
-        let translate = view.primary().all_texts().span_converter(view.texts());
-        let mut annotated_lines = FxHashSet::default();
-        for computation in inference.computations.iter().filter(|found| !found.specifications.is_empty()) {
-            let Some(&line) = lines.get(&computation.statement) else { continue };
-            annotated_lines.insert(line);
-            self.annotated.insert((line, translate(computation.span)));
-        }
-        self.open_lines.close_except(lines.into_values(), &annotated_lines);
-    }
-
-    pub(super) fn spans(&self) -> impl Iterator<Item = Span> {
-        self.annotated.iter().filter_map(|(line, span)| self.open_lines.contains(*line).then_some(*span))
-    }
 }
 
 /// The specifications that one configuration proposes above one line. Arrays have their names in lower case.
@@ -235,7 +203,7 @@ fn withdraw_disputed(views: &[FileView<'_>], outcomes: &mut [&mut InferOutcome],
     let Combinations { views: combinations, untested } = Combinations::new(primary, &statements);
     for (view, statements) in &combinations {
         let starts = Some(statements.iter().map(|span| span.start).collect());
-        ballots.push(Ballot { view, starts, proposals: proposals(view, &vote(view, statements)) });
+        ballots.push(Ballot { view, starts, proposals: proposals(view, &vote(view, &candidates, statements)) });
     }
 
     for (view, outcome) in views.iter().zip(outcomes) {

@@ -28,7 +28,8 @@ use super::{
 };
 use crate::StencilOptions;
 use crate::computations::{
-    ArrayAccess, Computation, ConstantNames, Interpretation, Offsets, RelativeRead, at_statement, specifiable_offsets,
+    ArrayAccess, Computation, ConstantNames, Description, Interpretation, Offsets, RelativeRead, at_statement,
+    specifiable_offsets,
 };
 use crate::index_record::index_records;
 use crate::spec::{Approximation, ComputationKind, Region, union_to_region, union_to_short_region};
@@ -72,7 +73,7 @@ pub fn infer(tree: &Tree, computations: &[Computation], options: &StencilOptions
 /// The specifications of a file that are wanted, and the way to write them.
 #[derive(Clone, Copy)]
 pub(crate) struct InferenceRequest<'r> {
-    pub demand: &'r Demand,
+    pub demand: &'r Demand<'r>,
     /// Whether to add the weaker alternatives on which preprocessor configurations may agree.
     pub has_builds: bool,
     pub options: &'r StencilOptions,
@@ -223,7 +224,7 @@ struct ArrayWriter<'a> {
     /// Whether the statement names a neighbour of the array, and does not only get some through scalars.
     shows_neighbour: bool,
     /// Whether weaker specifications are needed, because preprocessor configurations may disagree.
-    needs_alternatives: bool,
+    has_builds: bool,
     language: Language,
     cache: &'a DraftCache,
 }
@@ -249,7 +250,7 @@ impl ArrayWriter<'_> {
 
     /// Returns the specifications of the array, and the weaker alternatives to an operator, strongest first.
     fn specifications(&self) -> (Vec<InferredSpecification>, Vec<InferredSpecification>) {
-        let ArrayWriter { access, shows_neighbour, needs_alternatives, language, .. } = *self;
+        let ArrayWriter { access, shows_neighbour, has_builds, language, .. } = *self;
         let regions = self.regions(access);
 
         // An operator cannot state the fixed index of `a(i+1,1) - a(i,1)`, which `language.fixed` requests.
@@ -260,7 +261,7 @@ impl ArrayWriter<'_> {
         {
             let ArrayOperator { kind, sum, plain, needs_region, allows_region } = operator;
             let mut alternatives = Vec::new();
-            if needs_alternatives {
+            if has_builds {
                 alternatives.push(with_operator(region, kind, plain));
                 alternatives.extend(shows_neighbour.then(|| region.clone()));
             }
@@ -305,9 +306,9 @@ fn with_operator(region: &InferredSpecification, kind: ComputationKind, sum: Ope
     InferredSpecification { body, states_read_once: false, kind, operator: Some(sum), ..region.clone() }
 }
 
-fn infer_computation(
+fn infer_computation<'c>(
     tree: &Tree,
-    computation: &Computation,
+    computation: &'c Computation,
     points: &InsertionPoints<'_>,
     weighed_later: &WeighedParts,
     InferenceRequest { demand, has_builds, options, cache, detailed, holds }: InferenceRequest<'_>,
@@ -340,10 +341,15 @@ fn infer_computation(
     let language = Language::from(options);
     let detailed = detailed.binary_search_by_key(&computation.id(), Computation::id).ok().map(|found| &detailed[found]);
     let mut lines = Vec::new();
-    let arrays = computation.arrays.iter().enumerate();
-    for (index, array) in arrays.filter(|(index, _)| !computation.implied_arrays.contains(index)) {
-        let access = match array {
-            Ok(access) => access,
+    let arrays = computation.arrays.iter().enumerate().filter(|(index, _)| !computation.implied_arrays.contains(index));
+    let with_source = |(index, array): (usize, &'c Description)| {
+        (index, array.as_ref().map(|access| (access, ArraySource::new(tree, computation, index, access))))
+    };
+    let arrays = Vec::from_iter(arrays.map(with_source));
+    let is_stencil = arrays.iter().flat_map(|(_, array)| array).any(|(_, source)| source.shows_neighbour);
+    for (index, array) in arrays {
+        let (access, source) = match array {
+            Ok(described) => described,
             Err(undescribed) => {
                 let (variable, reason, span) = (undescribed.spelling.to_string(), undescribed.reason, undescribed.span);
                 inferred.unspecified.push(UnspecifiedArray { variable, reason, span });
@@ -354,18 +360,18 @@ fn infer_computation(
             inferred.kind = access.kind;
         }
 
-        let source = ArraySource::new(tree, computation, index, access);
-        let need = demand.need(computation, access, &source, weighed_later);
-        if need == Need::Nothing {
-            inferred.sources.push(source);
+        let need = demand.need(computation, access, &source, is_stencil, weighed_later);
+        let (shows_neighbour, is_brought) = (source.shows_neighbour, source.is_brought());
+        inferred.sources.push(source);
+        if need == Need::Nothing || need == Need::Sample && !lines.is_empty() {
             continue;
         }
-        let shows_neighbour = source.shows_neighbour;
-        let language = Language { regions: language.regions || need == Need::Regions, ..language };
-        let needs_alternatives = has_builds && need == Need::Specifications;
-        let writer =
-            ArrayWriter { computation, detailed, index, access, shows_neighbour, needs_alternatives, language, cache };
+        let language =
+            Language { regions: language.regions || matches!(need, Need::Sample | Need::Regions), ..language };
+        let writer = ArrayWriter { computation, detailed, index, access, shows_neighbour, has_builds, language, cache };
         let (specifications, alternatives) = writer.specifications();
+        let may_be_written = matches!(need, Need::Regions | Need::Specifications)
+            || specifications.iter().any(|specification| specification.operator.is_some());
         let obstacle = points.obstacle(computation, &access.spelling);
         let obstacle = obstacle.or(access.has_unlike_statements.then_some(Reason::SeveralStatementsOnLine));
         let variable = || access.spelling.to_string();
@@ -377,7 +383,7 @@ fn infer_computation(
             let open = access.open_subscripts.first().map(|open| (open.reason, open.span));
             let (reason, span) = open.unwrap_or((Reason::AbsoluteOnly, blamed_read(access).unwrap_or(inferred.span)));
             inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason, span });
-        } else if need == Need::Specifications && !holds(inferred.insertion_statement, &texts(&specifications)) {
+        } else if may_be_written && !holds(inferred.insertion_statement, &texts(&specifications)) {
             let (reason, span) = (Reason::RejectedByCheck, inferred.span);
             inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason, span });
             lines.extend(writer.fallback(inferred.insertion_statement, holds));
@@ -387,11 +393,10 @@ fn infer_computation(
             inferred.boundary_subscripts.extend(boundary_subscript);
             lines.extend(specifications);
             inferred.alternatives.extend(alternatives);
-            if needs_alternatives && (shows_neighbour || !source.reads_neighbour) {
+            if has_builds && may_be_written && !is_brought {
                 inferred.alternatives.extend(writer.region_without_frame());
             }
         }
-        inferred.sources.push(source);
     }
     inferred.specifications = merged_lines(lines);
     inferred
@@ -424,16 +429,8 @@ pub(crate) fn specifications_of(
     }
     let ArraySource { shows_neighbour, .. } = ArraySource::new(tree, computation, index, access);
     let cache = &DraftCache::default();
-    let writer = ArrayWriter {
-        computation,
-        detailed: None,
-        index,
-        access,
-        shows_neighbour,
-        needs_alternatives: false,
-        language,
-        cache,
-    };
+    let writer =
+        ArrayWriter { computation, detailed: None, index, access, shows_neighbour, has_builds: false, language, cache };
     let (mut lines, _) = writer.specifications();
     for line in &mut lines {
         if let (Some(inferred), Some(stated)) = (&line.operator, stated)

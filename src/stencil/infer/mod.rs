@@ -6,6 +6,7 @@
 mod analysis;
 mod array_source;
 mod branches;
+mod candidates;
 mod convert;
 mod demand;
 mod describe;
@@ -28,7 +29,7 @@ mod unprotected;
 pub use analysis::{Infer, InferOptions, RequestedArrays};
 pub use convert::{DraftCache, Language, infer, regions_of, subscript_scheme};
 pub(crate) use convert::{InferenceRequest, infer_demanded, specifications_of};
-pub(crate) use demand::Demand;
+pub(crate) use demand::{Demand, OpenComments, WrittenComments};
 pub use describe::describe_reads;
 pub use included::IncludedInsertions;
 pub use inference::{BoundarySubscript, Inference, InferredComputation, ListedRead, UnspecifiedArray};

@@ -40,6 +40,32 @@ fn a_comment_stands_on_the_statement_that_shows_a_neighbour() {
 }
 
 #[test]
+fn a_further_configuration_votes_on_all_that_the_earlier_ones_left_open() {
+    for body in [
+        // The first configuration has no operator, so both get the region.
+        "#ifdef LINEAR\ngain = 1\n#else\ngain = abs(a(i))\n#endif\n\
+         != stencil forward(depth=1, dim=1) :: a\nb(i) = a(i+1) - gain*a(i)",
+        // In one configuration, the operator of the last statement replaces that of `slope`.
+        "!= stencil value(dim=1, at=1) :: a\nright = a(i+1)\nslope = right - a(i)\n\
+         #ifdef LINEAR\nfactor = slope\n#else\nfactor = abs(slope)\n#endif\nb(i) = factor",
+        // An optional term has an array that the first configuration does not read.
+        "!= stencil centered(depth=1, dim=1, nonpointed) :: a; 2*diff(dim=1) :: c\n\
+         b(i) = max(a(i-1), a(i+1)) &\n#ifdef SOURCE\n+ c(i+1) - c(i-1) &\n#endif\n+ 1",
+        // A scalar brings `a` even without the optional term, so the comment cannot be about that term alone.
+        "!= stencil backward(depth=1, dim=1) :: a\nx = max(a(i-1), a(i))\n!= stencil diff(dim=1, at=1/2) :: c\n\
+         y = x + (c(i+1) - c(i)) &\n#ifdef SOURCE\n+ a(i+1) &\n#endif\n+ 1\nb(i) = max(y, 1.0)",
+        // Both statements of a line vote in a combination of branches.
+        "#ifndef UPWIND\n!= access backward(depth=1, dim=1) :: a\nx = max(a(i-1), a(i))\n\
+         #else\n!= stencil backward(depth=1, dim=1) :: c\nx = max(c(i), c(i-1))\n#endif\n#ifdef BOTH\n\
+         != stencil value(dim=1, at=1) :: b; atLeast, forward(depth=1, dim=1) :: c\n\
+         != stencil atMost, centered(depth=1, dim=1) :: c\nq(i,j) = b(i+1) - x; p(i,j) = c(i+1) - c(i)\n#endif",
+    ] {
+        assert_inferred(&[], body);
+        assert_inferred(&["--statistics"], body);
+    }
+}
+
+#[test]
 fn the_last_statement_repeats_a_difference_or_an_interpolation() {
     for body in [
         "!= stencil diff(dim=1, at=1/2) :: a\nt = a(i+1) - a(i)\n!= stencil -diff(dim=1, at=1/2) :: a\nb(i) = b(i) - t",

@@ -37,6 +37,19 @@ fn every_output_counts_the_same_statements() {
     }
 }
 
+#[test]
+fn a_statement_whose_last_line_is_conditional_counts_once() {
+    let source = "subroutine s(a, b, c, n)\nreal :: a(n), b(n), c(n)\ndo i = 2, n\nt = a(i+1)\n\
+                  b(i) = t + a(2*i) &\n#ifdef MORE\n+ a(3*i)\n#else\n+ 1\n#endif\n\
+                  c(i) = a(i+1) - a(i) &\n#ifdef MORE\n+ 2\n#else\n+ 1\n#endif\nend do\nend\n";
+    let folder = Folder::with(&[("a.F90", source)]);
+    for option in ["--diff", "--why"] {
+        let notes = folder.run(&["infer", option]).notes;
+        assert!(notes.contains("2 stencils: 1 with an operator, 0 with a region only, 1 unprotected"), "{notes}");
+    }
+    assert_eq!(folder.run(&["infer", "--why"]).output.lines().count(), 1);
+}
+
 /// Each line that ends in `!` is unprotected.
 const COMBINATIONS: &str = "\
 subroutine slope(n, a, h, g, s, m, east, west, new, old)

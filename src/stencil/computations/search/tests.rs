@@ -10,13 +10,14 @@ use std::path::Path;
 use camfort_project::workspace::{SourceOptions, parse};
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{self, ModuleIndex};
+use camfort_semantics::procedures::FileProcedures;
 use fixedbitset::FixedBitSet;
 use proptest::prelude::*;
 use proptest::test_runner::TestRunner;
 
 use crate::computations::search::reaching::collect_unvisited_inputs;
 use crate::computations::search::*;
-use crate::computations::{NoLibrary, Origins, for_each_unit};
+use crate::computations::{NoLibrary, Origins, ReadSummaries, for_each_unit};
 use crate::indices::{Distance, add_distances};
 
 /// The maximum number of statements that the oracle visits for one root.
@@ -356,7 +357,8 @@ fn compare(text: &str, tally: &Tally) -> Result<(), String> {
             }
         }
     };
-    for_each_unit(&tree, &resolved, Origins::Loops, &NoLibrary, |_, _| true, visit);
+    let procedures = FileProcedures::new(&tree, &resolved);
+    for_each_unit(&ReadSummaries::new(&procedures, &NoLibrary), Origins::Loops, |_, _| true, visit);
     differences.first().map_or(Ok(()), |difference| Err(format!("{text}{difference}")))
 }
 
