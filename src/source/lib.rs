@@ -54,8 +54,9 @@ pub use headers::HeaderCache;
 pub use lookback::hollerith_length;
 pub use options::{FormChoice, HeaderChoice, PrescanOptions};
 pub use preprocess::{
-    BranchModel, BranchScope, DependentLines, LineRole, MacroForm, NamedCombinations, UNKNOWN_STATEMENT, VaryingMacro,
-    VaryingMacros, compared_macros, disabled_lines, include_candidates, line_role, macro_name,
+    BranchCoverage, BranchModel, BranchScope, DependentLines, LineRole, MacroForm, NamedCombinations,
+    UNKNOWN_STATEMENT, VaryingMacro, VaryingMacros, compared_macros, disabled_lines, include_candidates, line_role,
+    macro_name,
 };
 pub use prescan::prescan;
 pub use prescanned::{Comment, Directive, IncludeObstacle, LogicalStatement, MacroUse, Prescanned, SourceNote};

@@ -27,8 +27,8 @@ mod uses;
 
 pub(crate) use super::preprocess::branches::TextOutline;
 pub use super::preprocess::branches::{
-    BranchModel, BranchScope, DependentLines, LineRole, MacroForm, NamedCombinations, VaryingMacro, VaryingMacros,
-    compared_macros, disabled_lines, line_role,
+    BranchCoverage, BranchModel, BranchScope, DependentLines, LineRole, MacroForm, NamedCombinations, VaryingMacro,
+    VaryingMacros, compared_macros, disabled_lines, line_role,
 };
 pub use super::preprocess::include_search::include_candidates;
 pub(crate) use super::preprocess::include_search::{IncludeCache, IncludedSizes};

@@ -2,8 +2,10 @@
 //!
 //! The further configurations of a file compile each branch at least once. That is not enough for a statement in one
 //! branch that uses a scalar from another: some build compiles the first with the second, and some build without it.
-//! They also leave the branches of a header of statement functions to a few of its includers. The others need these
-//! branches only for the statements that may use one of the functions.
+//! Two such branches need all four settings, because one may override or undo the other.
+//!
+//! The further configurations also leave the branches of a header of statement functions to a few of its includers. The
+//! others need these branches only for the statements that may use one of the functions.
 
 use std::collections::BTreeSet;
 use std::iter::repeat;
@@ -11,12 +13,12 @@ use std::rc::Rc;
 
 use camfort_project::workspace::FileView;
 use camfort_source::limits::{self, Cutoff};
-use camfort_source::{DependentLines, Span};
+use camfort_source::{BranchCoverage, DependentLines, Span};
 use camfort_syntax::{ConstructKind, StatementId, StatementKind, Tree, declarative};
 use compact_str::CompactString;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{assigned_names, has_conditional_code, lower_case, word_ranges};
+use super::{assigned_names, has_conditional_code, is_assigned, lower_case, word_ranges};
 use crate::computations::statements_on_line;
 
 /// The scope of a statement whose [own scope](scope) is unknown.
@@ -29,6 +31,8 @@ pub(crate) struct Combinations<'p> {
     pub views: Vec<(FileView<'p>, Rc<BTreeSet<Span>>)>,
     /// The statements that depend on more combinations than the limit on configurations allows.
     pub untested: Vec<Span>,
+    /// The statements for which that limit leaves out a setting of two branches. They may still get a comment.
+    partly_tested: Vec<Span>,
 }
 
 /// The statements that give each name a value, each with the code in which that value can be used.
@@ -46,6 +50,10 @@ impl<'p> Combinations<'p> {
         let lines = |span: Span| {
             let (path, start, end) = texts.locate(span);
             (path, start.line..=end.line)
+        };
+        let first_line = |span: Span| {
+            let (path, lines) = lines(span);
+            (path, *lines.start())
         };
 
         // The reads of `b(i) = a(i+k)` also depend on the branch that defines `k`, and on the names in that definition.
@@ -72,8 +80,8 @@ impl<'p> Combinations<'p> {
             if skipped.may_affect(&names, &visited) {
                 function_users.insert(statement);
             }
-            let (path, statement_lines) = lines(statement);
-            DependentLines { statement: (path, *statement_lines.start()), dependencies }
+            let interacting = latest_definitions(view, &definitions, statement).into_iter().map(first_line).collect();
+            DependentLines { statement: first_line(statement), dependencies, interacting }
         };
         let lines: Vec<DependentLines<'_>> = statements.iter().map(dependent_lines).collect();
 
@@ -83,27 +91,65 @@ impl<'p> Combinations<'p> {
             function_views.retain(|further| views.iter().all(|view| view.configuration() != further.configuration()));
         }
 
-        let known: Vec<_> = views.iter().chain(&function_views).map(FileView::configuration).collect();
-        let (configurations, untested) = view.branch_model().combining_configurations(&lines, &known, limit);
-        let combinations = configurations.into_iter().map(|configuration| view.in_configuration(configuration));
+        let mut known: Vec<_> = views.iter().chain(&function_views).map(FileView::configuration).collect();
+        let model = view.branch_model();
+        let (for_each, untested) = model.combining_configurations(&lines, BranchCoverage::Each, &known, limit);
+        known.extend(&for_each);
+        let (for_pairs, partly_tested) =
+            model.combining_configurations(&lines, BranchCoverage::Pairs, &known, limit - for_each.len());
+
+        let combinations = for_each.into_iter().chain(for_pairs).map(|settings| view.in_configuration(settings));
         let function_views = function_views.into_iter().zip(repeat(Rc::new(function_users)));
         let combinations = combinations.zip(repeat(Rc::new(statements.clone())));
         let statements = Vec::from_iter(statements);
+        let spans = |indices: Vec<usize>| indices.into_iter().map(|index| *statements[index]).collect();
         Combinations {
             views: function_views.chain(combinations).collect(),
-            untested: untested.into_iter().map(|index| *statements[index]).collect(),
+            untested: spans(untested),
+            partly_tested: spans(partly_tested),
         }
     }
 
-    /// Makes each untested statement a gap.
+    /// Records a gap for each statement that lacks some of its combinations.
     pub(crate) fn record_untested(&self, view: &FileView<'_>) {
         let count = view.project().options().max_configurations;
         let limit = Cutoff::new(count, "configurations that combine the branches on which a statement depends");
-        for &statement in &self.untested {
+        for &statement in self.untested.iter().chain(&self.partly_tested) {
             let (path, start, _) = view.all_texts().locate(statement);
             limits::locate(|| (path.to_path_buf(), start.line), || limit.is_exceeded_by(count + 1));
         }
     }
+}
+
+/// Returns the last definitions of the scalars in a statement, and of those in these definitions. For each scalar, they
+/// go back to the first one that is compiled whenever its user is.
+///
+/// The order is that of the source, so a value from an earlier iteration is not followed.
+fn latest_definitions(view: &FileView<'_>, definitions: &Definitions, statement: Span) -> FxHashSet<Span> {
+    let (mut latest, mut users) = (FxHashSet::default(), vec![statement]);
+    while let Some(user) = users.pop() {
+        let is_optional = |definition: Span| {
+            let mut conditionals = view.tree().source.conditionals.iter();
+            conditionals.any(|conditional| conditional.encloses(definition) && !conditional.encloses(user))
+        };
+        let text = view.all_texts().bytes(user);
+        // The name on the left side is not a use.
+        for word in word_ranges(text).filter(|word| !is_assigned(text, word)) {
+            let Some(candidates) = definitions.get(&lower_case(&text[word])) else { continue };
+            let earlier = candidates.range(..(Span::new(user.start, user.start), Span::default())).rev();
+            for &(definition, scope) in earlier.filter(|(_, scope)| scope.encloses(statement)) {
+                // The bounds of a loop do not change the reads in it.
+                let is_loop = scope.start == definition.start;
+                if latest.insert(definition) && !is_loop {
+                    users.push(definition);
+                }
+                if !is_optional(definition) {
+                    break;
+                }
+            }
+        }
+    }
+    latest
 }
 
 /// Returns the test for the statements of a configuration that have some spans in [`FileView::all_texts`], or share

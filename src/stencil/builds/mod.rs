@@ -133,11 +133,14 @@ fn lower_case(word: &[u8]) -> CompactString {
     name
 }
 
-/// Returns the words that source text gives a value, as in `name = …` or `name => …`.
+/// Returns whether source text gives one of its words a value, as in `name = …` or `name => …`.
+fn is_assigned(text: &[u8], word: &Range<usize>) -> bool {
+    matches!(text[word.end..].trim_ascii_start(), [b'=', next, ..] if *next != b'=')
+}
+
+/// Returns the words that source text [gives a value](is_assigned).
 fn assigned_words(text: &[u8]) -> impl Iterator<Item = &[u8]> {
-    let is_assigned =
-        |word: &Range<usize>| matches!(text[word.end..].trim_ascii_start(), [b'=', next, ..] if *next != b'=');
-    word_ranges(text).filter(is_assigned).map(|word| &text[word])
+    word_ranges(text).filter(|word| is_assigned(text, word)).map(|word| &text[word])
 }
 
 /// Returns the [`assigned_words`] of source text in lower case.

@@ -66,6 +66,18 @@ fn a_further_configuration_votes_on_all_that_the_earlier_ones_left_open() {
 }
 
 #[test]
+fn a_comment_holds_with_either_of_two_branches_that_override_or_undo_each_other() {
+    for (first, second) in [("k = i + 2", "k = i + 1"), ("k = k + 1", "k = k - 1")] {
+        let definitions = format!("k = i + 1\n#ifdef A\n{first}\n#endif\n#ifdef B\n{second}\n#endif");
+        assert_inferred(&[], &format!("{definitions}\nb(i) = a(k) - a(i)"));
+
+        let claim = procedure(&format!("{definitions}\n!= stencil diff(dim=1, at=1/2) :: a\nb(i) = a(k) - a(i)"));
+        let outcome = Folder::with(&[("a.F90", &claim)]).run(&["check"]);
+        assert!(outcome.status == 1 && outcome.output.contains("This occurs when A is defined"), "{}", outcome.output);
+    }
+}
+
+#[test]
 fn the_last_statement_repeats_a_difference_or_an_interpolation() {
     for body in [
         "!= stencil diff(dim=1, at=1/2) :: a\nt = a(i+1) - a(i)\n!= stencil -diff(dim=1, at=1/2) :: a\nb(i) = b(i) - t",

@@ -29,6 +29,6 @@ pub use combinations::NamedCombinations;
 pub use model::{BranchModel, BranchScope, disabled_lines};
 pub(crate) use outline::TextOutline;
 pub use outline::{LineRole, line_role};
-pub use plan::DependentLines;
+pub use plan::{BranchCoverage, DependentLines};
 pub use switches::compared_macros;
 pub use varying::{MacroForm, VaryingMacro, VaryingMacros};

@@ -20,8 +20,8 @@ pub(super) const MAX_SEARCH_STEPS: Cutoff = Cutoff::new(100_000_000, "steps to c
 /// The factor by which the branches with specifications may exceed the limit on configurations.
 const SPECIFIED_BRANCHES_FACTOR: usize = 4;
 
-/// A condition that some configuration should satisfy: the conjunction of two gates.
-type Goal = [Gate; 2];
+/// A condition that some configuration should satisfy: the conjunction of three gates.
+type Goal = [Gate; 3];
 
 /// A statement, and the lines on which its meaning depends.
 #[derive(Debug)]
@@ -30,24 +30,47 @@ pub struct DependentLines<'p> {
     pub statement: (&'p Path, u32),
     /// The files and the lines on which the statement depends.
     pub dependencies: Vec<(&'p Path, RangeInclusive<u32>)>,
+    /// The first lines of those dependencies that may override or undo each other.
+    pub interacting: Vec<(&'p Path, u32)>,
+}
+
+/// The settings of branches with which a statement should be compiled.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum BranchCoverage {
+    /// With and without each line on which it depends.
+    Each,
+    /// With all four settings of any two such lines that interact.
+    Pairs,
 }
 
 impl DependentLines<'_> {
-    /// Returns the goals that compile the statement with and without each conditional line on which it depends.
-    fn goals(&self, runs_by_file: &FxHashMap<&Path, Vec<&GuardedLines>>) -> Vec<Goal> {
+    fn goals(&self, coverage: BranchCoverage, runs_by_file: &FxHashMap<&Path, Vec<&GuardedLines>>) -> Vec<Goal> {
         let conditions = |path: &Path, lines: &RangeInclusive<u32>| -> Vec<Gate> {
             let overlaps = |run: &&&GuardedLines| run.lines.start() <= lines.end() && lines.start() <= run.lines.end();
             runs_by_file.get(path).into_iter().flatten().filter(overlaps).map(|run| run.is_active).collect()
         };
         let (path, line) = self.statement;
         let line_conditions = conditions(path, &(line..=line));
-        let mut goals = Vec::new();
-        for other in self.dependencies.iter().flat_map(|(path, lines)| conditions(path, lines)) {
-            if other != Gate::TRUE && !line_conditions.contains(&other) {
-                goals.extend(line_conditions.iter().flat_map(|&condition| [[condition, other], [condition, !other]]));
+        let is_open = |other: &Gate| *other != Gate::TRUE && !line_conditions.contains(other);
+
+        let mut settings = Vec::new();
+        match coverage {
+            BranchCoverage::Each => {
+                let others = self.dependencies.iter().flat_map(|(path, lines)| conditions(path, lines));
+                settings.extend(others.filter(is_open).flat_map(|other| [[other, Gate::TRUE], [!other, Gate::TRUE]]));
+            }
+            BranchCoverage::Pairs => {
+                let others = self.interacting.iter().flat_map(|&(path, line)| conditions(path, &(line..=line)));
+                let others = BTreeSet::from_iter(others.filter(is_open));
+                for &second in &others {
+                    for &first in others.range(..second) {
+                        settings.extend([[first, second], [first, !second], [!first, second], [!first, !second]]);
+                    }
+                }
             }
         }
-        goals
+        let goals_for = |&condition| settings.iter().map(move |&[first, second]| [condition, first, second]);
+        line_conditions.iter().flat_map(goals_for).collect()
     }
 }
 
@@ -62,20 +85,21 @@ impl BranchModel {
         let gates = self.goals(scope);
         let (mut search, constraints) = self.start_search(&gates);
         let mut goals: Vec<Goal> =
-            gates.into_iter().filter(|&gate| !search.holds(gate)).map(|gate| [gate, Gate::TRUE]).collect();
+            gates.into_iter().filter(|&gate| !search.holds(gate)).map(|gate| [gate, Gate::TRUE, Gate::TRUE]).collect();
         let mut configurations = self.pack(&mut search, &constraints, &mut goals, max_configurations);
-        goals.retain(|&[gate, _]| self.runs.iter().any(|run| run.has_specification && run.is_active == gate));
+        goals.retain(|&[gate, ..]| self.runs.iter().any(|run| run.has_specification && run.is_active == gate));
         let extra_count = max_configurations.saturating_mul(SPECIFIED_BRANCHES_FACTOR - 1);
         configurations.extend(self.pack(&mut search, &constraints, &mut goals, extra_count));
         configurations
     }
 
     /// Returns at most `max_configurations` configurations that, together with the `known` ones, compile each statement
-    /// both with and without each line on which it depends. Also returns the indices of the statements for which the
+    /// with the settings that `coverage` asks for. Also returns the indices of the statements for which the
     /// limit prevents this.
     pub fn combining_configurations(
         &self,
         statements: &[DependentLines<'_>],
+        coverage: BranchCoverage,
         known: &[&Configuration],
         max_configurations: usize,
     ) -> (Vec<Configuration>, Vec<usize>) {
@@ -84,7 +108,7 @@ impl BranchModel {
             let with_code = runs.iter().filter(|run| run.code_lines > 0);
             runs_by_file.entry(&self.paths[runs[0].text_index]).or_default().extend(with_code);
         }
-        let statement_goals = Vec::from_iter(statements.iter().map(|lines| lines.goals(&runs_by_file)));
+        let statement_goals = Vec::from_iter(statements.iter().map(|lines| lines.goals(coverage, &runs_by_file)));
         let mut goals = statement_goals.concat();
         goals.sort_unstable();
         goals.dedup();
