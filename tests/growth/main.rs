@@ -105,6 +105,7 @@ fn main() -> ExitCode {
         stencil_commands_pass_many_loops: 200, Linear;
         stencil_commands_pass_many_independent_options: 200, Linear;
         stencil_commands_pass_many_optional_terms: 200, Linear;
+        stencil_commands_pass_many_branches_that_define_one_scalar: 200, Linear;
         stencil_commands_pass_many_unchanged_files: 200, Linear;
         infer_passes_a_long_sum_of_literal_elements: 3_000, Linear;
         check_passes_many_conditional_accumulations: 200, Linear;

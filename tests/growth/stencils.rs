@@ -62,6 +62,11 @@ pub fn stencil_commands_pass_many_optional_terms(size: usize) -> Vec<Work> {
     run_commands(&each(size, |number| in_loop(&format!("b(i) = a(i+1) - a(i) &\n{optional_term}+ c{number}\n"))), 0)
 }
 
+pub fn stencil_commands_pass_many_branches_that_define_one_scalar(size: usize) -> Vec<Work> {
+    let branches = each(size, |number| format!("#ifdef OPTION{number}\nt = c{number}\n#endif"));
+    run_commands(&in_loop(&format!("t = 1\n{branches}b(i) = t*(a(i+1) - a(i))\n")), 0)
+}
+
 pub fn stencil_commands_pass_many_unchanged_files(size: usize) -> Vec<Work> {
     run_commands("", size)
 }

@@ -14,15 +14,13 @@ use std::rc::Rc;
 use camfort_project::workspace::FileView;
 use camfort_source::limits::{self, Cutoff};
 use camfort_source::{BranchCoverage, DependentLines, Span};
-use camfort_syntax::{ConstructKind, StatementId, StatementKind, Tree, declarative};
+use camfort_syntax::{StatementId, StatementKind, declarative};
 use compact_str::CompactString;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
-use super::{assigned_names, has_conditional_code, is_assigned, lower_case, word_ranges};
+use super::scalars::{EVERYWHERE, ScalarDefinitions, scope};
+use super::{has_conditional_code, lower_case, word_ranges};
 use crate::computations::statements_on_line;
-
-/// The scope of a statement whose [own scope](scope) is unknown.
-const EVERYWHERE: Span = Span { start: 0, end: u32::MAX };
 
 /// The configurations that some statements need in addition to [`FileView::configurations`].
 #[derive(Default)]
@@ -31,12 +29,9 @@ pub(crate) struct Combinations<'p> {
     pub views: Vec<(FileView<'p>, Rc<BTreeSet<Span>>)>,
     /// The statements that depend on more combinations than the limit on configurations allows.
     pub untested: Vec<Span>,
-    /// The statements for which that limit leaves out a setting of two branches. They may still get a comment.
+    /// The statements that lack only some settings of two branches. These statements may still get a comment.
     partly_tested: Vec<Span>,
 }
-
-/// The statements that give each name a value, each with the code in which that value can be used.
-type Definitions = FxHashMap<CompactString, BTreeSet<(Span, Span)>>;
 
 impl<'p> Combinations<'p> {
     /// Finds the combinations for `statements`, whose spans refer to [`FileView::all_texts`].
@@ -46,42 +41,25 @@ impl<'p> Combinations<'p> {
             return Combinations::default();
         }
         let (views, texts) = (view.configurations(), view.all_texts());
-        let definitions = definitions(view, &views);
+        let definitions = ScalarDefinitions::new(view, &views);
         let lines = |span: Span| {
             let (path, start, end) = texts.locate(span);
             (path, start.line..=end.line)
-        };
-        let first_line = |span: Span| {
-            let (path, lines) = lines(span);
-            (path, *lines.start())
         };
 
         // The reads of `b(i) = a(i+k)` also depend on the branch that defines `k`, and on the names in that definition.
         let (skipped, mut function_users) = (SkippedFunctions::new(view, &views), BTreeSet::new());
         let dependent_lines = |&statement: &Span| {
-            let mut spans = vec![statement];
-            let mut names = FxHashSet::default();
-            let mut dependencies = Vec::new();
-            let mut visited = FxHashSet::default();
-            while let Some(span) = spans.pop() {
-                if !visited.insert(span) {
-                    continue;
-                }
-                dependencies.push(lines(span));
-                let text = texts.bytes(span);
-                for name in word_ranges(text).map(|word| lower_case(&text[word])) {
-                    let is_new = names.insert(name.clone());
-                    if is_new && let Some(candidates) = definitions.get(&name) {
-                        let visible = candidates.iter().filter(|(_, scope)| scope.encloses(statement));
-                        spans.extend(visible.map(|&(span, _)| span));
-                    }
-                }
-            }
-            if skipped.may_affect(&names, &visited) {
+            let (dependencies, names) = definitions.dependencies(statement);
+            if skipped.may_affect(&names, &dependencies) {
                 function_users.insert(statement);
             }
-            let interacting = latest_definitions(view, &definitions, statement).into_iter().map(first_line).collect();
-            DependentLines { statement: first_line(statement), dependencies, interacting }
+            let (path, statement_lines) = lines(statement);
+            DependentLines {
+                statement: (path, *statement_lines.start()),
+                dependencies: dependencies.into_iter().map(lines).collect(),
+                interacting: definitions.latest(statement).into_iter().map(lines).collect(),
+            }
         };
         let lines: Vec<DependentLines<'_>> = statements.iter().map(dependent_lines).collect();
 
@@ -93,12 +71,12 @@ impl<'p> Combinations<'p> {
 
         let mut known: Vec<_> = views.iter().chain(&function_views).map(FileView::configuration).collect();
         let model = view.branch_model();
-        let (for_each, untested) = model.combining_configurations(&lines, BranchCoverage::Each, &known, limit);
-        known.extend(&for_each);
-        let (for_pairs, partly_tested) =
-            model.combining_configurations(&lines, BranchCoverage::Pairs, &known, limit - for_each.len());
+        let (singles, untested) = model.combining_configurations(&lines, BranchCoverage::Each, &known, limit);
+        known.extend(&singles);
+        let (pairs, partly_tested) =
+            model.combining_configurations(&lines, BranchCoverage::Pairs, &known, limit - singles.len());
 
-        let combinations = for_each.into_iter().chain(for_pairs).map(|settings| view.in_configuration(settings));
+        let combinations = singles.into_iter().chain(pairs).map(|settings| view.in_configuration(settings));
         let function_views = function_views.into_iter().zip(repeat(Rc::new(function_users)));
         let combinations = combinations.zip(repeat(Rc::new(statements.clone())));
         let statements = Vec::from_iter(statements);
@@ -119,37 +97,6 @@ impl<'p> Combinations<'p> {
             limits::locate(|| (path.to_path_buf(), start.line), || limit.is_exceeded_by(count + 1));
         }
     }
-}
-
-/// Returns the last definitions of the scalars in a statement, and of those in these definitions. For each scalar, they
-/// go back to the first one that is compiled whenever its user is.
-///
-/// The order is that of the source, so a value from an earlier iteration is not followed.
-fn latest_definitions(view: &FileView<'_>, definitions: &Definitions, statement: Span) -> FxHashSet<Span> {
-    let (mut latest, mut users) = (FxHashSet::default(), vec![statement]);
-    while let Some(user) = users.pop() {
-        let is_optional = |definition: Span| {
-            let mut conditionals = view.tree().source.conditionals.iter();
-            conditionals.any(|conditional| conditional.encloses(definition) && !conditional.encloses(user))
-        };
-        let text = view.all_texts().bytes(user);
-        // The name on the left side is not a use.
-        for word in word_ranges(text).filter(|word| !is_assigned(text, word)) {
-            let Some(candidates) = definitions.get(&lower_case(&text[word])) else { continue };
-            let earlier = candidates.range(..(Span::new(user.start, user.start), Span::default())).rev();
-            for &(definition, scope) in earlier.filter(|(_, scope)| scope.encloses(statement)) {
-                // The bounds of a loop do not change the reads in it.
-                let is_loop = scope.start == definition.start;
-                if latest.insert(definition) && !is_loop {
-                    users.push(definition);
-                }
-                if !is_optional(definition) {
-                    break;
-                }
-            }
-        }
-    }
-    latest
 }
 
 /// Returns the test for the statements of a configuration that have some spans in [`FileView::all_texts`], or share
@@ -223,37 +170,4 @@ pub(super) fn skipped_names(view: &FileView<'_>, views: &[FileView<'_>]) -> FxHa
 
 fn mentions_any(text: &[u8], names: &FxHashSet<CompactString>) -> bool {
     word_ranges(text).any(|word| names.contains(&lower_case(&text[word])))
-}
-
-/// Collects the definitions of names from all configurations of a file.
-fn definitions(view: &FileView<'_>, views: &[FileView<'_>]) -> Definitions {
-    let mut definitions = Definitions::default();
-    for configured_view in views {
-        let tree = configured_view.tree();
-        let translate = view.all_texts().span_converter(configured_view.texts());
-        for (id, statement) in tree.statements.iter_enumerated() {
-            let text = configured_view.texts().bytes(statement.span);
-            if !text.contains(&b'=') {
-                continue;
-            }
-            for name in assigned_names(text) {
-                let scope = scope(tree, id).map_or(EVERYWHERE, &translate);
-                definitions.entry(name).or_default().insert((translate(statement.span), scope));
-            }
-        }
-    }
-    definitions
-}
-
-/// Returns the span of the innermost loop around a statement, or else of its unit. Returns `None` unless that span and
-/// the statement lie in one file.
-fn scope(tree: &Tree, id: StatementId) -> Option<Span> {
-    let (first, last) = match tree.constructs_around(id).find(|found| found.kind == ConstructKind::Do) {
-        Some(innermost_loop) => (*innermost_loop.headers.first()?, innermost_loop.last),
-        None => tree.unit_of[id].map(|unit| (tree.units[unit].first, tree.units[unit].last))?,
-    };
-    let span = Span::new(tree.statements[first].span.start, tree.statements[last].span.end);
-    let texts = &tree.source.texts;
-    let is_in_one_file = texts.index_at(span.start) == texts.index_at(span.end.saturating_sub(1));
-    (is_in_one_file && span.encloses(tree.statements[id].span)).then_some(span)
 }

@@ -9,10 +9,11 @@
 //! - `summaries`: a procedure in another file differs between the configurations of that file.
 //!
 //! The `#if` branches of the file itself are analysed as configurations. `combinations` adds the configurations in
-//! which a statement meets the branches that it depends on.
+//! which a statement meets the branches that it depends on, which `scalars` finds.
 
 mod combinations;
 mod openmp;
+mod scalars;
 mod summaries;
 mod variation;
 

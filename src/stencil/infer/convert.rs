@@ -223,7 +223,7 @@ struct ArrayWriter<'a> {
     access: &'a ArrayAccess,
     /// Whether the statement names a neighbour of the array, and does not only get some through scalars.
     shows_neighbour: bool,
-    /// Whether weaker specifications are needed, because preprocessor configurations may disagree.
+    /// Whether preprocessor configurations may disagree, so that weaker specifications are needed too.
     has_builds: bool,
     language: Language,
     cache: &'a DraftCache,
@@ -363,7 +363,7 @@ fn infer_computation<'c>(
         let need = demand.need(computation, access, &source, is_stencil, weighed_later);
         let (shows_neighbour, is_brought) = (source.shows_neighbour, source.is_brought());
         inferred.sources.push(source);
-        if need == Need::Nothing || need == Need::Sample && !lines.is_empty() {
+        if need == Need::Nothing || (need == Need::Sample && !lines.is_empty()) {
             continue;
         }
         let language =

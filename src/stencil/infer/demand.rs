@@ -1,7 +1,7 @@
 //! Avoids deriving the specifications that would be discarded.
 //!
 //! Each scalar of a formula passes on the reads of all earlier ones, so `placement` omits most arrays of most parts.
-//! A comment also needs the agreement of all configurations, so each of them leaves less open for the next.
+//! A comment also needs the agreement of all configurations, so a later one derives only the undecided comments.
 
 use std::cell::OnceCell;
 
@@ -51,6 +51,7 @@ pub(super) enum Need {
     Nothing,
     /// Its regions, unless another array has shown already that the statement could have a comment.
     Sample,
+    /// Its regions, which may be written.
     Regions,
     /// Its operator. If it has none, its regions are not written.
     Operator,

@@ -67,8 +67,15 @@ fn a_further_configuration_votes_on_all_that_the_earlier_ones_left_open() {
 
 #[test]
 fn a_comment_holds_with_either_of_two_branches_that_override_or_undo_each_other() {
-    for (first, second) in [("k = i + 2", "k = i + 1"), ("k = k + 1", "k = k - 1")] {
-        let definitions = format!("k = i + 1\n#ifdef A\n{first}\n#endif\n#ifdef B\n{second}\n#endif");
+    let branches = |first, second| format!("k = i + 1\n#ifdef A\n{first}\n#endif\n#ifdef B\n{second}\n#endif");
+    let overriding = branches("k = i + 2", "k = i + 1");
+    for definitions in [
+        branches("k = k + 1", "k = k - 1"),
+        format!("{overriding}\nif (n < 0) k = i + 1"),
+        format!("{overriding}\nc(i) = damping(k=3)"),
+        "k = i + 1 &\n#ifdef A\n+ 1 &\n#endif\n+ 0\n#ifdef B\nk = i + 1\n#endif".to_owned(),
+        overriding,
+    ] {
         assert_inferred(&[], &format!("{definitions}\nb(i) = a(k) - a(i)"));
 
         let claim = procedure(&format!("{definitions}\n!= stencil diff(dim=1, at=1/2) :: a\nb(i) = a(k) - a(i)"));

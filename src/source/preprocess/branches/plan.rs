@@ -12,13 +12,15 @@ use super::model::{BranchModel, BranchScope, GuardedLines};
 use super::outline::names_defined_by;
 use super::search::CircuitSearch;
 use crate::configuration::{Configuration, MacroOverride};
-use crate::limits::Cutoff;
+use crate::limits::{Cutoff, Threshold};
 use crate::span::SourceTexts;
 
 /// Maximum number of gates that are evaluated for one search in a file's circuit.
 pub(super) const MAX_SEARCH_STEPS: Cutoff = Cutoff::new(100_000_000, "steps to choose the configurations of a file");
 /// The factor by which the branches with specifications may exceed the limit on configurations.
 const SPECIFIED_BRANCHES_FACTOR: usize = 4;
+/// The most interacting branches of one statement that are paired. The number of pairs is quadratic.
+const MAX_PAIRED_BRANCHES: Threshold = 12;
 
 /// A condition that some configuration should satisfy: the conjunction of three gates.
 type Goal = [Gate; 3];
@@ -30,8 +32,8 @@ pub struct DependentLines<'p> {
     pub statement: (&'p Path, u32),
     /// The files and the lines on which the statement depends.
     pub dependencies: Vec<(&'p Path, RangeInclusive<u32>)>,
-    /// The first lines of those dependencies that may override or undo each other.
-    pub interacting: Vec<(&'p Path, u32)>,
+    /// The dependencies that may override or undo each other.
+    pub interacting: Vec<(&'p Path, RangeInclusive<u32>)>,
 }
 
 /// The settings of branches with which a statement should be compiled.
@@ -44,24 +46,32 @@ pub enum BranchCoverage {
 }
 
 impl DependentLines<'_> {
-    fn goals(&self, coverage: BranchCoverage, runs_by_file: &FxHashMap<&Path, Vec<&GuardedLines>>) -> Vec<Goal> {
+    /// Returns the goals that compile the statement with the required settings, unless these are too many.
+    fn goals(
+        &self,
+        coverage: BranchCoverage,
+        runs_by_file: &FxHashMap<&Path, Vec<&GuardedLines>>,
+    ) -> Option<Vec<Goal>> {
         let conditions = |path: &Path, lines: &RangeInclusive<u32>| -> Vec<Gate> {
             let overlaps = |run: &&&GuardedLines| run.lines.start() <= lines.end() && lines.start() <= run.lines.end();
             runs_by_file.get(path).into_iter().flatten().filter(overlaps).map(|run| run.is_active).collect()
         };
         let (path, line) = self.statement;
         let line_conditions = conditions(path, &(line..=line));
-        let is_open = |other: &Gate| *other != Gate::TRUE && !line_conditions.contains(other);
+        let may_vary = |other: &Gate| *other != Gate::TRUE && !line_conditions.contains(other);
 
         let mut settings = Vec::new();
         match coverage {
             BranchCoverage::Each => {
                 let others = self.dependencies.iter().flat_map(|(path, lines)| conditions(path, lines));
-                settings.extend(others.filter(is_open).flat_map(|other| [[other, Gate::TRUE], [!other, Gate::TRUE]]));
+                settings.extend(others.filter(may_vary).flat_map(|other| [[other, Gate::TRUE], [!other, Gate::TRUE]]));
             }
             BranchCoverage::Pairs => {
-                let others = self.interacting.iter().flat_map(|&(path, line)| conditions(path, &(line..=line)));
-                let others = BTreeSet::from_iter(others.filter(is_open));
+                let others = self.interacting.iter().flat_map(|(path, lines)| conditions(path, lines));
+                let others = BTreeSet::from_iter(others.filter(may_vary));
+                if others.len() > MAX_PAIRED_BRANCHES {
+                    return None;
+                }
                 for &second in &others {
                     for &first in others.range(..second) {
                         settings.extend([[first, second], [first, !second], [!first, second], [!first, !second]]);
@@ -70,7 +80,7 @@ impl DependentLines<'_> {
             }
         }
         let goals_for = |&condition| settings.iter().map(move |&[first, second]| [condition, first, second]);
-        line_conditions.iter().flat_map(goals_for).collect()
+        Some(line_conditions.iter().flat_map(goals_for).collect())
     }
 }
 
@@ -94,8 +104,7 @@ impl BranchModel {
     }
 
     /// Returns at most `max_configurations` configurations that, together with the `known` ones, compile each statement
-    /// with the settings that `coverage` asks for. Also returns the indices of the statements for which the
-    /// limit prevents this.
+    /// with the settings of `coverage`. Also returns the indices of the statements for which a limit prevents this.
     pub fn combining_configurations(
         &self,
         statements: &[DependentLines<'_>],
@@ -109,10 +118,10 @@ impl BranchModel {
             runs_by_file.entry(&self.paths[runs[0].text_index]).or_default().extend(with_code);
         }
         let statement_goals = Vec::from_iter(statements.iter().map(|lines| lines.goals(coverage, &runs_by_file)));
-        let mut goals = statement_goals.concat();
+        let mut goals = Vec::from_iter(statement_goals.iter().flatten().flatten().copied());
         goals.sort_unstable();
         goals.dedup();
-        if goals.is_empty() {
+        if goals.is_empty() && !statement_goals.contains(&None) {
             return Default::default();
         }
         let (mut search, constraints) = self.start_search(goals.as_flattened());
@@ -127,7 +136,9 @@ impl BranchModel {
                 search.require(&[&constraints[..], goal].concat())
             }
         });
-        let is_untested = |index: &usize| statement_goals[*index].iter().any(|goal| goals.binary_search(goal).is_ok());
+        let is_missed = |goal: &Goal| goals.binary_search(goal).is_ok();
+        let is_untested =
+            |index: &usize| statement_goals[*index].as_ref().is_none_or(|goals| goals.iter().any(is_missed));
         (configurations, (0..statements.len()).filter(is_untested).collect())
     }
 
