@@ -33,6 +33,23 @@ enum DefinitionKind {
     Other,
 }
 
+impl DefinitionKind {
+    /// Classifies a statement that may define a lower-case name. `translate` converts a span of its tree.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement may leave the old value")]
+    fn new(tree: &Tree, id: StatementId, name: &str, translate: &dyn Fn(Span) -> Span) -> Self {
+        match &tree.statements[id].kind {
+            StatementKind::Do { .. } => DefinitionKind::Loop,
+            StatementKind::Assignment { target, .. }
+                if target.as_name().is_some_and(|target| tree.names.text(target.name) == name) =>
+            {
+                let block = enclosing_span(tree, id, tree.constructs_around(id).next());
+                block.map(translate).map_or(DefinitionKind::Other, DefinitionKind::Assignment)
+            }
+            _ => DefinitionKind::Other,
+        }
+    }
+}
+
 /// The definitions of each name. Spans refer to [`FileView::all_texts`].
 pub(super) struct ScalarDefinitions<'v> {
     by_name: FxHashMap<CompactString, BTreeSet<Definition>>,
@@ -52,16 +69,7 @@ impl<'v> ScalarDefinitions<'v> {
                     continue;
                 }
                 for name in assigned_names(text) {
-                    let kind = match &statement.kind {
-                        StatementKind::Do { .. } => DefinitionKind::Loop,
-                        StatementKind::Assignment { target, .. }
-                            if target.as_name().is_some_and(|target| tree.names.text(target.name) == name) =>
-                        {
-                            let block = enclosing_span(tree, id, tree.constructs_around(id).next());
-                            block.map(&translate).map_or(DefinitionKind::Other, DefinitionKind::Assignment)
-                        }
-                        _ => DefinitionKind::Other,
-                    };
+                    let kind = DefinitionKind::new(tree, id, &name, &translate);
                     let scope = scope(tree, id).map_or(EVERYWHERE, &translate);
                     by_name.entry(name).or_default().insert(Definition {
                         span: translate(statement.span),

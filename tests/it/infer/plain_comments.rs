@@ -76,7 +76,9 @@ fn a_comment_holds_with_either_of_two_branches_that_override_or_undo_each_other(
         "k = i + 1 &\n#ifdef A\n+ 1 &\n#endif\n+ 0\n#ifdef B\nk = i + 1\n#endif".to_owned(),
         overriding,
     ] {
-        assert_inferred(&[], &format!("{definitions}\nb(i) = a(k) - a(i)"));
+        let folder = Folder::with(&[("a.F90", &procedure(&format!("{definitions}\nb(i) = a(k) - a(i)")))]);
+        assert_eq!(folder.run(&["infer"]).status, 0);
+        assert_eq!(folder.run(&["check", "--primary-only", "-DA"]).output, "");
 
         let claim = procedure(&format!("{definitions}\n!= stencil diff(dim=1, at=1/2) :: a\nb(i) = a(k) - a(i)"));
         let outcome = Folder::with(&[("a.F90", &claim)]).run(&["check"]);
