@@ -227,7 +227,9 @@ impl Stencils {
             return;
         }
 
-        if let Some(builds) = builds.as_ref().filter(|_| !specified.is_empty()) {
+        if let Some(builds) = &builds
+            && !specified.is_empty()
+        {
             self.take_indices_as_specified(file, summaries, &builds.variations, request);
         }
         for index in specified_totals(file.check_input(&file.scopes()), &mut self.solver()) {
@@ -239,7 +241,10 @@ impl Stencils {
         // Inference comes first, because a comment can change how the reads of its arrays are described.
         let mut detailed_statements = BTreeSet::new();
         // The set-up may change an operator, but not whether a statement needs one.
-        if let Some(builds) = builds.as_ref().filter(|_| !self.options.regions && !file.depth.is_by_lines()) {
+        if let Some(builds) = &builds
+            && !self.options.regions
+            && !file.depth.is_by_lines()
+        {
             detailed_statements = file.statements_needing_detail(open);
             file.detail.computations = file.detailed_computations(&detailed_statements, summaries, &builds.variations);
         }

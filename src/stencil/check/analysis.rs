@@ -206,11 +206,8 @@ impl Check {
     ) -> CheckOutcome {
         let is_wanted = is_among(view, statements);
         let check = |depth| {
-            self.stencils.check(
-                &self.stencils.analyse_specified(view, context, depth, OpenComments::for_statements(&is_wanted)),
-                false,
-                None,
-            )
+            let open = OpenComments::for_statements(&is_wanted);
+            self.stencils.check(&self.stencils.analyse_specified(view, context, depth, open), false, None)
         };
         let quick_result = check(AnalysisDepth::Lines);
         if all_hold(&quick_result) { quick_result } else { check(AnalysisDepth::Specified) }.into()
@@ -245,12 +242,8 @@ impl Check {
     ) -> CheckOutcome {
         let open_statements = missing.open_lines.statements(view);
         let is_open = |id| open_statements.contains(&id);
-        let mut file = self.stencils.analyse_statements(
-            view,
-            context,
-            AnalysisDepth::MissingStencils,
-            OpenComments::for_statements(&is_open),
-        );
+        let open = OpenComments::for_statements(&is_open);
+        let mut file = self.stencils.analyse_statements(view, context, AnalysisDepth::MissingStencils, open);
         let inference = std::mem::take(&mut file.inference);
         let checked_file = self.stencils.check(&file, true, None);
         missing.add(view, inference, &checked_file.covered);

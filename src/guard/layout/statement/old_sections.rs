@@ -10,12 +10,14 @@ use camfort_syntax::UnitKind;
 use super::{ComparedStatement, UseContext};
 use crate::layout::repair::{BoundsOrigin, NewSubscript, Replacement};
 use crate::layout::storage::contiguity::lost_contiguity;
-use crate::layout::subscripts::own_bounds::BOUND_INQUIRIES;
 use crate::snapshot::affine::{
     SymbolicSubscript, SymbolicSum, designators_in_sum, is_never_negative, is_zero, plus_scaled,
 };
 use crate::snapshot::footprints::inquiry_atom;
 use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, Site, UnitSnapshot, UseKind};
+
+/// The intrinsic functions that give the lower and the upper end of a dimension.
+const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
 
 impl ComparedStatement<'_, '_> {
     /// Extends the replacement that moves the subscripts of a use, so that it *cuts* off a halo or a new dimension.

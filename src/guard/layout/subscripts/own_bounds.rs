@@ -8,9 +8,6 @@ use crate::snapshot::ArrayUse;
 use crate::snapshot::affine::{Atom, SymbolicSum, index_count, is_inquiry, minus, names_in_sum};
 use crate::snapshot::footprints::{inquiry_atom, substituted};
 
-/// The intrinsic functions that give the lower and the upper end of a dimension.
-pub(crate) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
-
 /// Returns whether an index changes with the bounds of the array that it is used in. `size(w(1:n))` does not.
 pub(crate) fn asks_own_array(index: &SymbolicSum, array_use: &ArrayUse) -> bool {
     names_in_sum(index).any(is_inquiry)
