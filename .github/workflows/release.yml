@@ -1,4 +1,4 @@
-# Builds the wheels and archives. For a tag such as v0.2.0, it attaches them to a draft release; it publishes nothing.
+# Builds the wheels and archives. For a tag such as v0.3.0, it attaches them to a draft release; it publishes nothing.
 # This workflow passes actionlint, but has never run on GitHub. packaging/release has run only on Linux x86-64.
 name: Release
 
