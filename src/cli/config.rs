@@ -54,6 +54,10 @@ pub(super) struct Config {
     pub openmp: Option<Located<bool>>,
     /// Whether the sources are compiled with OpenACC.
     pub openacc: Option<Located<bool>>,
+    /// Whether local variables keep their values between calls, as with `-fno-automatic` or `-save`.
+    pub saved_locals: Option<Located<bool>>,
+    /// Whether fixed-form lines with `D` in column 1 are code, as with `-fd-lines-as-code` or `-d-lines`.
+    pub d_lines: Option<Located<bool>>,
     /// Settings for particular files. If several tables match a file, the last one wins.
     pub files: Vec<FilesTable>,
     /// Additional directories to search for included files.
@@ -153,6 +157,10 @@ pub(super) struct FilesTable {
     pub openmp: Option<Located<bool>>,
     /// Whether these files are compiled with OpenACC.
     pub openacc: Option<Located<bool>>,
+    /// Whether the local variables of these files keep their values between calls.
+    pub saved_locals: Option<Located<bool>>,
+    /// Whether the fixed-form lines of these files with `D` in column 1 are code.
+    pub d_lines: Option<Located<bool>>,
     /// Undefined macros that these files use as type names.
     #[serde(default, deserialize_with = "list")]
     pub types: Option<Located<Vec<String>>>,
@@ -264,6 +272,8 @@ impl Config {
             preprocessed: self.preprocessed.or(other.preprocessed),
             openmp: self.openmp.or(other.openmp),
             openacc: self.openacc.or(other.openacc),
+            saved_locals: self.saved_locals.or(other.saved_locals),
+            d_lines: self.d_lines.or(other.d_lines),
             files: other.files.into_iter().chain(self.files).collect(),
             include_paths: self.include_paths.or(other.include_paths),
             defines: self.defines.or(other.defines),

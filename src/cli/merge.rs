@@ -20,7 +20,7 @@ use globset::Glob;
 use super::arguments::AnalysedBranches;
 use super::build;
 use super::choices::Choice;
-use super::config::{Config, ConfigFile, FilesTable, NO_FILE, RuleTable};
+use super::config::{ConfigFile, FilesTable, NO_FILE, RuleTable};
 use super::config_values::{EnumValue, Kind, Located, value_name};
 use super::flags::Flags;
 use super::rule_selection::unknown_rule_message;
@@ -186,16 +186,28 @@ impl SettingsMerge<'_> {
 
     /// Returns the dialect that the configuration states for all files. `--show-settings` lists only the stated keys.
     pub(super) fn dialect(&mut self) -> Dialect {
-        let Config { default_real, default_double, default_integer, preprocessed, openmp, openacc, .. } =
-            &self.file.config;
-        self.stated_dialect([default_real, default_double, default_integer], [preprocessed, openmp, openacc])
+        let config = &self.file.config;
+        self.stated_dialect(
+            [&config.default_real, &config.default_double, &config.default_integer],
+            [&config.preprocessed, &config.openmp, &config.openacc, &config.saved_locals, &config.d_lines],
+        )
     }
 
     /// Records the keys of a dialect, which come in the order of its fields.
-    fn stated_dialect(&mut self, kinds: [&Option<Located<Kind>>; 3], switches: [&Option<Located<bool>>; 3]) -> Dialect {
+    fn stated_dialect(&mut self, kinds: [&Option<Located<Kind>>; 3], switches: [&Option<Located<bool>>; 5]) -> Dialect {
         let [default_real, default_double, default_integer] = kinds.map(|kind| Some(kind.as_ref()?.value.0));
-        let [preprocessed, openmp, openacc] = switches.map(|switch| Some(switch.as_ref()?.value));
-        let dialect = Dialect { default_real, default_double, default_integer, preprocessed, openmp, openacc };
+        let [preprocessed, openmp, openacc, saved_locals, d_lines] =
+            switches.map(|switch| Some(switch.as_ref()?.value));
+        let dialect = Dialect {
+            default_real,
+            default_double,
+            default_integer,
+            preprocessed,
+            openmp,
+            openacc,
+            saved_locals,
+            d_lines,
+        };
         let file = self.file;
         let origins = kinds.into_iter().flatten().map(|kind| file.location_text(kind));
         let origins = origins.chain(switches.into_iter().flatten().map(|switch| file.location_text(switch)));
@@ -348,7 +360,7 @@ impl SettingsMerge<'_> {
             }
             let dialect = self.stated_dialect(
                 [&table.default_real, &table.default_double, &table.default_integer],
-                [&table.preprocessed, &table.openmp, &table.openacc],
+                [&table.preprocessed, &table.openmp, &table.openacc, &table.saved_locals, &table.d_lines],
             );
             for (key, setting) in [("types", types), ("defines", defines)] {
                 if let Some(setting) = setting {

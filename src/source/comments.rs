@@ -11,6 +11,13 @@ pub fn is_comment_in_fixed_form(line: &[u8]) -> bool {
     matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D' | b'!'))
 }
 
+/// Returns whether a fixed-form line is a *D line*: it has `D` in column 1, and a valid label field. The
+/// [dialect](crate::Dialect::d_lines) decides whether it is code or a comment.
+pub fn is_d_line(line: &[u8]) -> bool {
+    let [b'd' | b'D', rest @ ..] = line else { return false };
+    rest.iter().take(4).take_while(|&&byte| byte != b'\t').all(|byte| matches!(byte, b' ' | b'0'..=b'9'))
+}
+
 /// Returns the text before the first `!` outside character constants.
 pub(super) fn without_comment(text: &[u8]) -> &[u8] {
     let mut quote = None;

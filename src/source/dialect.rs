@@ -24,6 +24,10 @@ pub struct Dialect {
     pub openmp: Option<bool>,
     /// Whether `_OPENACC` is defined.
     pub openacc: Option<bool>,
+    /// Whether local variables keep their values between calls, even without SAVE.
+    pub saved_locals: Option<bool>,
+    /// Whether the [D lines](crate::is_d_line) of fixed form are code.
+    pub d_lines: Option<bool>,
 }
 
 impl Dialect {
@@ -37,6 +41,8 @@ impl Dialect {
             preprocessed: self.preprocessed.or(other.preprocessed),
             openmp: self.openmp.or(other.openmp),
             openacc: self.openacc.or(other.openacc),
+            saved_locals: self.saved_locals.or(other.saved_locals),
+            d_lines: self.d_lines.or(other.d_lines),
         }
     }
 
@@ -67,7 +73,13 @@ impl Dialect {
             ("default-double", self.default_double),
             ("default-integer", self.default_integer),
         ];
-        let switches = [("preprocessed", self.preprocessed), ("openmp", self.openmp), ("openacc", self.openacc)];
+        let switches = [
+            ("preprocessed", self.preprocessed),
+            ("openmp", self.openmp),
+            ("openacc", self.openacc),
+            ("saved-locals", self.saved_locals),
+            ("d-lines", self.d_lines),
+        ];
         let kinds = kinds.into_iter().filter_map(|(key, kind)| Some((key, kind?.to_string())));
         kinds.chain(switches.into_iter().filter_map(|(key, is_on)| Some((key, is_on?.to_string()))))
     }

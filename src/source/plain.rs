@@ -11,7 +11,7 @@ use std::sync::OnceLock;
 use super::c_comments;
 use super::card::{Card, read_card};
 use super::classes::{ByteClass, classify_byte, first_nonblank, trim_end};
-use super::comments::{conditional_code, is_directive};
+use super::comments::{conditional_code, is_d_line, is_directive};
 use super::form::{SourceForm, guess_form};
 use super::span::{LineColumn, SourceText};
 use super::word_search::{is_name_byte, words};
@@ -201,8 +201,8 @@ impl Reader<'_> {
         })
     }
 
-    /// Returns the range of the sentinel that begins a directive or a conditional compilation line. It is empty for
-    /// other lines.
+    /// Returns the range of the sentinel that begins a directive, a conditional compilation line or a D line. It is
+    /// empty for other lines.
     fn sentinel(&self, line: &[u8]) -> Range<usize> {
         let is_fixed = self.form == SourceForm::Fixed;
         let start = first_nonblank(line).unwrap_or(0);
@@ -214,7 +214,7 @@ impl Reader<'_> {
         } else if is_comment && let Some(code) = conditional_code(comment) {
             comment.len() - code.len()
         } else {
-            0
+            usize::from(is_fixed && is_d_line(line))
         };
         start..start + length
     }

@@ -13,6 +13,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use super::comments::is_d_line;
 use super::cook::Cooker;
 use super::form::{SourceForm, form_of_extension, guess_form};
 use super::limits::{self, Refusal};
@@ -100,7 +101,7 @@ impl Prescanner<'_> {
     /// Processes the next line of a file.
     fn scan_line(&mut self, bytes: &[u8], frame: &mut ScanFrame) {
         let (line, offset) = frame.next_line(bytes);
-        let Some(line) = self.after_c_comment(line, frame) else { return };
+        let Some(mut line) = self.after_c_comment(line, frame) else { return };
         // Text from an INCLUDE line is not preprocessed.
         let ends_in_backslash = self.is_certain_splice(&line) && !self.output.is_fypp && !frame.by_include_line;
         if std::mem::take(&mut frame.comment_continues) && self.is_lost_in_comment(&line, offset) {
@@ -111,6 +112,9 @@ impl Prescanner<'_> {
         let spliced_columns = self.spliced_columns.take();
         if spliced_columns.is_none() && self.preprocess(&line, offset, bytes, frame) {
             return;
+        }
+        if spliced_columns.is_none() && self.compiles_d_line(&line) {
+            line.to_mut()[0] = b' ';
         }
         let line = self.without_c_comments(line, frame);
         let line = self.replace_inline_expressions(line);
@@ -123,6 +127,10 @@ impl Prescanner<'_> {
             (SourceForm::Free, Some(_)) => self.scan_free_text(&line, 0, offset),
         }
         frame.comment_continues = ends_in_backslash && self.cooker.comments.len() > comment_count;
+    }
+
+    fn compiles_d_line(&self, line: &[u8]) -> bool {
+        self.options.dialect.d_lines == Some(true) && self.form == SourceForm::Fixed && is_d_line(line)
     }
 
     /// Handles the end of a file.

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use camfort_project::workspace::FileView;
 use camfort_semantics::identity::UnitPath;
-use camfort_source::{LineRole, SourceForm, SourceText, Span, conditional_code, cuda_attribute, line_role};
+use camfort_source::{LineRole, SourceForm, SourceText, Span, conditional_code, cuda_attribute, is_d_line, line_role};
 use camfort_syntax::directives::Directives;
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference};
 use camfort_syntax::{Expression, ExpressionKind, Identifier, NameTable, Reference, StatementId, StatementKind};
@@ -194,8 +194,8 @@ fn wanted_tokens<'n>(text: &[u8], names: &FxHashSet<&'n str>) -> Vec<(PartName<&
     name_tokens(text).into_iter().filter_map(named).collect()
 }
 
-/// Returns the occurrences on the lines of a text that none of the views of a file compiles. These include the `D`
-/// lines of fixed form, which an option of the compiler turns into code.
+/// Returns the occurrences on the lines of a text that none of the views of a file compiles. These include the D
+/// lines of fixed form, unless the dialect makes them code.
 pub(super) fn uncompiled_occurrences(
     views: &[FileView<'_>],
     text: &SourceText,
@@ -220,11 +220,6 @@ pub(super) fn uncompiled_occurrences(
     for (line, item) in plain.lines() {
         if !plain.items[item].is_comment {
             lines_by_item.entry(item).or_default().push(line);
-        } else if let (SourceForm::Fixed, [b'D' | b'd', code @ ..]) = (form, text.line(line)) {
-            let offset = |position: usize| text.line_start(line) + 1 + position as u32;
-            for (name, token) in wanted_tokens(&code.to_ascii_lowercase(), names) {
-                add(name, TextKind::Uncompiled, offset(token.range.start), text.line_column(offset(token.range.end)));
-            }
         }
     }
 
@@ -235,7 +230,7 @@ pub(super) fn uncompiled_occurrences(
             continue;
         }
         // A branch may have only some lines of a statement.
-        let offsets = source_offsets(text, item, &lines);
+        let offsets = source_offsets(text, form, item, &lines);
         for (name, token) in tokens {
             let offset = offsets[token.range.start];
             let start = text.line_column(offset);
@@ -278,8 +273,13 @@ fn item_tokens<'n>(text: &[u8], form: SourceForm, names: &FxHashSet<&'n str>) ->
 }
 
 /// Returns the file offset of each byte of a plain item. Apart from blanks, the item is a subsequence of its lines.
-fn source_offsets(text: &SourceText, item: usize, lines: &[u32]) -> Vec<u32> {
-    let bytes = lines.iter().flat_map(|&line| (text.line_start(line)..).zip(text.line(line)));
+fn source_offsets(text: &SourceText, form: SourceForm, item: usize, lines: &[u32]) -> Vec<u32> {
+    let without_sentinel = |&line: &u32| {
+        (text.line_start(line)..)
+            .zip(text.line(line))
+            .skip(usize::from(form == SourceForm::Fixed && is_d_line(text.line(line))))
+    };
+    let bytes = lines.iter().flat_map(without_sentinel);
     let mut bytes = bytes.filter(|&(offset, _)| text.plain().index_at(text.line_column(offset)) == Some(item));
     let mut last_offset = text.line_start(lines[0]);
     let mut offsets = Vec::new();
@@ -298,10 +298,11 @@ fn source_offsets(text: &SourceText, item: usize, lines: &[u32]) -> Vec<u32> {
 fn lists_names(line: &[u8], form: SourceForm) -> bool {
     let trimmed = line.trim_ascii_start();
     let is_comment = !matches!(line_role(line, form), LineRole::Directive | LineRole::Code);
-    is_comment && conditional_code(trimmed).is_none() || cuda_attribute(trimmed).is_some()
+    is_comment && conditional_code(trimmed).is_none() && !is_d_line(line) || cuda_attribute(trimmed).is_some()
 }
 
-/// Returns whether a line is in an active branch, and is not skipped as a `!@cuf` line or a template directive is.
+/// Returns whether a line is in an active branch, and is not skipped as a `!@cuf` line, a D line or a template
+/// directive is.
 fn compiles(view: &FileView<'_>, text: &SourceText, line: u32) -> bool {
     let source = &view.tree().source;
     let has_line = |span: Span| {
@@ -310,7 +311,9 @@ fn compiles(view: &FileView<'_>, text: &SourceText, line: u32) -> bool {
     };
     let is_conditional = conditional_code(text.line(line).trim_ascii_start()).is_some();
     let mut comments = source.comments.iter().map(|comment| comment.span);
+    let skips_d_lines = source.form == SourceForm::Fixed && source.dialect.d_lines != Some(true);
     let is_skipped = source.template_directives.iter().copied().any(has_line)
+        || skips_d_lines && is_d_line(text.line(line))
         || is_conditional
             && comments.any(|span| conditional_code(source.texts.bytes(span)).is_some() && has_line(span));
     view.is_active(&text.path, line) && !is_skipped

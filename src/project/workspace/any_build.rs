@@ -3,7 +3,7 @@
 //! A comment in the source must be right for every build, but a configuration shows the modules and the macros of only
 //! one. In this reading, a module declares what its preprocessor branches have in common, and a varying macro that
 //! stands for an array element is the array that it appears to be. A [local](local_defines) macro keeps its name, as it
-//! does in a fresh clone.
+//! does in a fresh clone, and no compiler option saves a variable.
 
 use std::sync::Arc;
 
@@ -74,13 +74,15 @@ impl<'p> FileView<'p> {
         let local_names =
             local_defines.iter().map(|define| macro_name(define)).filter(|name| !macros.contains_key(*name));
         let tree = self.tree_as_written(local_names.chain(arrays.iter().map(|&(name, _)| name)).collect());
-        if tree.is_none() && arrays.is_empty() && has_same_modules {
+        let saves_locals = self.tree().source.dialect.saved_locals == Some(true);
+        if tree.is_none() && arrays.is_empty() && has_same_modules && !saves_locals {
             return Arc::clone(&self.data);
         }
         let reading = Reading::new(self.configuration().clone());
         let tree = tree.map_or_else(|| Arc::clone(self.shared_tree()), Arc::new);
         let mut resolved = self.resolve(&tree, merged_index.unwrap_or(self.project().index()));
         resolved.declare_arrays(&tree, &arrays);
+        resolved.ignore_saving_by_dialect();
         reading.tree.get_or_init(|| tree);
         reading.names.get_or_init(|| resolved);
         reading

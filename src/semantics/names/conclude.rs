@@ -25,7 +25,7 @@ impl Resolution<'_> {
             self.classify_symbol(id);
         }
         self.share_undeclared_arrays();
-        self.apply_save_without_list();
+        self.resolved.apply_implied_save(self.tree);
     }
 
     /// Makes the argument of LOC or %LOC volatile, because a Cray pointee may then change it under another name.
@@ -37,16 +37,6 @@ impl Resolution<'_> {
             && let Some(id) = self.resolved.find(scope, variable.parts[0].name.name)
         {
             self.resolved.symbols[id].is_volatile = true;
-        }
-    }
-
-    /// Gives the SAVE attribute to the local variables of each scope that has a SAVE statement without a list (Fortran
-    /// 2023, 8.6.14). Automatic arrays get it too, because they look like arrays whose constant size is not known.
-    fn apply_save_without_list(&mut self) {
-        for symbol in &mut self.resolved.symbols {
-            symbol.is_saved |= self.resolved.scopes.get(symbol.scope).saves_all
-                && matches!(symbol.kind, SymbolKind::Variable | SymbolKind::ProcedurePointer)
-                && !(symbol.is_dummy || symbol.is_result || symbol.in_common || symbol.use_associated);
         }
     }
 

@@ -92,6 +92,7 @@ impl DeclarationCollector<'_> {
             Attribute::Protected => properties.protected = true,
             Attribute::Value => properties.value = true,
             Attribute::Save | Attribute::Static => properties.saved = true,
+            Attribute::Automatic => properties.automatic = true,
             // Any C function may change a variable with BIND (Fortran 2023, 18.9.1).
             Attribute::Volatile | Attribute::Asynchronous | Attribute::Bind(_) => properties.volatile = true,
             // The other threads of a block define the elements that `t(threadIdx%x) = 0` leaves out.
@@ -109,7 +110,6 @@ impl DeclarationCollector<'_> {
             Attribute::Intrinsic => declaration.kind = DeclaredKind::Intrinsic,
             // These attributes are either not needed or already recorded.
             Attribute::Abstract
-            | Attribute::Automatic
             | Attribute::Codimension(_)
             | Attribute::Contiguous
             | Attribute::Deferred

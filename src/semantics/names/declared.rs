@@ -78,6 +78,8 @@ pub struct Properties {
     pub value: bool,
     /// Whether the object has the SAVE attribute or an initial value.
     pub saved: bool,
+    /// Whether the object has DEC's attribute AUTOMATIC, so that no compiler option saves it.
+    pub automatic: bool,
     pub volatile: bool,
     /// Whether the object has an attribute of CUDA Fortran that can select a specific procedure, such as DEVICE.
     pub cuda: bool,

@@ -16,7 +16,7 @@
 //! `resolve` and `evidence` (symbols), `components` (undeclared types), `classify` (references), `doubt` (dependence on
 //! missing declarations), `generic` and `dispatch` (the procedures of generic names and of bindings), `operators`
 //! (defined operations and assignments), `typing` (the types and ranks of expressions), `storage` (the identities of
-//! variables across files).
+//! variables across files), `saved` (the variables that are saved without the attribute).
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -49,6 +49,7 @@ mod operators;
 mod placeholders;
 mod resolve;
 mod resolved;
+mod saved;
 mod scope_view;
 mod scopes;
 mod storage;

@@ -280,6 +280,7 @@ impl Resolution<'_> {
             is_optional: attributes.optional,
             is_value: attributes.value,
             is_saved: attributes.saved,
+            is_saved_by_dialect: false,
             is_volatile: attributes.volatile,
             is_protected: attributes.protected,
             is_equivalenced: attributes.equivalenced,

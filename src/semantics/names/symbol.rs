@@ -73,9 +73,11 @@ pub struct Symbol {
     pub is_optional: bool,
     /// Whether the symbol has the VALUE attribute.
     pub is_value: bool,
-    /// Whether the variable has the SAVE attribute or an initial value, or its scope has a SAVE statement without a
-    /// list.
+    /// Whether the variable has the SAVE attribute or an initial value, its scope has a SAVE statement without a
+    /// list, or the dialect saves local variables.
     pub is_saved: bool,
+    /// Whether only the dialect saves the variable.
+    pub is_saved_by_dialect: bool,
     /// Whether the variable is VOLATILE, ASYNCHRONOUS, BIND or CUDA's SHARED, or an argument of LOC, so it may change
     /// without appearing in a statement.
     pub is_volatile: bool,

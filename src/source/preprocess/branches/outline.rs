@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 use super::condition::BranchCondition;
 use super::statement_functions::defined_names;
 use crate::c_comments::{self, CommentState};
-use crate::comments::{cuda_conditional_code, is_comment_in_fixed_form, without_comment};
+use crate::comments::{cuda_conditional_code, is_comment_in_fixed_form, is_d_line, without_comment};
 use crate::form::SourceForm;
 use crate::preprocess::fypp_conditional::FyppConditional;
 use crate::preprocess::identifier::split_word;
@@ -27,7 +27,7 @@ pub enum LineRole {
     Directive,
     /// A blank line or an ordinary comment.
     Comment,
-    /// A comment that may be a `!=` specification or an OpenMP or OpenACC directive.
+    /// A comment that may be a `!=` specification, an OpenMP or OpenACC directive, or code under a compiler option.
     Annotation,
     /// Fortran text.
     Code,
@@ -43,6 +43,7 @@ pub fn line_role(line: &[u8], form: SourceForm) -> LineRole {
         [sign, ..] if *sign != b'!' && !is_fixed_comment => LineRole::Code,
         _ if cuda_conditional_code(text).is_some() => LineRole::Code,
         [_, b'=' | b'$' | b'!' | b'<' | b'>', ..] => LineRole::Annotation,
+        _ if is_fixed_comment && is_d_line(line) => LineRole::Annotation,
         _ => LineRole::Comment,
     }
 }
@@ -155,7 +156,7 @@ impl TextOutline {
             match line_role(line, form) {
                 LineRole::Comment => {}
                 LineRole::Annotation => {
-                    let keyword = split_word(&line.trim_ascii()[2..]).0;
+                    let keyword = split_word(line.trim_ascii().get(2..).unwrap_or_default()).0;
                     outline.add_text(number, 0, matches!(keyword, b"stencil" | b"access"));
                 }
                 LineRole::Code => {
