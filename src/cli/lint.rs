@@ -90,7 +90,8 @@ impl FindingCommand for Linter {
     }
 
     fn analyse(&self, session: &Session<'_, Lint>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
-        let LintOutcome { findings, verdicts } = session.outcome(view);
+        let LintOutcome { mut findings, verdicts } = session.outcome(view);
+        session.confirm_errors(view, &mut findings, |session, view| session.outcome(view).findings);
         (findings, verdicts.into())
     }
 

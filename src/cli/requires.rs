@@ -95,7 +95,9 @@ impl Task for RequiresTask {
     ) -> FileOutcome<RequirementCounts> {
         let mut outcome = session.analyse(view);
         let mut findings = std::mem::take(&mut outcome.findings);
-        filter.apply(view, &mut findings, |session, view| session.analyse(view).findings);
+        let analyse = |session: &Session<'_, Requires>, view: &FileView<'_>| session.analyse(view).findings;
+        session.confirm_errors(view, &mut findings, analyse);
+        filter.apply(view, &mut findings, analyse);
         let file = view.outline().summary();
         let (entries, counts) = self.selection.entries(&outcome);
         let summary = Summary::new(view, counts);

@@ -63,7 +63,9 @@ impl Task for ShapesTask {
         filter: &FindingFilter<'_, Shapes>,
     ) -> FileOutcome<VerdictCounts> {
         let ShapesOutcome { mut findings, counts } = session.analyse(view);
-        filter.apply(view, &mut findings, |session, view| session.analyse(view).findings);
+        let analyse = |session: &Session<'_, Shapes>, view: &FileView<'_>| session.analyse(view).findings;
+        session.confirm_errors(view, &mut findings, analyse);
+        filter.apply(view, &mut findings, analyse);
         let findings = flood::merge_repeats(findings);
         let report = Report::from_findings(view.path(), Some(view.all_texts()), findings);
         let report = self.output_settings.output.render(report);

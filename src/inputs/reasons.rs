@@ -19,7 +19,7 @@ camfort_diagnostics::reasons! {
         IndependentFailure => Note: "No value in the data decides this, so the cause may be the build or the command line",
         PreprocessorBranch => Note: "The statement is in a preprocessor branch, which your build may not have",
 
-        OtherKind => Warning: "This depends on the kind of the reals; state `default-real` or the macros in camfort.toml",
+        OtherKind => Warning: "This depends on the kind of the reals or on a macro; state `default-real` or the macros in camfort.toml",
 
         // The READ succeeds, but the values are not those in the file.
         SilentOverflow => Warning: "The READ succeeds, but the variable does not get the value that is written here",

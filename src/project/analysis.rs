@@ -8,15 +8,20 @@
 //! through `dyn`, because each analysis has its own outcome type, which the caller prints.
 
 use std::path::PathBuf;
+use std::sync::{Arc, OnceLock};
 
-use camfort_diagnostics::{Registry, Rule};
-use camfort_source::Configuration;
+use camfort_diagnostics::{Finding, Registry, Rule};
+use camfort_source::dependencies::untraced;
+use camfort_source::{Configuration, limits};
 use camfort_syntax::nesting::Omission;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::program::Collector;
-use crate::workspace::{FileDependencies, FileSummaries, FileView, Probed, Project, ResultCache, SummaryLookup};
+use crate::workspace::{
+    Driver, FileDependencies, FileSummaries, FileView, ListedOptions, Probed, Project, ResultCache, SummaryLookup,
+    is_build_dependent_error, lower_errors_missing_from,
+};
 
 /// An analysis that reports on the files of a project, one at a time.
 pub trait Analysis: Send + Sync {
@@ -31,7 +36,7 @@ pub trait Analysis: Send + Sync {
     const NEEDS_WHOLE_PROGRAM: bool = false;
     /// The declarations that the analysis does not need if a procedure includes them but never mentions their names.
     const OMISSION: Omission = Omission::Nothing;
-    type Options;
+    type Options: Clone + Send + Sync;
     /// The facts about a file that are needed to analyse other files.
     type Summary: Send + Sync;
     /// The result for one file.
@@ -165,7 +170,16 @@ impl<A: Analysis> AnalysisState<A> {
 /// One run of an analysis over the files of a project.
 pub struct Session<'p, A: Analysis> {
     project: &'p Project,
-    state: AnalysisState<A>,
+    state: Arc<AnalysisState<A>>,
+    options: A::Options,
+    /// The builds in which the files that the compilation database omits have other options, once an error needs them.
+    other_builds: OnceLock<Vec<OtherBuild<A>>>,
+}
+
+/// A build in which the files that the compilation database omits have the options of some listed files.
+struct OtherBuild<A: Analysis> {
+    listed: ListedOptions,
+    prepared: OnceLock<(Project, Arc<AnalysisState<A>>)>,
 }
 
 impl<'p, A: Analysis> Session<'p, A> {
@@ -176,9 +190,9 @@ impl<'p, A: Analysis> Session<'p, A> {
 
     /// Starts a run over the project that `collector` belongs to, and uses `collector` for the whole-program phases.
     pub fn with_collector(mut collector: Collector<'p, '_>, options: A::Options) -> Self {
-        let mut state = AnalysisState::<A>::new(options);
+        let mut state = AnalysisState::<A>::new(options.clone());
         state.analysis.prepare(&mut collector);
-        Session { project: collector.project(), state }
+        Session { project: collector.project(), state: Arc::new(state), options, other_builds: OnceLock::new() }
     }
 
     pub fn project(&self) -> &'p Project {
@@ -193,6 +207,53 @@ impl<'p, A: Analysis> Session<'p, A> {
     /// Calls `query` with the analysis and the context for a view's preprocessor configuration.
     pub fn query_file<R>(&self, view: &FileView<'_>, query: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
         self.state.query(self.project, view.configuration(), query)
+    }
+
+    /// Lowers each error of a file that would vanish if the files that the compilation database omits had the options
+    /// of the listed ones. `analyse` has computed the `findings`. It runs again only if there is an error, and if these
+    /// options change an omitted file.
+    pub fn confirm_errors(
+        &self,
+        view: &FileView<'_>,
+        findings: &mut [Finding],
+        analyse: impl Fn(&Session<'_, A>, &FileView<'_>) -> Vec<Finding>,
+    ) {
+        let has_errors = |findings: &[Finding]| findings.iter().any(is_build_dependent_error);
+        if !has_errors(findings) {
+            return;
+        }
+        let find_builds = || {
+            let listed = self.project.options_for_omitted_files().into_iter();
+            listed.map(|listed| OtherBuild { listed, prepared: OnceLock::new() }).collect()
+        };
+        for build in self.other_builds.get_or_init(find_builds) {
+            let others = untraced(|| {
+                limits::ignore(|| {
+                    let session = self.in_build(build);
+                    // The text of the view may be a fixed one, which the snapshot lacks.
+                    let stored = session.project.read(view.path()).ok().filter(|stored| stored.bytes() == view.bytes());
+                    analyse(&session, &stored.unwrap_or_else(|| session.project.view(view.path(), view.bytes())))
+                })
+            });
+            lower_errors_missing_from(findings, &others, &build.listed);
+            if !has_errors(findings) {
+                return;
+            }
+        }
+    }
+
+    /// Returns the session for another build of the project, which is prepared on first use.
+    fn in_build<'b>(&self, build: &'b OtherBuild<A>) -> Session<'b, A> {
+        let (project, state) = build.prepared.get_or_init(|| {
+            let project = self.project.assuming(&build.listed);
+            let options = &self.options;
+            // The other threads of the run may be waiting for this one.
+            let state = Driver::with_new_threads(|driver| {
+                Session::<A>::with_collector(Collector::on_threads(&project, driver), options.clone()).state
+            });
+            (project, state)
+        });
+        Session { project, state: Arc::clone(state), options: self.options.clone(), other_builds: Vec::new().into() }
     }
 
     /// Calls `query` with the analysis and its context, for a query other than analysing a file.

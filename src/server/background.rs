@@ -16,7 +16,7 @@ use camfort_inputs::{Catalogue, InputFile, InputOptions, Inputs, validate};
 use camfort_lint_rules::axes::ProgramAxes;
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
-use camfort_project::workspace::{Project, files, findings_in_all_branches};
+use camfort_project::workspace::{FileView, Project, files, findings_in_all_branches};
 use camfort_source::SourceTexts;
 use crossbeam_channel::{Receiver, RecvTimeoutError};
 use gen_lsp_types::{Diagnostic, MessageType, PublishDiagnosticsParams};
@@ -225,9 +225,13 @@ impl BackgroundAnalysis<'_> {
             session.query(|lint, _| Arc::clone(lint.axes()));
         let Ok(view) = self.project.read(path) else { return Vec::new() };
         let view = view.first_host().unwrap_or(view);
-        let mut findings = findings_in_all_branches(&view, &|view| {
-            session.query_file(view, |lint, context| lint.program_findings(view, context))
-        });
+        let analyse = |session: &Session<'_, Lint>, view: &FileView<'_>| {
+            findings_in_all_branches(view, &|view| {
+                session.query_file(view, |lint, context| lint.program_findings(view, context))
+            })
+        };
+        let mut findings = analyse(&session, &view);
+        session.confirm_errors(&view, &mut findings, analyse);
         findings.retain(|finding| finding.location.path == path);
         // The comparison uses git, which sees only saved files.
         let is_saved = || files::read(path).is_ok_and(|bytes| bytes == document.text.as_bytes());

@@ -24,7 +24,7 @@ use camfort_project::analysis::Analysis;
 use camfort_project::program::ProgramModel;
 use camfort_project::program::calls::{CallSite, FileCalls};
 use camfort_project::workspace::program::{Program, SourceFile};
-use camfort_project::workspace::{Driver, OtherFiles, Project, SourceOptions};
+use camfort_project::workspace::{Driver, OtherFiles, Project, SourceOptions, lower_errors_missing_from};
 use camfort_semantics::identity::UnitPath;
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_shapes::{Selection, ShapeOptions, Shapes};
@@ -101,7 +101,8 @@ impl OverrunSearch<'_> {
     fn new_findings(&self, outcome: &GuardOutcome) -> Vec<Finding> {
         let versions = self.scope.compared();
         let [old_others, new_others] = &self.other_files;
-        let new = self.suspect_files(&self.index(&versions.new, new_others), outcome);
+        let new_project = self.index(&versions.new, new_others);
+        let new = self.suspect_files(&new_project, outcome);
         if new.is_empty() {
             return Vec::new();
         }
@@ -135,10 +136,23 @@ impl OverrunSearch<'_> {
                 }
             }
         }
+        if !by_cause.is_empty() {
+            for listed in self.driver.install(|| new_project.options_for_omitted_files()) {
+                let others = self.errors_in(new_project.assuming(&listed), outcome);
+                by_cause.values_mut().for_each(|findings| lower_errors_missing_from(findings, &others, &listed));
+            }
+        }
         by_cause.values_mut().for_each(|findings| self.options.levels.apply(findings));
         let mut findings = Vec::from_iter(by_cause.into_iter().filter_map(|(cause, findings)| merge(cause, findings)));
         sort_findings(&mut findings);
         findings
+    }
+
+    /// Returns the findings in another build of the new version that would be errors if they were new.
+    fn errors_in(&self, project: Project, outcome: &GuardOutcome) -> Vec<Finding> {
+        let placed = self.suspect_files(&Arc::new(project), outcome).into_values().flatten();
+        let findings = placed.map(|placed| placed.finding).filter(|finding| finding.severity > Severity::Note);
+        findings.map(|finding| Finding { severity: Severity::Error, ..finding }).collect()
     }
 
     /// Returns the findings of each file of the new version in which a change explains some finding.

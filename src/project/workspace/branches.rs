@@ -6,12 +6,13 @@
 //! configuration does not have must be *confirmed*: the file is analysed again with only the overrides that one branch
 //! needs. The finding is reported with these overrides as its condition.
 
-use camfort_diagnostics::{Finding, Harmless, Location, Reason, Severity, rules, sort_findings};
+use camfort_diagnostics::{Finding, Harmless, Location, Reason, Severity, paths, rules, sort_findings};
 use camfort_source::limits::{Cutoff, Hint};
 use camfort_source::{Configuration, NamedCombinations, Span};
 use camfort_syntax::Tree;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::build_description::ListedOptions;
 use super::reasons::ReadingReason;
 use super::view::FileView;
 
@@ -263,6 +264,22 @@ fn is_misread(tree: &Tree, location: &Location) -> bool {
 /// rules about specifications (codes S…) and stale uses (codes G…).
 fn keeps_severity(finding: &Finding) -> bool {
     finding.rule.code.starts_with(['S', 'G'])
+}
+
+/// Lowers each error that is not among the `others`, which a file has if the files that the compilation database omits
+/// get the `listed` options.
+pub fn lower_errors_missing_from(findings: &mut [Finding], others: &[Finding], listed: &ListedOptions) {
+    let confirmed = FxHashSet::from_iter(others.iter().filter(|other| other.severity == Severity::Error).map(identity));
+    for error in findings.iter_mut().filter(|finding| is_build_dependent_error(finding)) {
+        if !confirmed.contains(&identity(error)) {
+            error.lower_severity(ReadingReason::OmittedFiles { listed: paths::text(&paths::shortened(&listed.file)) });
+        }
+    }
+}
+
+/// Returns whether a finding is an error only if its build is a real one.
+pub(crate) fn is_build_dependent_error(finding: &Finding) -> bool {
+    finding.severity == Severity::Error && !keeps_severity(finding)
 }
 
 /// Returns copies of findings that state the configuration in which they occur.

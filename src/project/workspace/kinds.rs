@@ -40,7 +40,8 @@ impl Project {
         configurations
     }
 
-    /// Returns the project in each build with other kinds that neither the source nor the user has ruled out.
+    /// Returns the project in each build with other kinds that neither the source nor the user has ruled out. These include the builds in which the files
+    /// that a compilation database omits have the options of the others.
     pub fn builds_with_other_kinds(&self) -> impl Iterator<Item = Project> {
         let promoted = std::iter::once_with(|| self.with_promoted_reals(self.all_paths())).flatten();
         let configurations = std::iter::once_with(|| {
@@ -51,7 +52,10 @@ impl Project {
             self.with_options(options).configurations_with_other_kinds()
         });
         let configurations = configurations.flatten();
-        promoted
+        let listed = std::iter::once_with(|| self.options_for_omitted_files()).flatten();
+        listed
+            .map(|listed| self.assuming(&listed))
+            .chain(promoted)
             .chain(configurations.filter_map(|configuration| Some(self.with_options(self.choosing(configuration)?))))
     }
 

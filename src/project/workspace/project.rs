@@ -342,12 +342,16 @@ impl Project {
             Some(driver) => driver.map(&paths, modules_of),
             None => paths.iter().map(modules_of).collect(),
         });
-        Project {
+        let project = Project {
             other_paths: self.other_paths.clone(),
             includers: Arc::clone(&self.includers),
             fragments: self.fragments.clone(),
             hash_overview: self.hash_overview,
             ..Project::new(&self.paths, modules.concat(), options)
+        };
+        match self.hash_overview {
+            Some(hash_overview) if self.cache.is_some() => project.with_cache(hash_overview),
+            _ => project,
         }
     }
 

@@ -17,6 +17,8 @@ camfort_diagnostics::reasons! {
 
         // Any rule
         InTemplate => Warning: "The conditions of fypp are not evaluated, so this code may never be built",
+        OmittedFiles { listed: String } => Warning:
+            "This does not occur if the files that the compilation database omits have the options of '{listed}'",
         OtherConfiguration { macros: String } => Warning: "This occurs when {macros}",
     }
 }

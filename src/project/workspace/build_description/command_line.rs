@@ -7,7 +7,9 @@ use camfort_source::limits::Threshold;
 use camfort_source::{Dialect, FormChoice, macro_name};
 use shlex::Shlex;
 
+use super::compiler::Compiler;
 use super::dialect::DialectOptions;
+use super::unmodelled::UnmodelledOption;
 use crate::workspace::forms::FixedLineLength;
 
 /// The number of response files that one command may read. They may name each other.
@@ -19,13 +21,14 @@ pub type ReadResponseFile<'r> = &'r dyn Fn(&Path) -> Option<String>;
 /// The options with which a file is compiled. All paths are absolute.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(crate) struct CompilerOptions {
-    /// The operands of `-D`.
+    /// The macros of the compiler, followed by the operands of `-D`.
     pub defines: Vec<String>,
     /// Whether a fresh clone lacks the build description, and so may have other macros or none.
     pub is_local: bool,
     /// The include directories that a fresh clone lacks too.
     pub generated_directories: Vec<PathBuf>,
     pub dialect: Dialect,
+    pub unmodelled: Vec<UnmodelledOption>,
     pub include_directories: Vec<PathBuf>,
     pub form: Option<FormChoice>,
     pub fixed_line_length: Option<FixedLineLength>,
@@ -42,9 +45,11 @@ impl CompilerOptions {
     pub(crate) fn parse(arguments: Vec<String>, directory: &Path, read: ReadResponseFile<'_>) -> Self {
         let path = |text: &str| paths::canonical(&directory.join(text));
         let (arguments, missing_response_files) = expand_arguments(arguments, &path, read);
-        let mut options = CompilerOptions { missing_response_files, ..CompilerOptions::default() };
-        let (mut dialect, mut system_directories) = (DialectOptions::default(), Vec::new());
-        dialect.has_unknown_kinds = !options.missing_response_files.is_empty();
+        let compiler = Compiler::named_in(&arguments);
+        let defines = compiler.map(Compiler::defines).unwrap_or_default();
+        let mut options = CompilerOptions { defines, missing_response_files, ..CompilerOptions::default() };
+        let (mut dialect, mut system_directories) = (DialectOptions::new(compiler), Vec::new());
+        dialect.is_incomplete = !options.missing_response_files.is_empty();
 
         let mut arguments = arguments.iter().map(String::as_str).peekable();
         while let Some(argument) = arguments.next() {
@@ -62,6 +67,8 @@ impl CompilerOptions {
                 attached_operand => attached_operand,
             };
             match option {
+                // Intel's `-DD` is an option for D lines.
+                "-D" if argument == "-DD" && compiler.is_some_and(Compiler::is_intel) => {}
                 "-D" => options.defines.push(operand.to_owned()),
                 "-U" => options.defines.retain(|define| macro_name(define) != operand),
                 "-I" | "-iquote" => options.include_directories.push(path(operand)),
@@ -71,7 +78,8 @@ impl CompilerOptions {
             }
         }
         options.include_directories.append(&mut system_directories);
-        CompilerOptions { dialect: dialect.finish(), ..options }
+        let (dialect, unmodelled) = dialect.finish();
+        CompilerOptions { dialect, unmodelled, ..options }
     }
 }
 

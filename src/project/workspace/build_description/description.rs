@@ -1,5 +1,6 @@
 //! The compiler options of each file of a project.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
 use std::io;
@@ -8,20 +9,34 @@ use std::path::{Path, PathBuf};
 use anyhow::anyhow;
 use camfort_diagnostics::paths;
 use camfort_semantics::names::BuildTarget;
+use camfort_source::limits::Threshold;
 use rustc_hash::FxHashMap;
 
 use super::command_line::{CompilerOptions, ReadResponseFile};
+use super::unmodelled::UnmodelledOption;
 use super::{compile_commands, fpm};
 use crate::workspace::digest::digest;
 use crate::workspace::discovery;
 use crate::workspace::ignored::IgnoreRules;
 
+/// The number of sets of options that are tried for the files that a database omits. Some builds have a macro for the
+/// name of each file.
+const MAX_LISTED_OPTIONS: Threshold = 4;
+
+/// The options that some files of a compilation database share.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ListedOptions {
+    /// The real path of the first of these files.
+    pub file: PathBuf,
+    options: CompilerOptions,
+}
+
 /// The compiler options that the build uses for each file. The default value has no entries.
-#[derive(Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct BuildDescription {
     /// The options of each compilation of a file, by the file's real path.
     compilations: FxHashMap<PathBuf, Vec<CompilerOptions>>,
-    /// The real paths of fpm packages, with the options for their files.
+    /// The real paths of directories such as fpm packages, with the options for their files that have no entry.
     packages: Vec<(PathBuf, CompilerOptions)>,
     /// The compilation databases that were read.
     pub databases: Vec<PathBuf>,
@@ -134,6 +149,49 @@ impl BuildDescription {
         let packages = self.packages.iter().filter(|(directory, _)| file.starts_with(directory));
         let package = packages.max_by_key(|(directory, _)| directory.as_os_str().len()).map(|(_, options)| options);
         self.compilations.get(&file).and_then(|compilations| compilations.first()).or(package)
+    }
+
+    /// Returns the options of a source file that change its meaning, but are not part of its dialect.
+    pub fn unmodelled_options(&self, file: &Path) -> &[UnmodelledOption] {
+        self.options(file).map_or(&[], |options| &options.unmodelled)
+    }
+
+    /// Returns the most common sets of options among the listed Fortran files, in that order.
+    pub(in crate::workspace) fn listed_options(&self) -> Vec<ListedOptions> {
+        let mut groups: FxHashMap<_, Vec<_>> = FxHashMap::default();
+        for (file, compilations) in self.compilations.iter().filter(|(file, _)| discovery::is_fortran(file)) {
+            let options = &compilations[0];
+            let key = (&options.defines, options.dialect, &options.unmodelled, options.fixed_line_length);
+            groups.entry(key).or_default().push((file, options));
+        }
+        let representative =
+            |files: Vec<_>| Some((Reverse(files.len()), files.into_iter().min_by_key(|&(file, _)| file)?));
+        let mut groups = Vec::from_iter(groups.into_values().filter_map(representative));
+        groups.sort_by_key(|&(count, (file, _))| (count, file));
+
+        let listed = |(_, (file, options)): (_, (&PathBuf, &CompilerOptions))| ListedOptions {
+            file: file.clone(),
+            options: options.clone(),
+        };
+        groups.into_iter().take(MAX_LISTED_OPTIONS).map(listed).collect()
+    }
+
+    /// Returns the description in which the files without an entry have some options, in addition to those of their
+    /// packages. They keep their source forms, which builds state for each file.
+    pub(in crate::workspace) fn completed_with(&self, ListedOptions { options, .. }: &ListedOptions) -> Self {
+        let mut completed = self.clone();
+        // Every path starts with the empty one.
+        completed.packages.push((PathBuf::new(), CompilerOptions::default()));
+        for (_, package) in &mut completed.packages {
+            *package = CompilerOptions {
+                defines: [&package.defines[..], &options.defines].concat(),
+                include_directories: [&package.include_directories[..], &options.include_directories].concat(),
+                dialect: options.dialect.or(package.dialect),
+                form: package.form,
+                ..options.clone()
+            };
+        }
+        completed
     }
 
     /// Returns whether a compilation database has an entry for a file, and so gives all its macros.

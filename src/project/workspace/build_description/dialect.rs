@@ -1,118 +1,154 @@
-//! The compiler options that set the [`Dialect`]. No option has different meanings for two of the compilers, and a
-//! wrapper such as `mpif90` hides which one runs, so all options are recognised in every command.
+//! The compiler options that set the [`Dialect`].
+//!
+//! A wrapper such as `mpif90` hides which compiler runs, so all options are recognised in every command. Only `-mp` and
+//! `-DD` have two meanings. They get Intel's only if the command names an Intel compiler.
 
 use camfort_source::{Dialect, USUAL_DOUBLE_KIND, USUAL_KIND};
+
+use super::compiler::Compiler;
+use super::spelling::Spelling;
+use super::unmodelled::{OptionEffect, UnmodelledOption, switched_effect};
 
 /// The kind to which some compilers promote DOUBLE PRECISION together with the default real.
 const QUADRUPLE_KIND: u8 = 16;
 
-/// The beginnings of the options that also change the kinds which the source states, or belong to other compilers.
-const OTHER_PROMOTIONS: [&str; 6] = ["-freal-", "-qautodbl", "-qrealsize", "-double", "-Cc", "-Ad"];
-
 /// The dialect of a command, as far as its options have been read. A later option overrides an earlier one.
 #[derive(Default)]
 pub(super) struct DialectOptions {
+    is_intel: bool,
     stated: Dialect,
     /// Whether DOUBLE PRECISION is promoted if the default real is, unless an option states its kind.
     promotes_double: bool,
-    /// Whether an option may change the kinds in a way that a dialect cannot express.
-    pub has_unknown_kinds: bool,
+    unmodelled: Vec<UnmodelledOption>,
+    /// Whether the command has options that could not be read.
+    pub is_incomplete: bool,
 }
 
 impl DialectOptions {
-    /// Reads one argument. `next` is the argument after it.
-    pub(super) fn add(&mut self, argument: &str, next: &str) {
-        // Cray accepts both `-h omp` and `-homp`, and Intel both `-real-size 64` and `-real_size 64`.
-        let option = match argument {
-            "-d" | "-e" | "-h" | "-s" | "-x" => format!("{argument}{next}"),
-            _ if argument.ends_with("size") => format!("{}={next}", argument.replace('_', "-")),
-            _ => argument.to_owned(),
-        };
-        let (name, value) = option.split_once('=').unwrap_or((&option, ""));
-        self.add_kinds(name, value);
-        self.stated.preprocessed = preprocessing(name).or(self.stated.preprocessed);
-        self.stated.openmp = openmp(name).or(self.stated.openmp);
-        self.stated.openacc = openacc(name).or(self.stated.openacc);
+    pub(super) fn new(compiler: Option<Compiler>) -> Self {
+        DialectOptions { is_intel: compiler.is_some_and(Compiler::is_intel), ..DialectOptions::default() }
     }
 
-    fn add_kinds(&mut self, name: &str, value: &str) {
-        let Dialect { default_real: real, default_double: double, default_integer: integer, .. } = &mut self.stated;
-        let from_bits = value.parse::<u8>().ok().map(|bits| bits / 8);
-        match name {
-            // gfortran and flang.
-            "-fdefault-real-8" | "-fdefault-real-10" | "-fdefault-real-16" => {
-                (*real, self.promotes_double) = (name["-fdefault-real-".len()..].parse().ok(), true);
+    /// Reads one argument. `next` is the argument after it.
+    pub(super) fn add(&mut self, argument: &str, next: &str) {
+        // A database has many of these, and none sets the dialect.
+        if !argument.starts_with('-') || argument.starts_with("-I") {
+            return;
+        }
+        match argument {
+            // Intel's `-mp` maintains the precision of reals.
+            "-mp" if self.is_intel => return,
+            "-DD" if self.is_intel => self.stated.d_lines = Some(true),
+            _ => {}
+        }
+        for option in Spelling::parse(argument, next) {
+            self.add_kinds(&option);
+            let stated = &mut self.stated;
+            stated.preprocessed = preprocessing(&option).or(stated.preprocessed);
+            stated.openmp = openmp(&option).or(stated.openmp);
+            stated.openacc = openacc(&option).or(stated.openacc);
+            stated.saved_locals = saved_locals(&option).or(stated.saved_locals);
+            stated.d_lines = d_lines(&option).or(stated.d_lines);
+
+            let Some((effect, is_on)) = switched_effect(&option) else { continue };
+            self.unmodelled.retain(|other| other.effect != effect);
+            if is_on {
+                let has_operand = matches!(argument, "-assume" | "-d" | "-e" | "-init");
+                let text = if has_operand { format!("{argument} {next}") } else { argument.to_owned() };
+                self.unmodelled.push(UnmodelledOption { text, effect });
             }
-            "-fdefault-double-8" => *double = Some(8),
-            "-fdefault-integer-8" => *integer = Some(8),
-            "-fno-default-real-8" => *real = None,
-            "-fno-default-double-8" => *double = None,
-            "-fno-default-integer-8" => *integer = None,
-            // Intel and NVIDIA.
-            "-r4" | "-r8" | "-r16" => *real = name[2..].parse().ok(),
-            "-i2" | "-i4" | "-i8" => *integer = name[2..].parse().ok(),
-            "-autodouble" | "-auto-double" | "-Mr8" => *real = Some(8),
-            "-Mnor8" => *real = None,
-            "-real-size" => *real = from_bits,
-            "-double-size" => *double = from_bits,
-            "-integer-size" => *integer = from_bits,
-            // Cray.
-            "-sreal32" => *real = None,
-            "-sreal64" => *real = Some(8),
-            "-sinteger32" => *integer = None,
-            "-sinteger64" => *integer = Some(8),
-            "-sdefault32" => (*real, *integer) = (None, None),
-            "-sdefault64" => (*real, *integer) = (Some(8), Some(8)),
-            _ if let Some(is_enabled) = cray_feature(name, 'p') => self.promotes_double = is_enabled,
-            _ => self.has_unknown_kinds |= OTHER_PROMOTIONS.iter().any(|start| name.starts_with(start)),
         }
     }
 
-    /// Returns the dialect. A command without an option for the default real states the usual kind.
-    pub(super) fn finish(self) -> Dialect {
+    fn add_kinds(&mut self, option: &Spelling) {
+        let Dialect { default_real: real, default_double: double, default_integer: integer, .. } = &mut self.stated;
+        let name = option.name.as_str();
+        let from_bits = option.value.parse::<u8>().ok().map(|bits| bits / 8);
+        match (name, option.value.as_str()) {
+            // gfortran and flang.
+            ("-fdefault-real-8" | "-fdefault-real-10" | "-fdefault-real-16", _) => {
+                (*real, self.promotes_double) = (name["-fdefault-real-".len()..].parse().ok(), true);
+            }
+            ("-fdefault-double-8", _) => *double = Some(8),
+            ("-fdefault-integer-8" | "-finteger-4-integer-8", _) => *integer = Some(8),
+            ("-fno-default-real-8", _) => *real = None,
+            ("-fno-default-double-8", _) => *double = None,
+            ("-fno-default-integer-8", _) => *integer = None,
+            // Intel and NVIDIA.
+            ("-r4" | "-r8" | "-r16", _) => *real = name[2..].parse().ok(),
+            ("-i2" | "-i4" | "-i8", _) => *integer = name[2..].parse().ok(),
+            ("-autodouble" | "-auto-double" | "-Mr8", _) => *real = Some(8),
+            ("-Mnor8", _) => *real = None,
+            ("-real-size", _) => *real = from_bits,
+            ("-double-size", _) => *double = from_bits,
+            ("-integer-size", _) => *integer = from_bits,
+            // Cray.
+            ("-s", "real32") => *real = None,
+            ("-s", "real64") => *real = Some(8),
+            ("-s", "integer32") => *integer = None,
+            ("-s", "integer64") => *integer = Some(8),
+            ("-s", "default32") => (*real, *integer) = (None, None),
+            ("-s", "default64") => (*real, *integer) = (Some(8), Some(8)),
+            _ => self.promotes_double = option.cray_feature('p').unwrap_or(self.promotes_double),
+        }
+    }
+
+    /// Returns the dialect, and the options that it cannot express. A command without an option for the kinds of reals
+    /// states the usual ones.
+    pub(super) fn finish(self) -> (Dialect, Vec<UnmodelledOption>) {
         let is_promoted = self.promotes_double && self.stated.real_kind() > USUAL_KIND;
+        let has_unknown_kinds =
+            self.is_incomplete || self.unmodelled.iter().any(|option| option.effect == OptionEffect::RealKinds);
         let defaults = Dialect {
-            default_real: (!self.has_unknown_kinds).then_some(USUAL_KIND),
+            default_real: (!has_unknown_kinds).then_some(USUAL_KIND),
             default_double: Some(if is_promoted { QUADRUPLE_KIND } else { USUAL_DOUBLE_KIND }),
             ..Dialect::default()
         };
-        self.stated.or(defaults)
+        (self.stated.or(defaults), self.unmodelled)
     }
 }
 
-fn preprocessing(option: &str) -> Option<bool> {
-    match option {
+fn preprocessing(option: &Spelling) -> Option<bool> {
+    match option.name.as_str() {
         "-cpp" | "-fpp" | "-Mpreprocess" | "-xf77-cpp-input" | "-xf95-cpp-input" => Some(true),
         "-nocpp" | "-nofpp" | "-xf77" | "-xf95" => Some(false),
-        _ => cray_feature(option, 'T').or(cray_feature(option, 'Z').filter(|&is_enabled| is_enabled)),
+        _ => option.cray_feature('T').or(option.cray_feature('Z').filter(|&is_enabled| is_enabled)),
     }
 }
 
-fn openmp(option: &str) -> Option<bool> {
-    match option {
-        "-fopenmp" | "-fiopenmp" | "-qopenmp" | "-openmp" | "-mp" | "-homp" => Some(true),
-        "-fno-openmp" | "-fno-iopenmp" | "-qno-openmp" | "-nomp" | "-hnoomp" => Some(false),
+fn openmp(option: &Spelling) -> Option<bool> {
+    match (option.name.as_str(), option.value.as_str()) {
+        ("-fopenmp" | "-fiopenmp" | "-qopenmp" | "-openmp" | "-mp", _) | ("-h", "omp") => Some(true),
+        ("-fno-openmp" | "-fno-iopenmp" | "-qno-openmp" | "-nomp", _) | ("-h", "noomp") => Some(false),
         _ => None,
     }
 }
 
-fn openacc(option: &str) -> Option<bool> {
-    match option {
-        "-fopenacc" | "-acc" | "-hacc" => Some(true),
-        "-fno-openacc" | "-noacc" | "-hnoacc" => Some(false),
+fn openacc(option: &Spelling) -> Option<bool> {
+    match (option.name.as_str(), option.value.as_str()) {
+        ("-fopenacc" | "-acc", _) | ("-h", "acc") => Some(true),
+        ("-fno-openacc" | "-noacc", _) | ("-h", "noacc") => Some(false),
         _ => None,
     }
 }
 
-/// Returns whether an option of Cray such as `-emZ` or `-dp` enables or disables the feature with a letter.
-fn cray_feature(option: &str, letter: char) -> Option<bool> {
-    let (sign, letters) = option.split_at_checked(2)?;
-    let has_letter = letters.contains(letter) && letters.bytes().all(|byte| byte.is_ascii_alphanumeric());
-    match sign {
-        "-e" if has_letter => Some(true),
-        // gfortran's `-dumpbase` and `-dumpdir` have a `p` too.
-        "-d" if has_letter && !letters.starts_with("ump") => Some(false),
-        _ => None,
+/// OpenMP and options such as `-frecursive` change only the default, which a stated option overrides.
+fn saved_locals(option: &Spelling) -> Option<bool> {
+    match (option.name.as_str(), option.value.as_str()) {
+        ("-fno-automatic" | "-save" | "-noauto" | "-noautomatic" | "-Msave" | "-Mnorecursive" | "-qsave", _)
+        | ("-fmax-stack-var-size", "0") => Some(true),
+        ("-fautomatic" | "-nosave" | "-auto" | "-automatic" | "-auto-scalar" | "-Mnosave" | "-qnosave", _) => {
+            Some(false)
+        }
+        _ => option.cray_feature('v'),
+    }
+}
+
+fn d_lines(option: &Spelling) -> Option<bool> {
+    match option.name.as_str() {
+        "-fd-lines-as-code" | "-d-lines" | "-Mdlines" | "-qdlines" => Some(true),
+        "-fd-lines-as-comments" | "-nod-lines" | "-Mnodlines" => Some(false),
+        _ => option.cray_feature('d'),
     }
 }
 
@@ -120,15 +156,23 @@ fn cray_feature(option: &str, letter: char) -> Option<bool> {
 mod tests {
     use super::*;
 
-    /// Returns the fields of a command's dialect that differ from those of a command without options.
-    fn effects(command: &str) -> String {
-        let (arguments, mut options) = (Vec::from_iter(command.split(' ')), DialectOptions::default());
+    fn read(command: &str) -> (Dialect, Vec<UnmodelledOption>) {
+        let arguments = Vec::from_iter(command.split(' ').map(str::to_owned));
+        let mut options = DialectOptions::new(Compiler::named_in(&arguments));
         for (index, argument) in arguments.iter().enumerate() {
-            options.add(argument, arguments.get(index + 1).unwrap_or(&""));
+            options.add(argument, arguments.get(index + 1).map_or("", String::as_str));
         }
-        let plain = Vec::from_iter(DialectOptions::default().finish().settings());
-        let settings = options.finish().settings().filter(|setting| !plain.contains(setting));
-        Vec::from_iter(settings.map(|(key, value)| format!("{key}={value}"))).join(" ")
+        options.finish()
+    }
+
+    /// Returns the fields of a command's dialect that differ from those of a command without options, followed by the
+    /// effects of its unmodelled options.
+    fn effects(command: &str) -> String {
+        let (dialect, unmodelled) = read(command);
+        let plain = Vec::from_iter(read("fc").0.settings());
+        let settings = dialect.settings().filter(|setting| !plain.contains(setting));
+        let effects = unmodelled.iter().map(|option| format!("{:?}", option.effect));
+        Vec::from_iter(settings.map(|(key, value)| format!("{key}={value}")).chain(effects)).join(" ")
     }
 
     #[test]
@@ -145,6 +189,27 @@ mod tests {
             ("nvfortran -Mr8 -mp=gpu -acc=multicore", "default-real=8 openmp=true openacc=true"),
             ("ftn -s default64 -emZ -h omp", "default-real=8 default-integer=8 preprocessed=true openmp=true"),
             ("ftn -sreal64 -e p -hnoacc", "default-real=8 default-double=16 openacc=false"),
+            ("ftn -hnoomp,acc -evd", "openmp=false openacc=true saved-locals=true d-lines=true"),
+            ("ifort -mp -extend -e03 -save-temps", ""),
+            ("mpif90 -mp -DD", "openmp=true"),
+            ("gfortran -fno-automatic -frecursive -fd-lines-as-code", "saved-locals=true d-lines=true"),
+            ("gfortran -fno-automatic -fautomatic -fd-lines-as-comments", "saved-locals=false d-lines=false"),
+            ("ifx -save -DD", "saved-locals=true d-lines=true"),
+            ("ifort -noauto -d_lines", "saved-locals=true d-lines=true"),
+            ("nvfortran -Msave -Mdlines", "saved-locals=true d-lines=true"),
+        ] {
+            assert_eq!(effects(command), expected, "{command}");
+        }
+    }
+
+    #[test]
+    fn an_option_that_the_dialect_cannot_express_is_recorded() {
+        for (command, expected) in [
+            ("gfortran -finit-real=snan -fbackslash -fno-backslash", ""),
+            ("gfortran -finteger-4-integer-8 -finit-integer=0", "default-integer=8 IntegerKinds InitialIntegers"),
+            ("ifx -assume byterecl,norealloc_lhs -init=arrays,zero -f66", "NoReallocation InitialValues OneTrip"),
+            ("nvfortran -Mallocatable=95 -Mnobackslash", "NoReallocation Escapes"),
+            ("ftn -e0 -d w", "InitialValues NoReallocation"),
         ] {
             assert_eq!(effects(command), expected, "{command}");
         }
@@ -152,8 +217,6 @@ mod tests {
 
     #[test]
     fn an_option_that_promotes_stated_kinds_leaves_the_default_real_unknown() {
-        let mut options = DialectOptions::default();
-        options.add("-freal-4-real-8", "");
-        assert_eq!(options.finish().default_real, None);
+        assert_eq!(read("gfortran -freal-4-real-8").0.default_real, None);
     }
 }

@@ -4,9 +4,13 @@
 
 mod command_line;
 mod compile_commands;
+mod compiler;
 mod description;
 mod dialect;
 mod fpm;
+mod spelling;
+mod unmodelled;
 
 pub use command_line::ReadResponseFile;
-pub use description::BuildDescription;
+pub use description::{BuildDescription, ListedOptions};
+pub use unmodelled::{OptionEffect, UnmodelledOption};
