@@ -38,8 +38,12 @@ pub enum Cause {
     GuessedBounds,
     /// The elements of an array with a new layout could not be matched.
     ChangedLayout,
-    /// The verdict depends on the kind of default reals, which nothing states.
+    /// The verdict depends on a kind that nothing states, or that a compiler option changes.
     UnknownKind,
+    /// The verdict depends on the options of a file that the compilation database omits.
+    OmittedFile,
+    /// The verdict may depend on a compiler option that the runs do not obey.
+    UnmodelledOption,
     /// Each version tests a macro that the other does not.
     RenamedMacro,
     /// The versions differ only under conditions that the program may never meet.

@@ -73,7 +73,7 @@ use self::selection::ChangedProcedure;
 use self::selection::dependents::{DependentSearch, Dependents};
 use self::selection::paths::PathSelection;
 use self::verdict::judgement::judge;
-use self::verdict::unpaired;
+use self::verdict::{OtherBuild, unmodelled_options, unpaired};
 pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
 
 /// The steps for all runs of one procedure, and the memory for each. A procedure holds two runs at a time. The budget
@@ -122,6 +122,13 @@ impl ComparedResults {
         findings
     }
 
+    /// Withdraws the verdicts that the results in another build contradict.
+    fn reconcile(&mut self, other_results: Vec<ProcedureResult>, build: OtherBuild<'_>, accepted: Verdict) {
+        for index in verdict::reconcile(&mut self.results, other_results, build, accepted) {
+            self.changes.iter_mut().for_each(|change| change.withdraw_evidence_of(&self.results[index]));
+        }
+    }
+
     /// Returns the line that counts the changed files in other languages, if there are any.
     pub fn foreign_files_text(&self) -> Option<String> {
         let counts = [(self.foreign_files.c, "C file"), (self.foreign_files.build, "build file")];
@@ -167,8 +174,11 @@ impl ResultComparer<'_> {
         // The verdicts and the account say what was not compared, so no cutoff becomes a further gap.
         limits::ignore(|| {
             let files = Files::new(self.driver, self.versions, self.word_cache);
-            let mut compared =
-                if files.texts.is_empty() { ComparedResults::default() } else { self.compare_kinds(&files, progress)? };
+            let mut compared = if files.texts.is_empty() {
+                ComparedResults::default()
+            } else {
+                self.compare_builds(&files, progress)?
+            };
             compared.foreign_files = files.foreign;
             for directory in self.missing_submodules {
                 account::missing_submodule(directory).add_to(&mut compared.results);
@@ -177,13 +187,34 @@ impl ResultComparer<'_> {
         })
     }
 
-    /// Compares the files, and does so again with default reals of 8 bytes if that kind is unknown and may matter.
-    fn compare_kinds(
+    /// Compares the files, and does so again for each set of options that the files without an entry in the compilation
+    /// database may have.
+    fn compare_builds(
         &self,
         files: &Files,
         progress: &mut dyn FnMut(ResultProgress),
     ) -> anyhow::Result<ComparedResults> {
         let projects = (self.projects)();
+        let mut compared = self.compare_kinds(projects, files, progress)?;
+
+        let [old_options, mut options] =
+            self.driver.install(|| projects.each_ref().map(Project::options_for_omitted_files));
+        options.extend(Vec::from_iter(old_options.into_iter().filter(|listed| !options.contains(listed))));
+        for listed in &options {
+            let completed = projects.each_ref().map(|project| project.assuming(listed));
+            let other_results = self.compare_kinds(&completed, files, progress)?.results;
+            compared.reconcile(other_results, OtherBuild::Completed(listed), self.accepted);
+        }
+        Ok(compared)
+    }
+
+    /// Compares the files, and does so again with default reals of 8 bytes if that kind is unknown and may matter.
+    fn compare_kinds(
+        &self,
+        projects: &[Project; 2],
+        files: &Files,
+        progress: &mut dyn FnMut(ResultProgress),
+    ) -> anyhow::Result<ComparedResults> {
         let mut compared = self.compare_files(projects, files, progress)?;
         if !compared.mixes_kinds && !files.texts.iter().any(ChangedText::may_change_kinds) {
             return Ok(compared);
@@ -197,9 +228,7 @@ impl ResultComparer<'_> {
 
         let promoted = [Old, New].map(|side| promoted[side].as_ref().unwrap_or(&projects[side]).clone());
         let promoted_results = self.compare_files(&promoted, files, progress)?.results;
-        for index in verdict::reconcile_kinds(&mut compared.results, promoted_results, self.accepted) {
-            compared.changes.iter_mut().for_each(|change| change.withdraw_evidence_of(&compared.results[index]));
-        }
+        compared.reconcile(promoted_results, OtherBuild::PromotedReals, self.accepted);
         Ok(compared)
     }
 
@@ -233,6 +262,7 @@ impl ResultComparer<'_> {
 
         verdict::acquit_cleared_procedures(&mut results);
         unpaired::require_callers(procedures, &mut results);
+        unmodelled_options::doubt_procedures(projects, files, procedures, &mut results);
         // A merged finding stands for the code of all its procedures, so that is recorded first.
         verdict::add_changed_code(procedures, &dependents.facts, &mut results);
         verdict::merge_causes(procedures, files, &mut results);
@@ -253,7 +283,8 @@ impl ResultComparer<'_> {
             procedures,
             results: &results,
         };
-        let (changes, untested) = driver.install(|| auditor.audit());
+        let (changes, mut untested) = driver.install(|| auditor.audit());
+        untested.extend(unmodelled_options::doubt_texts(projects, files, selection, &results));
         untested.into_iter().for_each(|change| change.add_to(&mut results));
         let mixes_kinds = procedures.iter().flat_map(|procedure| &procedure.variants).any(Variant::mixes_kinds);
         Ok(ComparedResults { results, changes, mixes_kinds, ..ComparedResults::default() })

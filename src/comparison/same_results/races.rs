@@ -12,11 +12,9 @@ use camfort_lint_rules::parallel::Parallel;
 use camfort_lint_rules::undefined::Undefined;
 use camfort_linter::Reporter;
 use camfort_project::workspace::program::SourceFile;
-use camfort_project::workspace::{Driver, Project};
+use camfort_project::workspace::{Driver, OptionEffect, Project};
 
 use crate::new_findings::{PlacedFinding, findings, remove_known};
-
-const FAMILIES: [&dyn Family; 2] = [&Undefined, &Parallel];
 
 /// Returns the P and U findings in the changed procedures that the old version lacks, as errors unless their levels are
 /// configured. `projects` has the old and the new version.
@@ -55,14 +53,20 @@ fn new_findings_in_file(
     let (Ok(old_view), Ok(view)) = (projects[0].read(paths[0]), projects[1].read(paths[1])) else {
         return Vec::new();
     };
-    let mut new = findings(&view, &FAMILIES, reporter, |_| true);
+    // After `-finit-local-zero`, a variable that the source leaves undefined may have the right value.
+    let mut options = projects[1].options().build.unmodelled_options(paths[1]).iter();
+    let has_initial_values =
+        options.any(|option| matches!(option.effect, OptionEffect::InitialValues | OptionEffect::InitialIntegers));
+    let families: &[&dyn Family] = if has_initial_values { &[&Parallel] } else { &[&Undefined, &Parallel] };
+
+    let mut new = findings(&view, families, reporter, |_| true);
     // A finding in an included file has no single procedure.
     let is_relevant = |finding: &Finding| {
         finding.location.path != paths[1] || procedures.iter().any(|result| concerns(finding, result))
     };
 
     if new.iter().any(|placed| is_relevant(&placed.finding)) {
-        let mut old = findings(&old_view, &FAMILIES, reporter, |_| true);
+        let mut old = findings(&old_view, families, reporter, |_| true);
         old.iter_mut().for_each(rename);
         remove_known(&mut new, old.iter().collect());
     }

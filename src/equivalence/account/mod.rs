@@ -15,7 +15,7 @@ mod record;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use camfort_diagnostics::{Finding, Location, paths};
+use camfort_diagnostics::{Location, paths};
 use camfort_project::workspace::{Project, Side};
 use camfort_source::SourceText;
 
@@ -28,8 +28,7 @@ use super::changes::versions::ProgramPair;
 use super::selection::ChangedProcedure;
 use super::selection::dependents::{Dependents, Reading};
 use super::selection::paths::PathSelection;
-use super::verdict::{OTHER_TEST, OtherChange, ProcedureResult};
-use crate::rules;
+use super::verdict::{OtherChange, ProcedureResult, untested_text};
 
 /// All that the earlier steps have found out about a change.
 pub(super) struct Auditor<'a, 'p> {
@@ -72,15 +71,6 @@ pub(super) fn missing_submodule(directory: &Path) -> OtherChange {
     let mut change = untested_text(place, Cause::MissingSource, reason);
     change.finding.set_help("run `git submodule update --init`");
     change
-}
-
-/// Returns the verdict on some text that is not compared. `reason` is a clause.
-fn untested_text(place: Location, cause: Cause, reason: &str) -> OtherChange {
-    let owner = paths::text(&place.path);
-    let mut finding =
-        Finding::new(&rules::RESULTS_NOT_COMPARED, place, format!("This change is not compared: {reason}"));
-    finding.set_help(OTHER_TEST);
-    OtherChange { owner, cause: Some(cause), reason: reason.to_owned(), finding }
 }
 
 /// The reason for each line with a changed fact, by its version, its real path and its number.

@@ -1,18 +1,65 @@
 //! Finds the edits whose effect may depend on the kinds of reals.
 
+use std::collections::BTreeSet;
+
 use camfort_interpreter::program::Entity;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::names::{BaseType, TypeCategory};
 use camfort_syntax::StatementKind;
 
-use super::text::ChangedText;
+use super::text::{ChangedText, Item};
 use super::variant::Variant;
 
 /// The keywords and intrinsic functions that may give a real its kind.
 const KIND_WORDS: [&str; 12] =
     ["cmplx", "complex", "dble", "dfloat", "double", "float", "implicit", "kind", "parameter", "real", "sngl", "use"];
 
+/// The keywords and intrinsic functions whose meaning or result depends on the kind of an integer or a real.
+const KIND_DEPENDENT_WORDS: [&str; 26] = [
+    "bit_size",
+    "cmplx",
+    "complex",
+    "dble",
+    "dfloat",
+    "digits",
+    "double",
+    "epsilon",
+    "float",
+    "huge",
+    "int",
+    "integer",
+    "kind",
+    "logical",
+    "nearest",
+    "nint",
+    "parameter",
+    "precision",
+    "range",
+    "real",
+    "sizeof",
+    "sngl",
+    "spacing",
+    "storage_size",
+    "tiny",
+    "transfer",
+];
+/// The keywords with which the declaration of a number begins.
+const TYPE_WORDS: [&str; 5] = ["complex", "double", "integer", "logical", "real"];
+
 impl ChangedText {
+    /// Returns whether the edit has a constant, a conversion or an inquiry whose value would change with the kinds that
+    /// the source states. A declaration without a value does not count, because it acts only through its variables.
+    pub(crate) fn may_depend_on_stated_kinds(&self) -> bool {
+        let only_declares = |item: &Item| {
+            let entities = item.text.rsplit("::").next().unwrap_or_default();
+            TYPE_WORDS.iter().any(|word| item.text.starts_with(word)) && !entities.contains(['=', '/'])
+        };
+        let items = [Old, New].into_iter().flat_map(|side| self.changed_items(side));
+        let mut words = items.filter(|item| !only_declares(item)).flat_map(Item::words);
+        let [old, new] = [Old, New].map(|side| BTreeSet::from_iter(self.changed_literals(side)));
+        old != new || words.any(|word| KIND_DEPENDENT_WORDS.contains(&word.as_str()))
+    }
+
     /// Returns whether the edit declares a real or a constant, converts a real, or changes the digits or the kind of a
     /// real literal.
     pub(crate) fn may_change_kinds(&self) -> bool {

@@ -3,16 +3,17 @@
 //! Entry point: [`judgement::judge`]; result: a [`ProcedureResult`]. `gaps` explains the untested statements, and
 //! `not_compared` writes the finding for an obstacle. The functions here and in `unpaired` then reconcile the results
 //! of callers and callees. `changed_code` records the code that each finding stands for, `causes` keeps one finding for
-//! each edit, and `other_changes` adds the changes that no run tests. `default_real` compares the verdicts for two
-//! kinds of default reals.
+//! each edit, and `other_changes` adds the changes that no run tests. `other_builds` compares the verdicts for two
+//! builds, and `unmodelled_options` withdraws those that a compiler option may change.
 
 mod causes;
 mod changed_code;
-mod default_real;
 mod gaps;
 pub(super) mod judgement;
 mod not_compared;
+mod other_builds;
 mod other_changes;
+pub(super) mod unmodelled_options;
 pub(super) mod unpaired;
 
 use std::cmp::Reverse;
@@ -31,9 +32,9 @@ use serde::Serialize;
 
 pub(super) use self::causes::merge_causes;
 pub(super) use self::changed_code::add_changed_code;
-pub(super) use self::default_real::reconcile_kinds;
 pub(super) use self::not_compared::OTHER_TEST;
-pub(super) use self::other_changes::OtherChange;
+pub(super) use self::other_builds::{OtherBuild, reconcile};
+pub(super) use self::other_changes::{OtherChange, untested_text};
 use super::cause::Cause;
 use super::changes::structure::{called_names, callees_at, running_units};
 use super::obstacle::Obstacle;

@@ -1,10 +1,11 @@
 //! The verdicts on the changes that no run tests, such as a new default or an edited template.
 
-use camfort_diagnostics::Finding;
+use camfort_diagnostics::{Finding, Location, paths};
 
-use super::{ProcedureResult, Verdict};
+use super::{OTHER_TEST, ProcedureResult, Verdict};
 use crate::cause::Cause;
 use crate::evidence::is_alike;
+use crate::rules;
 
 /// A change that differs or is not compared, whatever the runs have shown.
 pub(crate) struct OtherChange {
@@ -37,4 +38,13 @@ impl OtherChange {
             None => result.findings.push(finding),
         }
     }
+}
+
+/// Returns the verdict on some text that is not compared. `reason` is a clause.
+pub(crate) fn untested_text(place: Location, cause: Cause, reason: &str) -> OtherChange {
+    let owner = paths::text(&place.path);
+    let mut finding =
+        Finding::new(&rules::RESULTS_NOT_COMPARED, place, format!("This change is not compared: {reason}"));
+    finding.set_help(OTHER_TEST);
+    OtherChange { owner, cause: Some(cause), reason: reason.to_owned(), finding }
 }

@@ -40,8 +40,8 @@ impl Project {
         configurations
     }
 
-    /// Returns the project in each build with other kinds that neither the source nor the user has ruled out. These include the builds in which the files
-    /// that a compilation database omits have the options of the others.
+    /// Returns the project in each build with other kinds that neither the source nor the user has ruled out.
+    /// These include the builds in which the files that a compilation database omits have the options of the others.
     pub fn builds_with_other_kinds(&self) -> impl Iterator<Item = Project> {
         let promoted = std::iter::once_with(|| self.with_promoted_reals(self.all_paths())).flatten();
         let configurations = std::iter::once_with(|| {

@@ -2,6 +2,8 @@
 
 mod dialects;
 mod kinds;
+mod options;
+mod partial_databases;
 mod repeated_procedures;
 mod switches;
 mod variants;
@@ -13,7 +15,12 @@ use crate::common::Folder;
 
 /// Returns a repository with one source, and a build description that git ignores.
 fn built_with(name: &str, text: &str, options: &str) -> Folder {
-    let command = format!("gfortran {options} -c ../{name}");
+    built_by(name, text, &format!("gfortran {options}"))
+}
+
+/// Like [`built_with`], given a compiler and its options.
+fn built_by(name: &str, text: &str, compiler: &str) -> Folder {
+    let command = format!("{compiler} -c ../{name}");
     let database = json!([{ "directory": ".", "file": format!("../{name}"), "command": command }]);
     committed(&[(name, text), (".gitignore", "build\n"), ("build/compile_commands.json", &database.to_string())])
 }

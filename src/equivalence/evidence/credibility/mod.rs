@@ -116,6 +116,7 @@ impl<'c> Critic<'c> {
             .or_else(|| self.invalid_argument())
             .or_else(|| self.unpassed_argument(&sources[Old]))
             .or_else(|| self.new_allocation(difference))
+            .or_else(|| self.unread_saved_local(difference))
             .or_else(|| self.invented_state(difference))
     }
 
