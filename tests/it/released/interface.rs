@@ -1,4 +1,4 @@
-//! A name in the interface of 0.1.0 may go only with an upgrade step in the changelog.
+//! A name in the interface of a release may go only with an upgrade step of a later version in the changelog.
 //!
 //! The present names come from the help, the registry of rules and the JSON Schemas in `docs`. The long tests check
 //! that those schemas agree with the program.
@@ -10,6 +10,7 @@ use regex::Regex;
 use serde::Deserialize;
 use serde_json::Value;
 
+use super::RELEASES;
 use crate::common::fixtures::fixture;
 use crate::common::{Folder, root};
 
@@ -111,19 +112,26 @@ fn fields_in_schema(name: &str) -> Names {
     names
 }
 
-/// Returns the code spans in the upgrade steps of the versions after 0.1.0.
-fn names_in_upgrade_steps(changelog: &str) -> Names {
-    let (later_versions, _) = changelog.split_once("\n## 0.1.0\n").expect("the changelog lists 0.1.0");
+/// Returns the code spans in the upgrade steps of the versions after a release.
+fn names_in_upgrade_steps(changelog: &str, release: &str) -> Names {
+    let (later_versions, _) =
+        changelog.split_once(&format!("\n## {release}\n")).expect("the changelog lists the release");
     let steps = later_versions.split("\n#").filter_map(|section| section.strip_prefix("## Upgrading\n"));
     steps.flat_map(|text| text.split('`').skip(1).step_by(2)).map(str::to_owned).collect()
 }
 
 #[test]
-fn every_name_of_the_release_exists_or_has_an_upgrade_step() {
-    let released = toml::from_str(&fs::read_to_string(fixture("released/0.1.0/interface.toml")).unwrap()).unwrap();
+fn every_name_of_a_release_exists_or_has_an_upgrade_step() {
     let changelog = fs::read_to_string(root().join("CHANGELOG.md")).unwrap();
-    let removals = unannounced_removals(&released, &names_in_upgrade_steps(&changelog));
-    assert!(removals.is_empty(), "restore these, or name them under \"Upgrading\" in CHANGELOG.md: {removals:#?}");
+    for release in RELEASES {
+        let interface = fs::read_to_string(fixture("released").join(release).join("interface.toml")).unwrap();
+        let announced = names_in_upgrade_steps(&changelog, release);
+        let removals = unannounced_removals(&toml::from_str(&interface).unwrap(), &announced);
+        assert!(
+            removals.is_empty(),
+            "restore these names of {release}, or give them under \"Upgrading\" in CHANGELOG.md: {removals:#?}"
+        );
+    }
 }
 
 #[test]
@@ -138,7 +146,7 @@ fn a_removal_is_found_unless_a_later_upgrade_step_names_it() {
     let changelog = "\n## 0.2.0\n### Gains\n`Z001`\n### Upgrading\n`Z002`, `guard --old`, `--older`, `lint --since`\
                      \n## 0.1.0\n### Upgrading\n`guard --since`\n";
     assert_eq!(
-        unannounced_removals(&toml::from_str(released).unwrap(), &names_in_upgrade_steps(changelog)),
+        unannounced_removals(&toml::from_str(released).unwrap(), &names_in_upgrade_steps(changelog, "0.1.0")),
         [
             "Z001",
             "gone",
@@ -152,7 +160,9 @@ fn a_removal_is_found_unless_a_later_upgrade_step_names_it() {
 }
 
 #[test]
-fn the_changelog_starts_with_the_present_version() {
+fn the_changelog_lists_the_present_version_and_all_releases() {
     let changelog = fs::read_to_string(root().join("CHANGELOG.md")).unwrap();
-    assert_eq!(changelog.lines().find_map(|line| line.strip_prefix("## ")), Some(env!("CARGO_PKG_VERSION")));
+    let versions = Vec::from_iter(changelog.lines().filter_map(|line| line.strip_prefix("## ")));
+    let releases = RELEASES.into_iter().rev();
+    assert_eq!(versions, Vec::from_iter([env!("CARGO_PKG_VERSION")].into_iter().chain(releases)));
 }

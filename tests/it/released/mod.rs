@@ -2,3 +2,6 @@
 
 mod interface;
 mod stored_files;
+
+/// The released versions. Each has a folder in `tests/fixtures/released`.
+const RELEASES: [&str; 2] = ["0.1.0", "0.2.0"];

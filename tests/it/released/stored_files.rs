@@ -1,20 +1,23 @@
-//! The files that 0.1.0 wrote or read still open whole.
+//! The files that a release wrote or read still open whole.
 
 use std::fs;
 
 use serde_json::Value;
 
+use super::RELEASES;
 use crate::common::fixtures::{fixture, read_files};
 use crate::common::{Folder, Ran};
 
 /// The JSON fields whose wording may change: those with prose, and those with an inferred specification.
-const WORDED_FIELDS: [&str; 9] =
-    ["description", "help", "inferred", "label", "lines", "message", "notes", "statement", "title"];
+const WORDED_FIELDS: [&str; 10] =
+    ["description", "help", "inferred", "label", "lines", "message", "notes", "remedy", "statement", "title"];
 
-/// Returns a copy of a folder of the release.
-fn stored(name: &str) -> Folder {
-    let files = read_files(&fixture("released/0.1.0").join(name));
-    Folder::with(&Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))))
+/// Returns a copy of each release's folder with a name.
+fn stored(name: &str) -> [Folder; RELEASES.len()] {
+    RELEASES.map(|release| {
+        let files = read_files(&fixture("released").join(release).join(name));
+        Folder::with(&Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))))
+    })
 }
 
 /// Runs a command in a directory of a folder, and checks its exit status.
@@ -54,54 +57,60 @@ fn json(text: &str) -> Value {
 
 #[test]
 fn every_form_of_specification_is_read_and_holds() {
-    let folder = stored("comments");
-    run(&folder, ".", "check", 0);
+    for folder in stored("comments") {
+        run(&folder, ".", "check", 0);
 
-    // `check` would also pass if it took a specification for a plain comment, but `--remove` would leave that one.
-    run(&folder, ".", "infer --remove", 0);
-    for (name, text) in read_files(&folder.path(".")) {
-        let is_specification = |line: &&str| line.contains("::") && line.trim_start().starts_with(['!', '*', 'c']);
-        assert_eq!(text.lines().find(is_specification), None, "{name}");
+        // `check` would also pass if it took a specification for a plain comment, but `--remove` would leave that one.
+        run(&folder, ".", "infer --remove", 0);
+        for (name, text) in read_files(&folder.path(".")) {
+            let is_specification = |line: &&str| line.contains("::") && line.trim_start().starts_with(['!', '*', 'c']);
+            assert_eq!(text.lines().find(is_specification), None, "{name}");
+        }
     }
 }
 
 #[test]
 fn allow_comments_silence_their_findings() {
-    let folder = stored("comments");
-    let command = "lint --select A004,F007 --error-on-warning allowed.f90";
-    run(&folder, ".", command, 0);
+    for folder in stored("comments") {
+        let command = "lint --select A004,F007 --error-on-warning allowed.f90";
+        run(&folder, ".", command, 0);
 
-    fs::write(folder.path("allowed.f90"), folder.text("allowed.f90").replace("camfort: allow", "")).unwrap();
-    run(&folder, ".", command, 1);
+        fs::write(folder.path("allowed.f90"), folder.text("allowed.f90").replace("camfort: allow", "")).unwrap();
+        run(&folder, ".", command, 1);
+    }
 }
 
 #[test]
 fn every_key_of_the_configuration_keeps_its_value() {
-    let folder = stored("configuration");
-    let settings = |text: &str| toml::from_str::<Value>(text).unwrap();
-    let shown = run(&folder, ".", "check --show-settings", 0).output;
-    assert_extends(&settings(&shown), &settings(&folder.text("camfort.toml")), "settings");
+    for folder in stored("configuration") {
+        let settings = |text: &str| toml::from_str::<Value>(text).unwrap();
+        let shown = run(&folder, ".", "check --show-settings", 0).output;
+        assert_extends(&settings(&shown), &settings(&folder.text("camfort.toml")), "settings");
+    }
 }
 
 #[test]
 fn the_baseline_hides_known_findings_and_accepted_changes() {
-    let folder = stored("baseline");
-    for command in ["lint --error-on-warning", "guard --base ../old --same-results"] {
-        run(&folder, "new", command, 0);
-        run(&folder, "new", &format!("{command} --baseline none"), 1);
+    for folder in stored("baseline") {
+        for command in ["lint --error-on-warning", "guard --base ../old --same-results"] {
+            run(&folder, "new", command, 0);
+            run(&folder, "new", &format!("{command} --baseline none"), 1);
+        }
     }
 }
 
 #[test]
 fn the_json_of_a_finding_keeps_its_fields() {
-    let folder = stored("json");
-    let present = run(&folder, ".", "check --format json slip.f90", 1).output;
-    assert_extends(&json(&present), &json(&folder.text("check.json")), "check");
+    for folder in stored("json") {
+        let present = run(&folder, ".", "check --format json slip.f90", 1).output;
+        assert_extends(&json(&present), &json(&folder.text("check.json")), "check");
+    }
 }
 
 #[test]
 fn a_partial_survey_gives_the_same_tables() {
-    let folder = stored("survey");
-    let present = run(&folder, ".", "survey merge --format json partial.jsonl", 0).output;
-    assert_extends(&json(&present), &json(&folder.text("merged.json")), "survey");
+    for folder in stored("survey") {
+        let present = run(&folder, ".", "survey merge --format json partial.jsonl", 0).output;
+        assert_extends(&json(&present), &json(&folder.text("merged.json")), "survey");
+    }
 }
