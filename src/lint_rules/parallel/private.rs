@@ -212,13 +212,34 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         (last.kind == AccessKind::Write && !is_copy).then_some(last)
     }
 
-    /// Reports a private variable that is read before it is set (P003).
+    /// Tests whether an access stores into the target of a pointer. That uses the pointer, and does not set it.
+    fn is_store_through(&self, access: &DataAccess) -> bool {
+        let variable = self.nest.file.resolved.symbol(self.symbol);
+        // A pointer assignment is only a `MayWrite`, but `p%next => q` and `allocate(p%cells)` also need a target.
+        let is_store =
+            access.kind == AccessKind::Write || access.kind.may_change() && !access.variable.components.is_empty();
+        variable.is_pointer && is_store && !access.is_by_callee
+    }
+
+    /// Tests whether an access may give the private copy a value, or a target if it is a pointer.
+    fn may_set(&self, access: &DataAccess) -> bool {
+        let is_pointer = self.nest.file.resolved.symbol(self.symbol).is_pointer;
+        let is_allocation = is_pointer && access.kind == AccessKind::Allocate;
+        (access.kind.may_write() || is_allocation) && !self.is_store_through(access)
+    }
+
+    /// Reports a private variable that is read before it is set, or a pointer that is used before it is associated
+    /// (P003).
     fn check_uninitialised(&self) -> Option<AdvisedFinding> {
         let definition = self.unused_definition();
         let mut invariance = None;
-        for (position, &read) in self.accesses.iter().enumerate().filter(|(_, access)| access.kind.may_read()) {
+        for (position, &read) in self.accesses.iter().enumerate() {
+            let is_store = self.is_store_through(read);
+            if !is_store && !read.kind.may_read() {
+                continue;
+            }
             let (earlier_accesses, later_accesses) = self.accesses.split_at(position);
-            if definition.is_none() && earlier_accesses.iter().any(|write| write.kind.may_write()) {
+            if definition.is_none() && earlier_accesses.iter().any(|write| self.may_set(write)) {
                 return None;
             }
             let mut in_statement = later_accesses.iter().take_while(|access| access.statement == read.statement);
@@ -226,14 +247,18 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
             if read.kind == AccessKind::MayRead && is_passed_on {
                 return None;
             }
-            let earlier_writes = earlier_accesses.iter().filter(|write| write.kind.may_write());
-            let later_writes = later_accesses.iter().filter(|write| write.kind.may_write());
+            let earlier_writes = earlier_accesses.iter().filter(|write| self.may_set(write));
+            let later_writes = later_accesses.iter().filter(|write| self.may_set(write));
             let carried_writes = later_writes.filter(|write| may_precede(self.nest, write, read, self.statements()));
             let writes: Vec<&DataAccess> = earlier_writes.chain(carried_writes).copied().collect();
-            if writes.is_empty() && read.kind == AccessKind::Read {
+            if writes.is_empty() && (is_store || read.kind == AccessKind::Read) {
+                let is_work_array = is_store
+                    && self.nest.api == Some(DirectiveApi::OpenAcc)
+                    && later_accesses.iter().any(|access| access.kind.may_read());
                 let reason = first_reason([
+                    (is_work_array, ParallelReason::TargetMayBeCopied),
                     (read.is_masked, ParallelReason::MaskedRead),
-                    (read.statement == self.statements().start, ParallelReason::ReadAtStart),
+                    (!is_store && read.statement == self.statements().start, ParallelReason::ReadAtStart),
                 ]);
                 return Some(self.uninitialised_finding(reason, read, definition, None));
             }
@@ -270,6 +295,9 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         let name = &name[..file.tree.names.text(file.resolved.symbol(read.variable.symbol).name).len()];
         let message = match write {
             Some(_) => format!("'{name}' is private, so it does not keep its value from before the region"),
+            None if self.is_store_through(read) => {
+                format!("'{name}' is private, and the region stores through it before it has a target")
+            }
             None => format!("'{name}' is private, and is read before the region sets it"),
         };
         let mut finding = file.finding(&PRIVATE_NOT_INITIALISED, reason, (read.statement, name), message);
@@ -282,7 +310,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         if let Some(write) = write {
             finding.cite(file.location(write.span), "the region sets it only under a condition");
         }
-        let is_input = self.accesses.iter().all(|access| !access.kind.may_change());
+        let is_input = self.accesses.iter().all(|access| !access.kind.may_change() || self.is_store_through(access));
         let construct = &self.nest.constructs[self.construct_index];
         let can_share = self.nest.api == Some(DirectiveApi::OpenMp) && construct.has_any_leaf(&[Parallel, Teams]);
         let clause = match common_operator(self.nest, self.accesses.iter().copied()) {

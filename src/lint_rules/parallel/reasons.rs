@@ -37,6 +37,8 @@ camfort_diagnostics::reasons! {
         // P003
         ReadAtStart => Warning: "The first statement of the construct reads the variable, and a compiler may \
             evaluate a loop bound before it makes the copies",
+        TargetMayBeCopied => Warning: "The region reads the stored values, and an OpenACC compiler may give the \
+            pointer a private copy of its target",
         SetUnderCondition => Warning: "The variable is undefined only if the region skips its assignment",
 
         // P006

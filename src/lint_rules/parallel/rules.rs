@@ -98,9 +98,9 @@ pub(super) static PRIVATE_NOT_INITIALISED: Rule = Rule {
     name: "private-not-initialised",
     level: Level::Error,
     explanation: "\
-**What it does.** Reports a PRIVATE or LOCAL variable that is read before the region sets it. It also reports a
-variable that is set just before the region as a default, if the region sets it only under a condition, and a
-FIRSTPRIVATE scalar that carries data from one iteration to another.
+**What it does.** Reports a PRIVATE or LOCAL variable that is read before the region sets it, and a store through such
+a pointer before the region associates it. It also reports a variable that is set just before the region as a default,
+if the region sets it only under a condition, and a FIRSTPRIVATE scalar that carries data from one iteration to another.
 
 **Why it matters.** A private copy starts undefined. It does not get the value that the variable had before the
 region.",
