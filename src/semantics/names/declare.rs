@@ -372,7 +372,19 @@ impl DeclarationCollector<'_> {
                 import.renamed.insert(remote);
             }
         }
-        self.scopes.get_mut(scope).uses.push(import);
+
+        // A rename hides the original name in all USE statements of the scope for that module (14.2.2).
+        let uses = &mut self.scopes.get_mut(scope).uses;
+        let own_renames = import.renamed.clone();
+        for earlier in uses.iter_mut().filter(|earlier| earlier.module == import.module) {
+            if !import.only {
+                import.renamed.extend(&earlier.renamed);
+            }
+            if !earlier.only {
+                earlier.renamed.extend(&own_renames);
+            }
+        }
+        uses.push(import);
     }
 
     fn import(&mut self, scope: ScopeId, mode: Option<Identifier>, names: &[Identifier]) {

@@ -216,7 +216,8 @@ pub struct DeclaredUse<N: Eq + Hash> {
     pub only: bool,
     /// A map from the local name of each listed item to its name in the module.
     pub remote_by_local: FxHashMap<N, N>,
-    /// The names that this statement renames, and which are therefore not visible under their original names.
+    /// The names that are renamed, and therefore not visible under their original names. Without an ONLY list, they
+    /// include the renames in the scope's other USE statements for the module.
     pub renamed: FxHashSet<N>,
     /// The id of the USE statement (0 in a module summary), and the span of the module's name in it.
     pub location: (StatementId, Span),

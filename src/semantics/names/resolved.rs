@@ -361,7 +361,14 @@ impl Resolved {
 
     /// Returns the origin of a use-associated name.
     pub fn origin<'a>(&'a self, tree: &'a Tree, symbol: SymbolId) -> Option<ImportOrigin<'a>> {
-        let &Symbol { scope, name, .. } = self.symbol(symbol);
+        let &Symbol { scope, name, ref kind, declaration_span, .. } = self.symbol(symbol);
+        // A submodule's declaration hides the entity of its host, unless it extends a generic interface or is the body
+        // of a separate module procedure.
+        let may_belong_to_host =
+            matches!(kind, SymbolKind::Generic { .. } | SymbolKind::Function { .. } | SymbolKind::Subroutine { .. });
+        if declaration_span.is_some() && self.hosts[scope].is_some() && !may_belong_to_host {
+            return None;
+        }
         self.import_in_scope(tree, scope, name)
     }
 
