@@ -150,8 +150,10 @@ impl Evaluation {
             (Evaluation::RealKind, &[precision, ..]) => Some(match (precision, values.get(1).copied().unwrap_or(0)) {
                 (..=6, ..=37) => 4,
                 (..=15, ..=307) => 8,
-                (..=33, _) => 16,
-                _ => -1,
+                (..=33, ..=4931) => 16,
+                (_, ..=4931) => -1,
+                (..=33, _) => -2,
+                _ => -3,
             }),
             _ => None,
         }

@@ -75,7 +75,12 @@ pub fn integer_power(base: f64, exponent: i64, kind: u8) -> f64 {
             result = round_to_kind(result * square, kind);
         }
     }
-    if exponent < 0 { round_to_kind(1.0 / result, kind) } else { result }
+    match exponent {
+        0.. => result,
+        // `2.0**(-149)` is a subnormal number, although `2.0**149` overflows.
+        _ if result.is_infinite() => round_to_kind(base.powf(exponent as f64), kind),
+        _ => round_to_kind(1.0 / result, kind),
+    }
 }
 
 /// Evaluates a mathematical function, given by its generic name, on reals of one kind. Returns `None` for any other

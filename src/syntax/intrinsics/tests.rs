@@ -166,6 +166,7 @@ fn functions_of_integers_have_their_values() {
         ("selected_int_kind", &[99], Some(-1)),
         ("selected_real_kind", &[15, 307], Some(8)),
         ("selected_real_kind", &[6], Some(4)),
+        ("selected_real_kind", &[6, 9999], Some(-2)),
         ("merge", &[1, 2, 3], None),
         ("sum", &[1], None),
     ];
