@@ -242,7 +242,7 @@ fn field(edit: &DataEdit, item: &Data, scale: i32) -> Option<Vec<u8>> {
             if width.is_some_and(|width| text.len() <= width) { text.to_owned() } else { text.replace("inity", "") }
         }
         (b'f', Data::Real(number, _)) if scale == 0 => fixed(number.float, digits),
-        (b'e' | b'd' | b'g', Data::Real(number, _)) if width.is_some() => {
+        (b'e' | b'd' | b'g', Data::Real(number, _)) if width.is_some() && edit.exponent_digits != Some(0) => {
             with_exponent_if_needed(edit, number.float, scale)?
         }
         _ => return None,

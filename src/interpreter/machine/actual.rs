@@ -1,6 +1,6 @@
 //! An actual argument after its evaluation.
 
-use camfort_syntax::Part;
+use camfort_syntax::{Expression, Part};
 
 use super::memory::Referent;
 use crate::trace::Trace;
@@ -8,6 +8,8 @@ use crate::trace::Trace;
 #[derive(Clone, Debug)]
 pub(crate) struct Actual<'p> {
     pub(crate) keyword: Option<&'p str>,
+    /// The argument as it is written in the present statement. An operand or a passed object has none.
+    pub(crate) expression: Option<&'p Expression>,
     /// The last name in the argument, if it is a variable or a function reference.
     pub(crate) name: Option<&'p str>,
     pub(crate) referent: Referent<'p>,
@@ -22,6 +24,14 @@ pub(crate) struct Actual<'p> {
 impl<'p> Actual<'p> {
     pub(crate) fn positional(referent: Referent<'p>) -> Self {
         let is_definable = matches!(referent, Referent::Whole(_) | Referent::Part(_));
-        Actual { keyword: None, name: None, referent, is_definable, undeclared_part: None, selector: Trace::NONE }
+        Actual {
+            keyword: None,
+            expression: None,
+            name: None,
+            referent,
+            is_definable,
+            undeclared_part: None,
+            selector: Trace::NONE,
+        }
     }
 }

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use camfort_syntax::*;
 
 use super::memory::{Referent, SlotId, Status, Storage, UNKNOWN_LENGTH, View, association_address};
+use super::records::Copying;
 use super::{Machine, Result, Use, World};
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Type};
@@ -45,7 +46,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             (Some(_), Some(_)) if self.option(options, "errmsg").is_some() => self.not_modelled("ERRMSG="),
             (Some(status), error) => {
                 let status = self.refer_expression(status)?;
-                self.assign_referent(status, Referent::Value(Data::integer(error.is_some().into()).into()))
+                self.assign_referent(
+                    status,
+                    Referent::Value(Data::integer(error.is_some().into()).into()),
+                    Copying::Value,
+                )
             }
         }
     }
@@ -67,8 +72,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<()> {
         let stated_type = type_spec.map(|type_spec| self.type_of_spec(type_spec, None)).transpose()?;
         let source = self.option(options, "source");
-        let model = source.or(self.option(options, "mold")).map(|model| self.refer_expression(model)).transpose()?;
-        let model = model.map(|model| self.view_of(&model)).transpose()?;
+        let model = source.or(self.option(options, "mold")).map(|expression| {
+            let model = self.refer_expression(expression)?;
+            let model = self.without_result_bounds(expression, model);
+            self.view_of(&model)
+        });
+        let model = model.transpose()?;
         for object in objects {
             let (id, list) = self.object(object)?;
             let slot = self.memory.slots[id].clone();
@@ -96,13 +105,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.not_modelled("this form of ALLOCATE");
             }
 
+            self.refuse_finalisation(type_)?;
             let view = self.new_view(type_, &bounds)?;
             // MOLD= supplies only the type and the bounds.
             if let Some(model) = &model
                 && source.is_some()
             {
                 let value = self.load_all(model)?;
-                self.store_all(&view, &value, None)?;
+                self.store_all(&view, &value, None, Copying::Value)?;
             }
             self.associate(id, Some(view), Trace::NONE);
         }
@@ -118,6 +128,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.report_status(options, Some(message));
             }
             self.require_status(allocation, || message.into())?;
+            self.refuse_finalisation(self.memory.slots[id].declared_type)?;
             self.associate(id, None, Trace::NONE);
         }
         self.report_status(options, None)
@@ -132,7 +143,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     pub(crate) fn assign_pointer(&mut self, pointer: &'p Reference, target: &'p Expression) -> Result<()> {
-        let target = self.refer_expression(target)?;
+        let target = self.refer_variable(target)?;
         let (id, list) = self.object(pointer)?;
         self.point(id, target, list)
     }

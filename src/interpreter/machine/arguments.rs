@@ -5,6 +5,7 @@ use std::rc::Rc;
 use camfort_syntax::{DimensionSpec, Intent};
 
 use super::memory::{Dimension, Referent, Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
+use super::records::Copying;
 use super::{Machine, Result, World};
 use crate::execution::Fault;
 use crate::program::{Declaration, Entity, TypeKey};
@@ -98,7 +99,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     (Storage::Pointer, ..) if !component.declaration.is_nullified => {}
                     (Storage::Allocatable | Storage::Pointer, ..) => self.associate(slot, None, Trace::NONE),
                     _ if component.declaration.is_initialised() => {
-                        self.assign_referent(Referent::Whole(slot), Referent::Whole(default))?
+                        self.assign_referent(Referent::Whole(slot), Referent::Whole(default), Copying::Value)?
                     }
                     (_, Type::Derived(inner), Some(component_view)) => {
                         self.nested(|machine| machine.reset_objects(&component_view, inner))?
@@ -198,8 +199,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<Rc<View>> {
         let needed = self.size(&view);
         let rank = view.dimensions.len();
-        // Old code declares `a(1)` and means `a(*)`.
-        let is_placeholder = dummy.symbol().is_placeholder_bound(rank - 1);
+        // Old code declares `a(1)` and means `a(*)`, but `a = 0` and `size(a)` follow the declaration.
+        let is_placeholder = dummy.symbol().is_placeholder_bound(rank - 1) && !dummy.file.uses_shape(dummy.id);
         let is_assumed_size =
             matches!(last, DimensionSpec::Star(_)) || is_placeholder && (W::CHECKS_ARGUMENT_SIZES || rank == 1);
         if !is_assumed_size && needed.value <= size.value {

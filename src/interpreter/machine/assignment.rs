@@ -6,10 +6,14 @@ use camfort_semantics::names::SymbolKind;
 use camfort_syntax::*;
 
 use super::actual::Actual;
+use super::callee::Callee;
 use super::flow::Indices;
 use super::memory::{Referent, SlotId, Storage, View, bounds_from_one};
+use super::operators::is_numeric;
+use super::records::Copying;
 use super::world::Event;
 use super::{Machine, Result, World};
+use crate::execution::HaltKind;
 use crate::program::Entity;
 use crate::value::{Data, Operand, Type, Value};
 
@@ -25,33 +29,66 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return self.not_modelled(format!("an assignment to '{name}', whose declaration is missing,"));
         }
         let source = self.refer_expression(value)?;
-        match self.refer(&target.parts)? {
-            Referent::Value(_) | Referent::Procedure(_) => self.not_modelled("an assignment to this target"),
-            destination => self.assign_referent(destination, source),
+        let source = self.without_result_bounds(value, source);
+        let target = self.refer(&target.parts)?;
+        if matches!(target, Referent::Value(_) | Referent::Procedure(_)) {
+            return self.not_modelled("an assignment to this target");
         }
+        let Some(callee) = self.defined_assignment(&target, &source, value)? else {
+            return self.assign_referent(target, source, Copying::Assignment);
+        };
+
+        let mut actuals = assignment_arguments(&target, &source);
+        // The right side counts as parenthesised, so `c(3:6) = c(1:4)` passes a copy.
+        if self.overlap(&target, &source) {
+            let value = self.value_of(source)?;
+            actuals[1].referent = Referent::Value(self.detach(value)?);
+        }
+        self.invoke(&callee, actuals, false).map(drop)
     }
 
-    pub(crate) fn assign_referent(&mut self, target: Referent<'p>, source: Referent<'p>) -> Result<()> {
-        let types =
-            [&target, &source].map(|referent| self.describe(referent).map_or(Type::Unknown, |(type_, _)| type_));
-        // These types may have a defined assignment.
-        if types.iter().any(|type_| matches!(type_, Type::Derived(_)))
-            || matches!(types, [Type::Logical, Type::Integer(_)] | [Type::Integer(_), Type::Logical])
-        {
-            let mut actuals = vec![
-                Actual::positional(target.clone()),
-                Actual { is_definable: false, ..Actual::positional(source.clone()) },
-            ];
-            if let Some(callee) = self.overload("=", &actuals)? {
-                // The right side counts as parenthesised, so `c(3:6) = c(1:4)` passes a copy.
-                if self.overlap(&target, &source) {
-                    let value = self.value_of(source)?;
-                    actuals[1].referent = Referent::Value(self.detach(value)?);
-                }
-                return self.invoke(&callee, actuals, false).map(drop);
-            }
+    /// Returns the subroutine that defines an assignment. None can redefine the intrinsic ones of table 10.8.
+    fn defined_assignment(
+        &mut self,
+        target: &Referent<'p>,
+        source: &Referent<'p>,
+        value: &'p Expression,
+    ) -> Result<Option<Callee<'p>>> {
+        let [(left, rank), (right, source_rank)] =
+            [target, source].map(|referent| self.describe(referent).unwrap_or((Type::Unknown, 0)));
+        let is_intrinsic = match (left, right) {
+            (Type::Derived(_), _) | (_, Type::Derived(_)) => false,
+            (Type::Unknown, _) | (_, Type::Unknown) => true,
+            _ if source_rank != 0 && source_rank != rank => false,
+            (Type::Logical, Type::Logical) | (Type::Character(_), Type::Character(_)) => true,
+            _ => is_numeric(left) && is_numeric(right),
+        };
+        if is_intrinsic {
+            return Ok(None);
         }
+        let mut actuals = assignment_arguments(target, source);
+        actuals[1].expression = Some(value);
+        self.overload("=", &actuals)
+    }
 
+    /// Evaluates the value and the target of an assignment in WHERE or FORALL.
+    fn deferred_assignment(&mut self, target: &'p Reference, value: &'p Expression) -> Result<(Referent<'p>, Operand)> {
+        let source = Referent::Value(self.evaluate(value)?);
+        let target = self.refer(&target.parts)?;
+        if self.defined_assignment(&target, &source, value)?.is_some() {
+            return self.not_modelled("a defined assignment in WHERE or FORALL");
+        }
+        let value = self.value_of(source)?;
+        Ok((target, self.detach(value)?))
+    }
+
+    /// Gives a variable a value by the rules of intrinsic assignment.
+    pub(super) fn assign_referent(
+        &mut self,
+        target: Referent<'p>,
+        source: Referent<'p>,
+        copying: Copying,
+    ) -> Result<()> {
         // If `a = b` allocates `a`, it takes the lower bounds of `b`, which the value alone lacks.
         let whole_source = if let Referent::Whole(_) = source { Some(self.view_of(&source)?) } else { None };
         let mut value = self.value_of(source)?;
@@ -69,7 +106,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if view.type_ == Type::Unknown && value.type_() != Type::Unknown {
             return self.not_modelled("an assignment to a variable whose declaration is missing");
         }
-        self.store_all(&view, &value, None)
+        self.store_all(&view, &value, None, copying)
     }
 
     /// Returns whether two variables may have an element in common.
@@ -110,10 +147,16 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Ok(())
     }
 
-    pub(crate) fn store_all(&mut self, view: &View, value: &Operand, mask: Option<&Operand>) -> Result<()> {
+    pub(crate) fn store_all(
+        &mut self,
+        view: &View,
+        value: &Operand,
+        mask: Option<&Operand>,
+        copying: Copying,
+    ) -> Result<()> {
         if view.dimensions.is_empty() {
             return match value {
-                Operand::Scalar(value) => self.store(view, 0, value.clone()),
+                Operand::Scalar(value) => self.copy_element(view, 0, value.clone(), copying),
                 Operand::Array(_) => self.fault("an array is assigned to a scalar"),
             };
         }
@@ -132,7 +175,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 }
                 element.trace = self.traces.select(element.trace, trace);
             }
-            self.store(view, index, element)?;
+            self.copy_element(view, index, element, copying)?;
         }
         Ok(())
     }
@@ -168,11 +211,15 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let tree = &*self.file.tree;
         match kind {
             StatementKind::Assignment { target, value } => {
-                let value = self.evaluate(value)?;
-                let target = self.refer(&target.parts)?;
-                let value = self.detach(value)?;
+                let (target, value) = match self.deferred_assignment(target, value) {
+                    // All elements are evaluated here, but a compiler calls an elemental function only under the mask.
+                    Err(halt) if matches!(halt.kind, HaltKind::Fault(_)) && halt.site != self.site() => {
+                        return self.not_modelled("a function that fails in WHERE");
+                    }
+                    evaluated => evaluated?,
+                };
                 let view = self.view_of(&target)?;
-                self.store_all(&view, &value, mask).map(|()| id)
+                self.store_all(&view, &value, mask, Copying::Assignment).map(|()| id)
             }
             StatementKind::Where { mask: condition, action } => {
                 let [selected, _] = self.split_mask(condition, mask)?;
@@ -217,13 +264,17 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 for indices in outer {
                     self.selectors.clear();
                     self.set_indices(indices);
-                    let value = self.evaluate(value)?;
-                    let target = self.refer(&target.parts)?;
-                    assignments.push((self.view_of(&target)?, self.detach(value)?, self.context()));
+                    let (target, value) = self.deferred_assignment(target, value)?;
+                    if let Referent::Whole(slot) = target
+                        && self.memory.slots[slot].storage == Storage::Allocatable
+                    {
+                        return self.not_modelled("an assignment in FORALL that may allocate");
+                    }
+                    assignments.push((self.view_of(&target)?, value, self.context()));
                 }
                 for (view, value, context) in assignments {
                     self.selectors = smallvec::SmallVec::from([context]);
-                    self.store_all(&view, &value, None)?;
+                    self.store_all(&view, &value, None, Copying::Assignment)?;
                 }
                 return Ok(id);
             }
@@ -243,4 +294,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.restore(hidden);
         Ok(last)
     }
+}
+
+/// Returns the arguments of the subroutine that defines an assignment.
+pub(super) fn assignment_arguments<'p>(target: &Referent<'p>, source: &Referent<'p>) -> Vec<Actual<'p>> {
+    vec![Actual::positional(target.clone()), Actual { is_definable: false, ..Actual::positional(source.clone()) }]
 }

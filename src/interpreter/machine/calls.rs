@@ -36,7 +36,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             });
 
             let (referent, selector) = self.with_selector(|machine| machine.refer_expression(expression))?;
-            let actual = Actual { selector, ..Actual::positional(referent) };
+            let actual = Actual { selector, expression: Some(expression), ..Actual::positional(referent) };
             let keyword = argument.keyword.map(|keyword| self.file.text(keyword.name));
             let name =
                 reference.and_then(|reference| reference.parts.last()).map(|part| self.file.text(part.name.name));
@@ -158,9 +158,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Some(subprogram) => subprogram.prefixes.contains(&Prefix::Elemental),
             None => callee.interface.is_some_and(|(_, interface)| interface.is_elemental),
         };
-        if is_elemental && actuals.iter().any(|actual| self.is_present_array(&actual.referent)) {
+        if is_elemental && (0..actuals.len()).any(|index| self.is_present_array(callee, &actuals, index)) {
             return self.invoke_elemental(callee, actuals, is_function);
         }
+        let actuals = self.arguments_for_body(callee, actuals)?;
+        self.refuse_complex_parts(callee, &actuals)?;
         match callee.body {
             Some(body) if W::executes(self, body) => self.inline(body, callee.host, actuals),
             _ => {
@@ -174,8 +176,25 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         !matches!(referent, Referent::Whole(slot) if !self.memory.slots[*slot].presence.holds)
     }
 
-    fn is_present_array(&self, referent: &Referent<'p>) -> bool {
-        self.describe(referent).is_some_and(|(_, rank)| rank > 0) && self.is_present(referent)
+    /// Returns whether an argument is an unallocated variable or a disassociated pointer. An ordinary optional dummy
+    /// argument is then absent (15.5.2.13).
+    pub(super) fn is_unallocated(&self, referent: &Referent<'p>) -> bool {
+        let Referent::Whole(slot) = referent else { return false };
+        let slot = &self.memory.slots[*slot];
+        slot.storage != Storage::Fixed && !slot.allocation.holds
+    }
+
+    /// Returns whether the argument with an index is an array that is present in a call.
+    fn is_present_array(&self, callee: &Callee<'p>, actuals: &[Actual<'p>], index: usize) -> bool {
+        let Actual { referent, keyword, .. } = &actuals[index];
+        let is_optional = || {
+            let dummies = callee.interface.map_or(&[][..], |(_, interface)| &interface.dummies);
+            let position = dummy_index(*keyword, index, dummies.iter().map(|dummy| &*dummy.name));
+            position.and_then(|position| dummies.get(position)).is_some_and(|dummy| dummy.attributes.optional)
+        };
+        self.describe(referent).is_some_and(|(_, rank)| rank > 0)
+            && self.is_present(referent)
+            && !(self.is_unallocated(referent) && is_optional())
     }
 
     /// Returns a slot with the type and rank of a function's result.
@@ -206,12 +225,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         actuals: Vec<Actual<'p>>,
         is_function: bool,
     ) -> Result<Option<Referent<'p>>> {
+        self.refuse_complex_parts(callee, &actuals)?;
         let mut views = Vec::new();
         let mut shape = Vec::new();
         let mut length = 0;
-        for actual in &actuals {
-            let view =
-                if self.is_present_array(&actual.referent) { Some(self.view_of(&actual.referent)?) } else { None };
+        for (index, actual) in actuals.iter().enumerate() {
+            let is_array = self.is_present_array(callee, &actuals, index);
+            let view = if is_array { Some(self.view_of(&actual.referent)?) } else { None };
             if let Some(view) = &view {
                 let argument_shape = self.shape(view);
                 self.require_conformance(&shape, &argument_shape)?;
@@ -265,7 +285,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 || dummy.symbol().is_pointer
                 || matches!(actual.referent, Referent::Procedure(_));
             let selector = if is_shared { Trace::NONE } else { self.take_selector(actual.selector) };
-            arguments.insert(dummy.id, (actual.referent, selector));
+            let referent = if is_shared { actual.referent } else { self.present_target(actual.referent)? };
+            arguments.insert(dummy.id, (referent, selector));
         }
 
         // Every value that the callee stores depends on this call, and on the conditions that led to it.
@@ -275,6 +296,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             machine.control = call;
             machine.enter_procedure(body, host, Arguments::Actual(arguments))?;
             machine.run_statements(body)?;
+            machine.refuse_finalised_locals(body.scope())?;
             let Some(result) = machine.program.result_of(body) else { return Ok(None) };
             let slot = machine.slot_of(result.id)?;
             match machine.memory.slots[slot].storage {
@@ -285,6 +307,17 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 }
             }
         })
+    }
+
+    /// Replaces a pointer by a copy. A dummy argument is associated on first use, when the callee may already have
+    /// given the pointer another target.
+    fn present_target(&mut self, referent: Referent<'p>) -> Result<Referent<'p>> {
+        match referent {
+            Referent::Whole(slot) if self.memory.slots[slot].storage == Storage::Pointer => {
+                self.add_slot(self.memory.slots[slot].clone()).map(Referent::Whole)
+            }
+            _ => Ok(referent),
+        }
     }
 
     /// Starts a procedure. `arguments` are those of its [signature](crate::program::Program::signature).

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use camfort_syntax::intrinsics::{whole_number, wrap_to_kind};
 
 use super::memory::{Cell, MAX_ADDRESSES, Slot, UNKNOWN_LENGTH, View, bounds_from_one};
+use super::records::Copying;
 use super::world::{Event, Use};
 use super::{Machine, Result, World};
 use crate::execution::{HaltKind, Resource};
@@ -112,15 +113,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Assigns to the element with this index in array element order, as the present statement.
     pub(crate) fn store(&mut self, view: &View, index: usize, value: Value) -> Result<()> {
-        let address = view.address(index);
-        // The cell only refers to a record. Storing that reference would make `a = b` share the components.
-        if let (Type::Derived(key), Data::Record(source, _)) = (view.type_, &value.data) {
-            let Data::Record(target, _) = self.load_cell(address, view.type_)?.data else { return Ok(()) };
-            // The components also depend on the expression that gave the record.
-            self.note_selector(value.trace);
-            return self.copy_record(key, *source, target);
+        if let (Type::Derived(_), Data::Record(..)) = (view.type_, &value.data) {
+            return self.copy_element(view, index, value, Copying::Value);
         }
 
+        let address = view.address(index);
         let value = W::typed(self, value, view.type_)?;
         if matches!((&value.data, view.type_), (Data::Real(..), Type::Integer(_))) {
             self.observe_truncation([&value].into_iter());

@@ -234,7 +234,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 // All selectors are evaluated before any name is bound, as `associate (a => b, b => a)` requires.
                 let selectors = associations
                     .iter()
-                    .map(|association| self.with_selector(|machine| machine.refer_expression(&association.selector)))
+                    .map(|association| self.with_selector(|machine| machine.refer_selector(&association.selector)))
                     .collect::<Result<Vec<_>>>()?;
                 for (association, (selector, origin)) in associations.iter().zip(selectors) {
                     self.selectors.clear();
@@ -250,6 +250,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     // Each execution of a BLOCK has new local variables.
                     self.restore(self.file.locals(scope).iter().map(|&symbol| (symbol, None)).collect());
                     self.create_automatic_variables(scope);
+                    self.refuse_finalised_locals(scope)?;
                 }
             }
             jump!() | Kind::Return(_) => return self.execute_jump(id, kind),

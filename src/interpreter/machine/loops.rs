@@ -9,7 +9,7 @@ use camfort_syntax::*;
 use super::flow::{Counter, Hidden, Indices, Iteration};
 use super::memory::{Referent, Slot, SlotId};
 use super::world::Event;
-use super::{Machine, Result, World};
+use super::{Frame, Machine, Result, World};
 use crate::program::ExpressionId;
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Type, Value};
@@ -180,15 +180,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     pub(crate) fn restore(&mut self, hidden: Hidden) {
-        let slots = &mut self.frames[self.frame].slots;
+        let Frame { slots, indices, .. } = &mut self.frames[self.frame];
         for (symbol, previous) in hidden.into_iter().rev() {
+            if indices.last() == Some(&symbol) {
+                indices.pop();
+            }
             slots.remove(&symbol);
             slots.extend(previous.map(|slot| (symbol, slot)));
         }
     }
 
     /// Creates an index that is local to its construct. Returns its address and kind.
-    fn bind_index(&mut self, name: Name, hidden: &mut Hidden) -> Result<(usize, u8)> {
+    fn bind_index(&mut self, name: Name, scope: IndexScope, hidden: &mut Hidden) -> Result<(usize, u8)> {
         let Some(symbol) = self.file.names.symbol_at(self.statement, name) else {
             return self.not_modelled("this index");
         };
@@ -197,6 +200,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let kind = if kind == Some(8) { 8 } else { 4 };
         let view = self.new_view(Type::Integer(kind), &[])?;
         hidden.push(self.bind(symbol, Slot::fixed(Rc::clone(&view)))?);
+        if scope == IndexScope::Loop {
+            self.frames[self.frame].indices.push(symbol);
+        }
         Ok((view.address(0), kind))
     }
 
@@ -215,7 +221,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<(Hidden, Vec<Indices>)> {
         let mut hidden = Hidden::new();
         let mut all_indices = Vec::new();
-        let variables = header.controls.iter().map(|control| self.bind_index(control.variable.name, &mut hidden));
+        let variables =
+            header.controls.iter().map(|control| self.bind_index(control.variable.name, IndexScope::Loop, &mut hidden));
         let variables = variables.collect::<Result<Vec<_>>>()?;
 
         for outer_indices in outer {
@@ -273,7 +280,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             };
             let counter = self.counter(&implied.lower, &implied.upper, implied.step.as_ref())?;
             let mut hidden = Hidden::new();
-            let (address, kind) = self.bind_index(implied.variable.name, &mut hidden)?;
+            let (address, kind) = self.bind_index(implied.variable.name, scope, &mut hidden)?;
             for index in counter {
                 self.spend(1)?;
                 self.initialise(address, Data::Integer(index, kind).into());

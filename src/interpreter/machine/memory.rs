@@ -290,7 +290,6 @@ pub(crate) struct RecordType<'p> {
     /// The type and the types that it extends.
     pub(crate) ancestry: Vec<DerivedType<'p>>,
     pub(crate) components: Vec<Component<'p>>,
-    pub(super) has_final_procedure: bool,
     pub(crate) positions: FxHashMap<&'p str, usize>,
 }
 

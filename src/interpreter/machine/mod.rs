@@ -6,13 +6,15 @@
 //! - *frame*: one activation of a procedure, which maps its symbols to slots.
 //!
 //! `memory`, `callee`, `actual` and `flow` define the data, and do not know the machine. `cells`, `variables` and
-//! `records` create it. `references`, `expressions`, `operators`, `complex` and `intrinsics` evaluate. `control`,
-//! `associations`, `loops`, `assignment`, `allocation`, `calls`, `arguments`, `overloads` and `io` execute. These
-//! methods call each other as the language does: an expression has calls, and a call runs statements.
+//! `records` create it. `references`, `referents`, `expressions`, `operators`, `complex`, `intrinsics` and `algorithms`
+//! evaluate. `control`, `associations`, `loops`, `assignment`, `allocation`, `calls`, `arguments`, `keywords`,
+//! `overloads` and `io` execute. These methods call each other as the language does: an expression has calls, and a
+//! call runs statements.
 //!
 //! The machine knows only the language, and leaves everything else to its [`World`].
 
 pub(crate) mod actual;
+mod algorithms;
 mod allocation;
 mod arguments;
 mod assignment;
@@ -26,12 +28,14 @@ mod expressions;
 pub(crate) mod flow;
 mod intrinsics;
 mod io;
+mod keywords;
 pub(crate) mod loops;
 pub(crate) mod memory;
 mod operators;
 mod overloads;
 pub(crate) mod records;
 pub(crate) mod references;
+mod referents;
 pub(crate) mod variables;
 mod world;
 
@@ -74,6 +78,8 @@ pub(crate) struct Frame<'p> {
     /// The frame of the host procedure.
     pub(crate) host: Option<usize>,
     pub(crate) slots: FxHashMap<SymbolId, SlotId>,
+    /// The names that are now the index of a construct, and hide a variable of the unit.
+    indices: SmallVec<SymbolId, 4>,
     pub(crate) arguments: Arguments<'p>,
     /// The execution of the call.
     pub(crate) call: Trace,
@@ -86,6 +92,7 @@ impl<'p> Frame<'p> {
             file,
             host: None,
             slots: FxHashMap::default(),
+            indices: SmallVec::new(),
             arguments: Arguments::Entry(0),
             call: Trace::NONE,
         }

@@ -9,6 +9,7 @@ use camfort_syntax::intrinsics::{ArithmeticOperation, compare_strings, integer_p
 use camfort_syntax::{BinaryOperator, UnaryOperator};
 
 use super::actual::Actual;
+use super::algorithms::Algorithm;
 use super::callee::Callee;
 use super::complex::{complex_operation, complex_power};
 use super::memory::Referent;
@@ -27,8 +28,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if operator == UnaryOperator::Not {
             operand = self.typed_operand(operand, Type::Logical)?;
         }
-        if matches!(operator, UnaryOperator::Defined(_)) || matches!(operand.type_(), Type::Derived(_) | Type::Unknown)
-        {
+        let is_intrinsic = match operator {
+            UnaryOperator::Plus | UnaryOperator::Minus => is_numeric(operand.type_()),
+            UnaryOperator::Not => operand.type_() == Type::Logical,
+            UnaryOperator::Defined(_) => false,
+        };
+        if !is_intrinsic {
             return self.defined_operation(OperatorName::unary(operator), vec![operand], false);
         }
         self.elementwise(&[&operand], &mut |machine, values| {
@@ -61,31 +66,25 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if let (Operand::Scalar(left), Operand::Scalar(right)) = (&left, &right)
             && left.data.is_number()
             && right.data.is_number()
-            && (operator.is_numeric() || operator.is_relational())
+            && (operator.is_numeric() || is_intrinsic_operation(operator, left.data.type_(), right.data.type_()))
         {
             return self.operation(operator, left, right, span).map(Operand::Scalar);
         }
         let types = [self.operand_type(operator, right.type_()), self.operand_type(operator, left.type_())];
         let left = self.typed_operand(left, types[0])?;
         let right = self.typed_operand(right, types[1])?;
-        let is_numeric = |type_: Type| matches!(type_, Type::Integer(_) | Type::Real(_) | Type::Complex(_));
         // `.xor.` is a common extension, which is parsed as a defined operator.
         if let (BinaryOperator::Defined(name), Type::Logical) = (operator, left.type_())
             && self.file.text(name) == "xor"
+            && self.file.names.specifics(&self.file.tree, self.scope(), ".xor.").procedures.is_empty()
         {
             operator = BinaryOperator::NotEquivalent;
         }
 
-        let is_intrinsic = match (left.type_(), right.type_()) {
-            (Type::Logical, Type::Logical) => operator.is_logical(),
-            (Type::Character(_), Type::Character(_)) => {
-                operator == BinaryOperator::Concatenate || operator.is_relational()
-            }
-            (left, right) => {
-                is_numeric(left) && is_numeric(right) && (operator.is_numeric() || operator.is_relational())
-            }
-        };
-        if !is_intrinsic {
+        // A program may define an operator for arrays of different ranks, such as `matrix*vector`.
+        let ranks = [left.shape().len(), right.shape().len()];
+        let may_conform = ranks[0] == ranks[1] || ranks.contains(&0);
+        if !may_conform || !is_intrinsic_operation(operator, left.type_(), right.type_()) {
             if let (Operand::Scalar(left), Operand::Scalar(right)) = (&left, &right)
                 && let Some(value) = W::missing_operation(self, operator, [left, right], span)
             {
@@ -314,14 +313,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
         // `x**2.0` has the exact value of `x*x`, and `x**0.5` that of `sqrt(x)`.
         let is_half = exponent.exact + exponent.exact == Exact::from_integer(1);
-        let exact = if is_whole {
-            base.exact.power(exponent.float as i64)
+        if is_whole {
+            Number { exact: base.exact.power(exponent.float as i64), ..power }
         } else if is_half {
-            function_value("sqrt", &[base])
+            Algorithm::Power.rounded::<W>(Number { exact: function_value("sqrt", &[base]), ..power }, kind)
         } else {
-            power.exact
-        };
-        Number { exact, ..power }
+            power
+        }
     }
 
     /// Compares two numbers or strings. Returns `None` if either is NaN.
@@ -376,6 +374,23 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 }
 
+pub(super) fn is_numeric(type_: Type) -> bool {
+    matches!(type_, Type::Integer(_) | Type::Real(_) | Type::Complex(_))
+}
+
+/// Returns whether table 10.2 has an operator for two types.
+fn is_intrinsic_operation(operator: BinaryOperator, left: Type, right: Type) -> bool {
+    match (left, right) {
+        (Type::Logical, Type::Logical) => operator.is_logical(),
+        (Type::Character(_), Type::Character(_)) => operator == BinaryOperator::Concatenate || operator.is_relational(),
+        _ if !is_numeric(left) || !is_numeric(right) => false,
+        (Type::Complex(_), _) | (_, Type::Complex(_)) => {
+            operator.is_numeric() || matches!(operator, BinaryOperator::Equal | BinaryOperator::NotEqual)
+        }
+        _ => operator.is_numeric() || operator.is_relational(),
+    }
+}
+
 /// Returns the term that an operation on reals has absorbed, or its result if that has underflowed.
 fn lost_term(
     operation: ArithmeticOperation,
@@ -420,5 +435,8 @@ pub(crate) fn proportional_slope(result: &Data, argument: &Data) -> f64 {
 
 /// Returns the exact value that stands for the result of a mathematical function.
 pub(crate) fn function_value(function: &str, arguments: &[Number]) -> Exact {
+    if let ("hypot", &[x, y]) = (function, arguments) {
+        return function_value("sqrt", &[Number { exact: x.exact * x.exact + y.exact * y.exact, ..x }]);
+    }
     Exact::from_hash(arguments.iter().fold(hash_text(function), |hash, argument| mix(hash, argument.exact.residue())))
 }

@@ -1,13 +1,16 @@
-//! Chooses the specific procedure of a generic name, a defined operation or a type-bound call by the dynamic types of
-//! the arguments. The other rules of the choice are those of [`calls::fit`].
+//! Chooses the specific procedure of a generic name, a defined operation or a type-bound call by the types of the
+//! arguments. The other rules of the choice are those of [`calls::fit`].
 
 use camfort_project::program::calls::{self, ActualArgument, ArgumentFit};
-use camfort_semantics::names::{BaseType, OperatorName, ProcedureInterface, SpecificName, SymbolKind, TypedEntity};
+use camfort_semantics::names::{
+    BaseType, OperatorName, ProcedureInterface, SpecificName, SymbolKind, SymbolType, TypedEntity,
+};
 use camfort_syntax::*;
 
 use super::actual::Actual;
 use super::callee::Callee;
-use super::memory::Referent;
+use super::keywords::dummy_names;
+use super::memory::{Referent, Storage};
 use super::{Machine, Result, World};
 use crate::program::{DerivedType, Entity, File, TypeKey};
 use crate::value::{Operand, Type};
@@ -20,6 +23,14 @@ enum Passing<'p> {
     Nothing,
 }
 
+/// The specific procedures that suit the arguments of a call best.
+enum Choice {
+    Nothing,
+    One(usize),
+    /// The procedures differ in a property that runs do not have, such as the kind of memory in CUDA Fortran.
+    Several,
+}
+
 impl<'p> Passing<'p> {
     fn new(attributes: &'p [Attribute], file: &'p File) -> Self {
         let stated = attributes.iter().find_map(|attribute| match attribute {
@@ -30,13 +41,18 @@ impl<'p> Passing<'p> {
         stated.unwrap_or(Passing::First)
     }
 
-    fn arguments(self, callee: &Callee<'p>, object: &Referent<'p>, others: &[Actual<'p>]) -> Vec<Actual<'p>> {
+    fn arguments(
+        self,
+        interface: Option<&ProcedureInterface>,
+        object: &Referent<'p>,
+        others: &[Actual<'p>],
+    ) -> Vec<Actual<'p>> {
         let mut actuals = others.to_vec();
         let object = Actual::positional(object.clone());
         match self {
             Passing::First => actuals.insert(0, object),
             Passing::Named(name) => {
-                let position = callee.dummies(None).iter().position(|dummy| dummy.name == name).unwrap_or(0);
+                let position = interface.into_iter().flat_map(dummy_names).position(|dummy| dummy == name).unwrap_or(0);
                 let positional = actuals.iter().take_while(|actual| actual.keyword.is_none()).count();
                 actuals.insert(position.min(positional), Actual { keyword: Some(name), ..object });
             }
@@ -65,13 +81,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             if let Some(type_) = self.program.derived_type(self.file, self.scope(), name) {
                 // In `t(1, 2)`, a function of `interface t` takes precedence over the structure constructor.
-                for name in type_.constructors() {
-                    let callee = self.declared_callee(type_, name);
-                    if self.is_accepted(&callee, &actuals) {
-                        return self.invoke(&callee, actuals, is_function);
-                    }
-                }
-                return self.construct(type_.key(), actuals).map(Some);
+                let functions = Vec::from_iter(type_.constructors().map(|name| self.declared_callee(type_, name)));
+                return match self.choose(functions.iter().map(|function| (function.interface, &actuals[..]))) {
+                    Choice::Nothing => self.construct(type_.key(), actuals).map(Some),
+                    Choice::One(index) => self.invoke(&functions[index], actuals, is_function),
+                    Choice::Several => self.invoke(&Callee::unknown(name), actuals, is_function),
+                };
             }
         }
         // A generic interface may extend an intrinsic name, which then handles the remaining argument types.
@@ -95,6 +110,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Some(_) if callee.body.is_none() && callee.interface.is_none() => {
                 self.call_intrinsic(&callee.name, actuals, is_function, span)
             }
+            _ if entity.symbol().is_dummy
+                || matches!(kind, SymbolKind::ProcedurePointer | SymbolKind::ExternalProcedure) =>
+            {
+                let actuals = self.arguments_for_target(|| self.program.interface_of(entity), &callee, actuals)?;
+                self.invoke(&callee, actuals, is_function)
+            }
             _ => self.invoke(&callee, actuals, is_function),
         }
     }
@@ -104,18 +125,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let file = self.file;
         let scope = self.scope();
         let specifics = file.names.specifics(&file.tree, scope, generic).procedures;
-        let fits = Vec::from_iter(specifics.iter().map(|specific| {
-            specific.interface.map_or(ArgumentFit::No, |interface| self.fit(file, interface, actuals))
-        }));
-        // CUDA Fortran also tells `real, device :: a(:)` from `real :: a(:)`, but values here have no kind of memory.
-        let mut dummies =
-            specifics.iter().filter_map(|specific| specific.interface).flat_map(|interface| &interface.dummies);
-        if dummies.any(|dummy| dummy.attributes.cuda) && fits.iter().filter(|&&fit| fit == ArgumentFit::Yes).count() > 1
-        {
-            return None;
-        }
-        let best_fit = fits.iter().max().filter(|&&fit| fit != ArgumentFit::No)?;
-        let chosen = specifics[fits.iter().position(|fit| fit == best_fit)?];
+        let interfaces = specifics.iter().map(|specific| specific.interface.map(|interface| (file, interface)));
+        let chosen = match self.choose(interfaces.map(|interface| (interface, actuals))) {
+            Choice::Nothing => return None,
+            Choice::One(index) => specifics[index],
+            Choice::Several => return Some(Callee::unknown(generic)),
+        };
         let callee = match chosen.name {
             SpecificName::Symbol(id) => {
                 self.callee_in_scope(file, file.names.symbol(id).scope, Entity { file, id }.name())
@@ -159,38 +174,97 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
     }
 
+    /// Chooses among some interfaces, each with the arguments that it would get.
+    fn choose<'a>(
+        &mut self,
+        candidates: impl Iterator<Item = (Option<(&'p File, &'p ProcedureInterface)>, &'a [Actual<'p>])>,
+    ) -> Choice
+    where
+        'p: 'a,
+    {
+        let mut best = ArgumentFit::No;
+        let mut choice = Choice::Nothing;
+        for (index, (interface, actuals)) in candidates.enumerate() {
+            let fit = interface.map_or(ArgumentFit::No, |(file, interface)| self.fit(file, interface, actuals));
+            if fit > best {
+                best = fit;
+                choice = Choice::One(index);
+            } else if fit == best && fit != ArgumentFit::No {
+                choice = Choice::Several;
+            }
+        }
+        choice
+    }
+
     /// Returns how well arguments match an interface of a file.
     fn fit(&mut self, file: &'p File, interface: &ProcedureInterface, actuals: &[Actual<'p>]) -> ArgumentFit {
         let values = Vec::from_iter(actuals.iter().map(|actual| self.describe(&actual.referent)));
         let arguments = actuals.iter().zip(&values).enumerate().map(|(index, (actual, value))| ActualArgument {
-            position: dummy_index(actual.keyword, index, interface.dummies.iter().map(|dummy| &*dummy.name)),
+            position: dummy_index(actual.keyword, index, dummy_names(interface)),
             rank: value.map(|(_, rank)| rank as u8),
             is_procedure: Some(value.is_none()),
             is_object: false,
         });
         calls::fit(interface, &Vec::from_iter(arguments), |index, dummy| {
-            Some(self.has_type(file, dummy, values[index]?.0))
+            let Actual { referent, expression, .. } = &actuals[index];
+            let (type_, _) = values[index]?;
+            if type_ == Type::Logical && self.has_other_logical_kind(dummy, *expression) {
+                return None;
+            }
+            Some(self.has_storage(dummy, referent) && self.has_type(file, dummy, type_, *expression))
         })
     }
 
-    fn has_type(&mut self, file: &'p File, dummy: &TypedEntity, actual: Type) -> bool {
+    /// Returns whether ALLOCATABLE and POINTER allow an argument. They can tell procedures apart (15.4.3.4.5).
+    fn has_storage(&self, dummy: &TypedEntity, actual: &Referent<'p>) -> bool {
+        let Referent::Whole(slot) = actual else { return true };
+        match self.memory.slots[*slot].storage {
+            Storage::Fixed => true,
+            Storage::Pointer => !dummy.attributes.allocatable,
+            Storage::Allocatable => !dummy.attributes.pointer || dummy.attributes.intent == Some(Intent::In),
+        }
+    }
+
+    /// Returns whether a dummy argument seems to be a logical of another kind than an expression. Logical values have
+    /// no kind, and name resolution does not tell the default kind from an unknown one.
+    fn has_other_logical_kind(&self, dummy: &TypedEntity, expression: Option<&Expression>) -> bool {
+        let wanted = dummy.type_.filter(|type_| type_.base == BaseType::Logical).and_then(SymbolType::intrinsic);
+        let given = expression.and_then(|expression| self.file.context(self.statement).type_of(expression));
+        let [wanted, given] = [wanted, given].map(|type_| type_.map(|type_| type_.kind.bytes().unwrap_or(4)));
+        wanted.zip(given).is_some_and(|(wanted, given)| wanted != given)
+    }
+
+    /// Returns whether a dummy argument accepts a value. For a polymorphic object, the declared type of the written
+    /// `expression` counts.
+    fn has_type(&mut self, file: &'p File, dummy: &TypedEntity, actual: Type, expression: Option<&Expression>) -> bool {
         let Some(declared) = dummy.type_ else { return false };
+        let context = self.file.context(self.statement);
         match (declared.base, actual) {
             (BaseType::Unlimited, _)
             | (BaseType::Character, Type::Character(_))
             | (BaseType::Logical, Type::Logical) => true,
             (BaseType::Derived(id) | BaseType::Class(id), Type::Derived(key)) => {
-                let name = file.names.derived_type(id).map(|table| table.name.as_str());
-                let count = if matches!(declared.base, BaseType::Class(_)) { usize::MAX } else { 1 };
-                self.record_type(key)
-                    .is_ok_and(|type_| type_.ancestry.iter().take(count).any(|type_| Some(type_.name()) == name))
+                let Ok(dynamic) = self.record_type(key) else { return false };
+                let distance = |file: &File, id| {
+                    let name = &file.names.derived_type(id)?.name;
+                    dynamic.ancestry.iter().position(|type_| type_.name() == name)
+                };
+                let written = expression.and_then(|expression| context.derived_type(expression)?.derived());
+                let given = written.and_then(|id| distance(self.file, id)).unwrap_or(0);
+                let is_polymorphic = matches!(declared.base, BaseType::Class(_));
+                distance(file, id).is_some_and(|wanted| wanted == given || is_polymorphic && wanted > given)
             }
             (BaseType::Derived(_) | BaseType::Class(_) | BaseType::Unknown, Type::Unknown) => true,
             _ => self.modelled_type(Some(declared), 0) == Some(actual),
         }
     }
 
-    /// Returns the specific bindings that a name or operator denotes for a type, the nearest override first.
+    /// Returns whether a type has or inherits a binding with a name.
+    pub(super) fn has_binding(&mut self, key: TypeKey, name: &str) -> Result<bool> {
+        Ok(!self.bindings(key, name)?.is_empty())
+    }
+
+    /// Returns the specific bindings that a name or operator denotes for a type, each by its nearest override.
     fn bindings(&mut self, key: TypeKey, name: &str) -> Result<Vec<(Callee<'p>, Passing<'p>)>> {
         let ancestry = self.record_type(key)?.ancestry.clone();
         let statements = || ancestry.iter().flat_map(|&type_| type_.statements().map(move |(_, kind)| (type_, kind)));
@@ -202,6 +276,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 names.extend(targets.iter().map(|target| type_.file.text(target.name)));
             }
         }
+        // An extension may list a specific binding again.
+        names.sort_unstable();
+        names.dedup();
 
         let find = |name: &str| {
             statements().find_map(|(type_, kind): (DerivedType<'p>, _)| {
@@ -234,10 +311,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.with_interface(callee, file, interface)
     }
 
-    fn is_accepted(&mut self, callee: &Callee<'p>, actuals: &[Actual<'p>]) -> bool {
-        callee.interface.is_some_and(|(file, interface)| self.fit(file, interface, actuals) != ArgumentFit::No)
-    }
-
     /// Calls a type-bound procedure or a procedure component.
     pub(crate) fn call_member(
         &mut self,
@@ -256,7 +329,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return Ok(Some(Referent::Value(Operand::Scalar(element))));
             }
             let callee = Callee::unknown(name);
-            return self.invoke(&callee, Passing::First.arguments(&callee, object, &others), is_function);
+            return self.invoke(&callee, Passing::First.arguments(None, object, &others), is_function);
         };
 
         let type_ = self.record_type(key)?;
@@ -264,38 +337,49 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let component = type_.components[position];
             let slot = self.component_of_element(&view, 0, position)?;
             let callee = self.target_procedure(slot)?;
-            let passing = match component.declaration.statement.map(|id| &component.owner.file.tree.statements[id].kind)
-            {
-                Some(StatementKind::ProcedureDeclaration { attributes, .. }) => {
-                    Passing::new(attributes, component.owner.file)
-                }
+            let file = component.owner.file;
+            let statement = component.declaration.statement;
+            let passing = match statement.map(|id| &file.tree.statements[id].kind) {
+                Some(StatementKind::ProcedureDeclaration { attributes, .. }) => Passing::new(attributes, file),
                 _ => Passing::Nothing,
             };
-            return self.invoke(&callee, passing.arguments(&callee, object, &others), is_function);
+            let interface = statement.and_then(|id| file.stated_interface(id));
+            let actuals =
+                self.arguments_for_target(|| interface, &callee, passing.arguments(interface, object, &others))?;
+            return self.invoke(&callee, actuals, is_function);
         }
 
-        let bindings = self.bindings(key, name)?;
-        for (callee, passing) in &bindings {
-            let actuals = passing.arguments(callee, object, &others);
-            // Only a generic binding needs the arguments to choose its procedure.
-            if bindings.len() == 1 || self.is_accepted(callee, &actuals) {
-                return self.invoke(callee, actuals, is_function);
-            }
-        }
-        self.not_modelled(format!("this call of the binding '{name}'"))
+        let mut calls = Vec::from_iter(self.bindings(key, name)?.into_iter().map(|(callee, passing)| {
+            let actuals = passing.arguments(callee.interface.map(|(_, interface)| interface), object, &others);
+            (callee, actuals)
+        }));
+        // Only a generic binding needs the arguments to choose its procedure.
+        let choice = match &calls[..] {
+            [_] => Choice::One(0),
+            _ => self.choose(calls.iter().map(|(callee, actuals)| (callee.interface, &actuals[..]))),
+        };
+        let Choice::One(index) = choice else { return self.not_modelled(format!("this call of the binding '{name}'")) };
+        let (callee, actuals) = calls.swap_remove(index);
+        self.invoke(&callee, actuals, is_function)
     }
 
     /// Returns the procedure that defines an operator or assignment for these operands.
     pub(crate) fn overload(&mut self, spelling: &str, actuals: &[Actual<'p>]) -> Result<Option<Callee<'p>>> {
+        Ok(self.bound_overload(spelling, actuals)?.or_else(|| self.specific(spelling, actuals)))
+    }
+
+    /// Returns the binding of an operand that defines an operator or assignment for these operands.
+    pub(super) fn bound_overload(&mut self, spelling: &str, actuals: &[Actual<'p>]) -> Result<Option<Callee<'p>>> {
         for actual in actuals {
             let Some((Type::Derived(key), _)) = self.describe(&actual.referent) else { continue };
-            for (callee, _) in self.bindings(key, spelling)? {
-                if self.is_accepted(&callee, actuals) {
-                    return Ok(Some(callee));
-                }
+            let mut bindings = self.bindings(key, spelling)?;
+            match self.choose(bindings.iter().map(|(callee, _)| (callee.interface, actuals))) {
+                Choice::Nothing => {}
+                Choice::One(index) => return Ok(Some(bindings.swap_remove(index).0)),
+                Choice::Several => return self.not_modelled(format!("this call of the binding '{spelling}'")),
             }
         }
-        Ok(self.specific(spelling, actuals))
+        Ok(None)
     }
 
     pub(crate) fn defined_operation(

@@ -2,13 +2,24 @@
 
 use std::rc::Rc;
 
+use camfort_semantics::names::ScopeId;
 use camfort_syntax::{Attribute, StatementKind, dummy_index};
 
 use super::actual::Actual;
-use super::memory::{Record, RecordType, Referent, Slot, SlotId, Storage};
+use super::assignment::assignment_arguments;
+use super::memory::{Record, RecordType, Referent, Slot, SlotId, Storage, View};
 use super::{Machine, Result, World};
-use crate::program::{Component, DerivedType, TypeKey};
-use crate::value::{Data, Operand, RecordId, Type};
+use crate::program::{Component, DerivedType, Entity, TypeKey};
+use crate::value::{Data, Operand, RecordId, Type, Value};
+
+/// The reason for which an object is copied.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Copying {
+    /// An intrinsic assignment statement, which applies the type-bound assignments of the components (10.2.1.3).
+    Assignment,
+    /// A new object or a temporary gets a value, as by SOURCE=. No procedure is called.
+    Value,
+}
 
 impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn record_type(&mut self, key: TypeKey) -> Result<Rc<RecordType<'p>>> {
@@ -33,22 +44,44 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         // Inherited components come first, so a component has the same position in all extensions.
         let components = Vec::from_iter(ancestry.iter().rev().flat_map(|type_| type_.own_components()));
         let positions = components.iter().map(|component| component.name).zip(0..).collect();
-
-        let has_final_procedure = ancestry
-            .iter()
-            .flat_map(|type_| type_.statements())
-            .any(|(_, kind)| matches!(kind, StatementKind::Final(_)));
-        let type_ = Rc::new(RecordType { has_final_procedure, ancestry, components, positions });
+        let type_ = Rc::new(RecordType { ancestry, components, positions });
         Ok(Rc::clone(self.record_types.entry(key).or_insert(type_)))
     }
 
     /// Creates an object that belongs to the running code.
     pub(crate) fn new_record(&mut self, key: TypeKey) -> Result<RecordId> {
         let type_ = self.record_type(key)?;
-        if type_.has_final_procedure {
-            return self.not_modelled(format!("the finalisation of the type '{}'", type_.ancestry[0].name()));
-        }
+        self.refuse_finalisable(type_.ancestry[0])?;
         self.add_record(type_)
+    }
+
+    /// Ends the run if the objects of a type are finalised. Records are created on first use, so ALLOCATE and the
+    /// like must ask too: an object that is never used is finalised all the same.
+    pub(super) fn refuse_finalisation(&mut self, type_: Type) -> Result<()> {
+        let Type::Derived((file, construct)) = type_ else { return Ok(()) };
+        self.program.file(file).map_or(Ok(()), |file| self.refuse_finalisable(DerivedType::new(file, construct)))
+    }
+
+    /// Ends the run if a local variable is finalised at the end of a scope of the present file.
+    pub(super) fn refuse_finalised_locals(&self, scope: ScopeId) -> Result<()> {
+        let file = self.file;
+        for local in file.locals(scope).iter().map(|&id| Entity { file, id }) {
+            let symbol = local.symbol();
+            if symbol.type_.is_some_and(|type_| type_.derived().is_some())
+                && !(symbol.is_dummy || symbol.is_saved || symbol.is_allocatable || symbol.is_pointer)
+                && let Some(type_) = self.program.type_of_object(file, &local.declaration())
+            {
+                self.refuse_finalisable(type_)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn refuse_finalisable(&self, type_: DerivedType<'_>) -> Result<()> {
+        if self.program.is_finalisable(type_) {
+            return self.not_modelled(format!("the finalisation of the type '{}'", type_.name()));
+        }
+        Ok(())
     }
 
     /// Creates an object that is never finalised.
@@ -106,14 +139,33 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Ok(bits)
     }
 
-    /// Copies the components that a type has, as intrinsic assignment does.
-    pub(crate) fn copy_record(&mut self, key: TypeKey, source: RecordId, target: RecordId) -> Result<()> {
+    /// Copies an object to the element with this index in array element order. Any other value is stored.
+    pub(super) fn copy_element(&mut self, view: &View, index: usize, value: Value, copying: Copying) -> Result<()> {
+        let (Type::Derived(key), &Data::Record(source, _)) = (view.type_, &value.data) else {
+            return self.store(view, index, value);
+        };
+        if copying == Copying::Assignment {
+            self.refuse_finalisation(view.type_)?;
+        }
+        // The cell only refers to a record. Storing that reference would make `a = b` share the components.
+        let Data::Record(target, _) = self.load(view, index)?.data else { return Ok(()) };
+        // The components also depend on the expression that gave the record.
+        self.note_selector(value.trace);
+        self.copy_record(key, source, target, copying)
+    }
+
+    /// Copies the components that a type has.
+    fn copy_record(&mut self, key: TypeKey, source: RecordId, target: RecordId, copying: Copying) -> Result<()> {
         // In `a = a`, allocating a component of the target again would lose the values of the source.
-        let count = if source == target { 0 } else { self.record_type(key)?.components.len() };
+        if source == target {
+            return Ok(());
+        }
+        let type_ = self.record_type(key)?;
+        let first = if copying == Copying::Assignment { self.assign_parent(&type_, source, target)? } else { 0 };
         let selectors = self.context();
         self.nested(|machine| {
             machine.control = selectors;
-            for position in 0..count {
+            for position in first..type_.components.len() {
                 machine.spend(1)?;
                 let from = machine.component(source, position)?;
                 let to = machine.component(target, position)?;
@@ -128,12 +180,43 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                             let copy = machine.new_view(view.type_, &view.bounds())?;
                             machine.associate(to, Some(copy), allocation.trace);
                         }
-                        machine.assign_referent(Referent::Whole(to), Referent::Whole(from))?;
+                        machine.copy_component(to, from, copying)?;
                     }
                 }
             }
             Ok(())
         })
+    }
+
+    /// Applies the type-bound assignment of the nearest parent component that has one. Returns the number of components
+    /// that this has assigned.
+    fn assign_parent(&mut self, type_: &RecordType<'p>, source: RecordId, target: RecordId) -> Result<usize> {
+        for parent in type_.ancestry[1..].iter().map(|parent| parent.key()) {
+            if !self.has_binding(parent, "=")? {
+                break;
+            }
+            let target = Referent::Part(self.temporary(&Data::Record(target, parent).into())?);
+            let actuals = assignment_arguments(&target, &Referent::Value(Data::Record(source, parent).into()));
+            if let Some(callee) = self.bound_overload("=", &actuals)? {
+                self.invoke(&callee, actuals, false)?;
+                return Ok(self.record_type(parent)?.components.len());
+            }
+        }
+        Ok(0)
+    }
+
+    fn copy_component(&mut self, to: SlotId, from: SlotId, copying: Copying) -> Result<()> {
+        let [target, source] = [to, from].map(Referent::Whole);
+        // The declared type must have the binding. A generic interface for `=` does not apply to components.
+        if let (Copying::Assignment, Type::Derived(key)) = (copying, self.memory.slots[to].declared_type) {
+            let actuals = assignment_arguments(&target, &source);
+            if self.has_binding(key, "=")?
+                && let Some(callee) = self.bound_overload("=", &actuals)?
+            {
+                return self.invoke(&callee, actuals, false).map(drop);
+            }
+        }
+        self.assign_referent(target, source, copying)
     }
 
     /// Replaces the objects in a value by copies, so that later assignments cannot change it.
@@ -145,7 +228,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         for element in &mut elements {
             if let Data::Record(original, key) = element.data {
                 let copy = self.new_record(key)?;
-                self.copy_record(key, original, copy)?;
+                self.copy_record(key, original, copy, Copying::Value)?;
                 element.data = Data::Record(copy, key);
             }
         }
@@ -170,7 +253,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 // `t(null())`, or an unallocated argument, leaves the component unallocated.
                 Storage::Allocatable if is_unallocated => {}
                 Storage::Allocatable | Storage::Fixed => {
-                    self.assign_referent(Referent::Whole(slot), actual.referent)?
+                    self.assign_referent(Referent::Whole(slot), actual.referent, Copying::Value)?
                 }
             }
         }

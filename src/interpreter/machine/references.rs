@@ -143,7 +143,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             _ => lists.is_empty() && symbol.is_dummy,
         };
         // The names of an assumption are bound in advance, and have no declarations.
-        if is_data || self.frames[self.frame].unit.is_none() && self.frames[self.frame].slots.contains_key(&id) {
+        let frame = &self.frames[self.frame];
+        if is_data || frame.unit.is_none() && frame.host.is_none() && frame.slots.contains_key(&id) {
             return self.slot_of(id).map(Referent::Whole);
         }
         let entity = Entity { file, id };
@@ -416,7 +417,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         };
         let is_checked = W::CHECKS_ARGUMENT_SIZES || !list.items.iter().zip(&view.dimensions).any(is_empty);
         for (position, (item, bounds)) in list.items.iter().zip(&view.dimensions).enumerate() {
-            if !is_checked && item.expression().is_some() {
+            if !is_checked && item.expression().is_some_and(|index| !self.file.context(self.statement).is_array(index))
+            {
                 continue;
             }
             let (selection, is_in_bounds) = self.selection(view, position, item, name)?;

@@ -37,6 +37,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let Some(frame) = frames.find(|&frame| self.frames[frame].unit == owner) else {
                 return self.not_modelled(format!("the use of '{}' outside its procedure", entity.name()));
             };
+            if self.frames[frame].indices.contains(&id) {
+                return self
+                    .not_modelled(format!("the use of '{}' while it is the index of a construct", entity.name()));
+            }
             self.nested(|machine| {
                 let is_local = machine.frame == frame;
                 machine.frame = frame;
@@ -469,7 +473,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 /// Returns whether an entity exists once for the whole run, and not once for each call.
 pub(crate) fn is_static(entity: Entity<'_>) -> bool {
     let symbol = entity.symbol();
-    let is_saved = || symbol.is_saved && !is_automatic(entity) || entity.declaration().has_data;
+    let is_saved =
+        || symbol.is_saved && !is_automatic(entity) && !entity.has_automatic_length() || entity.declaration().has_data;
     !symbol.is_dummy
         && !symbol.is_result
         && (matches!(symbol.kind, SymbolKind::Parameter(_))

@@ -84,6 +84,8 @@ pub(crate) trait World<'p>: Sized {
     /// Whether a dummy array must fit into its actual argument. Old code often declares more than it is given or uses,
     /// so otherwise only an access beyond the actual argument is a fault.
     const CHECKS_ARGUMENT_SIZES: bool = false;
+    /// Whether a function such as NORM2, whose algorithm the compiler chooses, has last bits that no formula has.
+    const SEPARATES_ALGORITHMS: bool = false;
 
     fn observe(machine: &mut Machine<'p, Self>, event: Event<'_>);
 

@@ -2,6 +2,7 @@
 
 use camfort_semantics::identity::{DerivedTypeId, EntityId};
 use camfort_semantics::names::ScopeId;
+use camfort_source::limits;
 use camfort_syntax::*;
 
 use super::{Declaration, File, FileId, Program, ProgramUnit, declared_entities};
@@ -116,6 +117,41 @@ impl Program<'_> {
         let defined =
             |file: &'a File, scope, name: &str| Some(DerivedType::new(file, file.type_in_scope(scope, name)?));
         self.associated((file, scope), name, defined)
+    }
+
+    /// Returns the derived type of a variable or a component, unless it is allocatable or a pointer.
+    pub(crate) fn type_of_object<'a>(
+        &'a self,
+        file: &'a File,
+        declaration: &Declaration<'_>,
+    ) -> Option<DerivedType<'a>> {
+        let TypeSpecKind::Derived(name, _) = &declaration.type_spec?.kind else { return None };
+        if [Attribute::Allocatable, Attribute::Pointer].iter().any(|wanted| declaration.attributes.contains(wanted)) {
+            return None;
+        }
+        self.derived_type(file, file.names.scope_of(declaration.statement?), file.text(name.name))
+    }
+
+    /// Returns whether every object of a type is finalised, as a whole or in a component (7.5.6.1).
+    pub(crate) fn is_finalisable(&self, type_: DerivedType<'_>) -> bool {
+        let search = || {
+            let mut seen = rustc_hash::FxHashSet::default();
+            let mut pending = self.ancestry(type_);
+            while let Some(next) = pending.pop() {
+                if !seen.insert(next.key()) {
+                    continue;
+                }
+                if next.statements().any(|(_, kind)| matches!(kind, StatementKind::Final(_))) {
+                    return true;
+                }
+                for component in next.own_components() {
+                    let inner = self.type_of_object(next.file, &component.declaration);
+                    pending.extend(inner.into_iter().flat_map(|inner| self.ancestry(inner)));
+                }
+            }
+            false
+        };
+        self.finalisations.get_or_compute(&type_.key(), || limits::ignore(search))
     }
 
     /// Returns a type and the types that it extends, the type itself first.

@@ -37,8 +37,8 @@ pub struct File {
     declarations: FxHashMap<(ScopeId, Name), SmallVec<StatementId, 2>>,
     /// The units by their host's scope, which is `None` for a program unit.
     units: FxHashMap<(Option<ScopeId>, Name), UnitId>,
-    /// The separate module procedures, by the scope that has their interface bodies.
-    separate_procedures: FxHashSet<(ScopeId, Name)>,
+    /// The interface bodies, by the scope that has their interface blocks.
+    interface_bodies: FxHashMap<(ScopeId, Name), UnitId>,
     types: FxHashMap<(ScopeId, Name), ConstructId>,
     labels: FxHashMap<(UnitId, u32), StatementId>,
     /// The variables of each scope that are created again whenever the scope is entered.
@@ -46,6 +46,8 @@ pub struct File {
     /// The statements that [have an implicit call](File::has_implicit_call), in order.
     implicit_calls: OnceLock<Vec<StatementId>>,
     parallel_code: OnceLock<ParallelCode>,
+    /// The arrays whose [shape is used](File::uses_shape).
+    shaped_arrays: OnceLock<FxHashSet<SymbolId>>,
 }
 
 /// The parts of the declarations of one variable, constant or component.
@@ -110,7 +112,8 @@ impl File {
     pub(crate) fn new(id: FileId, tree: Arc<Tree>, names: Resolved) -> File {
         let mut declarations: FxHashMap<_, SmallVec<_, _>> = FxHashMap::default();
         let mut units = FxHashMap::default();
-        let mut separate_procedures = FxHashSet::default();
+        let mut interface_bodies = FxHashMap::default();
+        let mut interface_blocks = Vec::new();
         let mut types = FxHashMap::default();
         let mut labels = FxHashMap::default();
         for (id, statement) in tree.statements.iter_enumerated() {
@@ -120,6 +123,9 @@ impl File {
             }
             if let (Some(label), Some(unit)) = (statement.label, tree.unit_of[id]) {
                 labels.insert((unit, label), id);
+            }
+            if let (StatementKind::Interface { .. }, Some(construct)) = (&statement.kind, tree.construct_of[id]) {
+                interface_blocks.push((id..tree.constructs[construct].last, scope));
             }
             if let (StatementKind::DerivedType { name, .. }, Some(construct)) = (&statement.kind, tree.construct_of[id])
             {
@@ -133,8 +139,12 @@ impl File {
             // An interface body has the name of a procedure, but no statements to run.
             if unit.kind != UnitKind::InterfaceBody {
                 units.insert((host, name), id);
-            } else if tree.is_separate_procedure(id) {
-                separate_procedures.extend(host.map(|host| (host, name)));
+                continue;
+            }
+            // The interface block may be in a BLOCK construct, which has a scope of its own.
+            let earlier = &interface_blocks[..interface_blocks.partition_point(|(block, _)| block.start < unit.first)];
+            if let Some(&(_, scope)) = earlier.iter().rfind(|(block, _)| block.contains(&unit.first)) {
+                interface_bodies.insert((scope, name), id);
             }
         }
 
@@ -152,12 +162,13 @@ impl File {
             names,
             declarations,
             units,
-            separate_procedures,
+            interface_bodies,
             types,
             labels,
             locals,
             implicit_calls: OnceLock::new(),
             parallel_code: OnceLock::new(),
+            shaped_arrays: OnceLock::new(),
         }
     }
 
@@ -176,6 +187,24 @@ impl File {
             })
         });
         calls.binary_search(&id).is_ok()
+    }
+
+    /// Returns whether a statement uses an array as a whole, other than to pass it to a procedure of the program.
+    pub(crate) fn uses_shape(&self, array: SymbolId) -> bool {
+        let collect = || {
+            let mut arrays = FxHashSet::default();
+            for (id, statement) in self.tree.statements.iter_enumerated() {
+                walk_references(&self.tree.names, &statement.kind, &mut |reference, access| {
+                    let is_operand = matches!(access, Access::Read | Access::Assigned | Access::Input | Access::Output);
+                    let arguments = self.context(id).intrinsic(reference).into_iter().flat_map(|(_, list)| &list.items);
+                    let wholes = arguments.filter_map(Argument::reference).chain(is_operand.then_some(reference));
+                    let names = wholes.filter(|whole| whole.as_name().is_some()).map(|whole| whole.parts[0].name.name);
+                    arrays.extend(names.filter_map(|name| self.names.symbol_at(id, name)));
+                });
+            }
+            arrays
+        };
+        self.shaped_arrays.get_or_init(collect).contains(&array)
     }
 
     /// Returns whether a statement calls a procedure through a binding that has other procedures too.
@@ -293,8 +322,8 @@ impl File {
         self.units.get(&(host, self.tree.names.get(name)?)).copied()
     }
 
-    pub(crate) fn declares_separate_procedure(&self, scope: ScopeId, name: &str) -> bool {
-        self.tree.names.get(name).is_some_and(|name| self.separate_procedures.contains(&(scope, name)))
+    pub(crate) fn interface_body(&self, scope: ScopeId, name: &str) -> Option<UnitId> {
+        self.interface_bodies.get(&(scope, self.tree.names.get(name)?)).copied()
     }
 
     pub(crate) fn type_in_scope(&self, scope: ScopeId, name: &str) -> Option<ConstructId> {

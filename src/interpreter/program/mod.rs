@@ -6,6 +6,7 @@ mod derived;
 pub mod directives;
 mod file;
 mod ids;
+mod linkage;
 
 use std::ops::Range;
 use std::path::Path;
@@ -16,7 +17,7 @@ use camfort_project::program::definitions::{Definitions, Place};
 use camfort_project::program::effects::{CodeEffects, EffectSummary};
 use camfort_project::workspace::{Memo, Project};
 use camfort_semantics::identity::{EntityId, UnitPath};
-use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, nearest_files};
+use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, SymbolType, nearest_files};
 use camfort_semantics::values::accesses::{FileAccesses, Liveness, OuterConstants};
 use camfort_source::Configuration;
 use camfort_source::limits;
@@ -188,6 +189,22 @@ impl<'p> Entity<'p> {
         self.file.declaration(self.symbol().scope, self.symbol().name)
     }
 
+    /// Returns whether the entity is a string whose length depends on an argument. SAVE does not apply to it.
+    pub(crate) fn has_automatic_length(self) -> bool {
+        let symbol = self.symbol();
+        let is_evaluated = |type_: SymbolType| type_.is_character() && type_.length.is_none();
+        if symbol.is_allocatable || symbol.is_pointer || !symbol.type_.is_some_and(is_evaluated) {
+            return false;
+        }
+        let mut reads_argument = false;
+        for &id in self.declaring_statements() {
+            self.file.walk_entities(id, |operand, _, access| {
+                reads_argument |= access == Access::Read && operand.symbol().is_dummy;
+            });
+        }
+        reads_argument
+    }
+
     /// Returns the unit that owns the symbol.
     pub fn owner(self) -> Option<ProgramUnit<'p>> {
         Some(ProgramUnit { file: self.file, id: self.file.names.unit_of_scope(self.symbol().scope)? })
@@ -257,6 +274,8 @@ pub struct Program<'p> {
     statement_summaries: Memo<(FileId, Vec<StatementId>), Arc<EffectSummary>>,
     /// Whether each procedure ends the program on every path.
     stops: Memo<UnitKey, bool>,
+    /// Whether the objects of each type are finalised.
+    finalisations: Memo<TypeKey, bool>,
     /// The names in all ENTER DATA and DECLARE directives.
     resident_names: OnceLock<FxHashSet<String>>,
 }
@@ -276,6 +295,7 @@ impl<'p> Program<'p> {
             summaries: Memo::default(),
             statement_summaries: Memo::default(),
             stops: Memo::default(),
+            finalisations: Memo::default(),
             resident_names: OnceLock::new(),
         }
     }
@@ -391,7 +411,8 @@ impl<'p> Program<'p> {
 
     pub(crate) fn exporter<'a>(&'a self, user: &'a File, origin: ImportOrigin<'_>) -> Option<ProgramUnit<'a>> {
         let file = if origin.file == user.tree.source.texts.root().path { user } else { self.file_at(origin.file)? };
-        Some(ProgramUnit { file, id: file.unit(None, origin.module)? })
+        // A submodule is known as `ancestor:name`.
+        Some(ProgramUnit { file, id: file.unit(None, origin.module.rsplit(':').next()?)? })
     }
 
     /// Returns the entity that a lower-case name denotes in a scope, or in one of the modules that the scope uses. The
@@ -421,38 +442,8 @@ impl<'p> Program<'p> {
         })
     }
 
-    /// Returns the body of a procedure whose interface a module declares, if exactly one of its submodules has it.
-    fn separate_procedure<'a>(&'a self, file: &'a File, scope: ScopeId, name: &str) -> Option<ProgramUnit<'a>> {
-        if !file.declares_separate_procedure(scope, name) {
-            return None;
-        }
-        let module = ProgramUnit { file, id: file.names.unit_of_scope(scope)? }.ancestor();
-        let files = self.project.files_with_procedure(name).filter_map(|path| self.file_at(path));
-        let units = files.flat_map(|file| file.tree.units.indices().map(move |id| ProgramUnit { file, id }));
-        let submodules = units.filter(|unit| unit.is_module() && unit.ancestor() == module);
-        let bodies =
-            submodules.filter_map(|host| Some(ProgramUnit { id: host.file.unit(Some(host.scope()), name)?, ..host }));
-        let [body] = Vec::from_iter(bodies)[..] else { return None };
-        Some(body)
-    }
-
     /// Returns the files that may have a pointer assignment to a variable or a component with a lower-case name.
     pub(crate) fn files_that_may_aim<'a>(&'a self, name: &str, is_component: bool) -> impl Iterator<Item = &'a File> {
         self.project.files_that_may_reshape(name, is_component).filter_map(|path| self.file_at(path))
-    }
-
-    /// Returns the body of the internal, module or external procedure that a lower-case name denotes in a scope.
-    pub fn procedure<'a>(&'a self, file: &'a File, scope: ScopeId, name: &str) -> Option<ProgramUnit<'a>> {
-        let contained =
-            |file: &'a File, scope, name: &str| Some(ProgramUnit { file, id: file.unit(Some(scope), name)? });
-        let defined = |file: &'a File, scope, name: &str| {
-            contained(file, scope, name).or_else(|| self.separate_procedure(file, scope, name))
-        };
-        let unit = self.associated((file, scope), name, defined).or_else(|| {
-            let interned = file.tree.names.get(name)?;
-            let origin = file.scopes(scope).find_map(|scope| file.names.import_in_scope(&file.tree, scope, interned));
-            self.external(file, origin.map_or(name, |origin| origin.name))
-        })?;
-        unit.file.tree.subprogram(unit.id).map(|_| unit)
     }
 }

@@ -70,7 +70,7 @@ impl<'p> Machine<'p> {
         let mut count = 0;
         let mut held = Vec::new();
         self.for_each_item(&statement.items, IndexScope::Unit, &mut |machine, item| {
-            let referent = machine.refer_expression(item)?;
+            let referent = if is_output { machine.refer_expression(item)? } else { machine.refer_variable(item)? };
             let view = machine.view_of(&referent)?;
             machine.spend(view.length())?;
             held.extend(is_asynchronous.then_some(referent));

@@ -29,6 +29,7 @@ impl<'p> World<'p> for Invention<'p> {
     // Negating a comparison is a common step, and changes its outcome only for NaN.
     const IS_NAN_UNDEFINED: bool = true;
     const CHECKS_ARGUMENT_SIZES: bool = true;
+    const SEPARATES_ALGORITHMS: bool = true;
 
     fn observe(machine: &mut Machine<'p>, event: Event<'_>) {
         machine.learn(event);

@@ -247,7 +247,7 @@ impl<'p> Machine<'p, Console<'_>> {
                 return machine.not_modelled("this input item");
             };
             let name = parts.last().map_or("", |part| machine.file.text(part.name.name));
-            let variable = machine.refer_expression(item)?;
+            let variable = machine.refer_variable(item)?;
             outcome = machine.read_variable(name, &variable, origin)?;
             // This halt only leaves the implied DO loops.
             if outcome.is_err() { machine.fault("the READ fails") } else { Ok(()) }

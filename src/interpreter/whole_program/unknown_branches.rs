@@ -11,6 +11,7 @@ use super::output::SCREEN;
 use super::transfers::{STANDARD_OUTPUT, Unit};
 use crate::machine::flow::Flow;
 use crate::machine::memory::{Referent, SlotId, Storage};
+use crate::machine::records::Copying;
 use crate::machine::references::whole_parts;
 use crate::machine::{Machine, Result};
 use crate::value::{Data, Type};
@@ -90,6 +91,6 @@ impl<'p> Machine<'p, Console<'_>> {
         if matches!(view.type_, Type::Derived(_) | Type::Unknown) {
             return Ok(false);
         }
-        self.store_all(&view, &Data::Undefined(view.type_).into(), None).map(|()| true)
+        self.store_all(&view, &Data::Undefined(view.type_).into(), None, Copying::Value).map(|()| true)
     }
 }

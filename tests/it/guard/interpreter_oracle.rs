@@ -130,6 +130,43 @@ fn features_of_numerical_codes_print_the_same() {
 }
 
 #[test]
+fn rules_of_the_language_give_the_same_results() {
+    for path in fortran_files(&root().join("tests/fixtures/guard/language")) {
+        let folder = Folder::with(&[("a.f90", &std::fs::read_to_string(&path).unwrap())]);
+        let result = folder.run(&["debug", "run", "a.f90"]);
+        let expected = (0, compiled_output(&folder, &["a.f90"]));
+        assert_eq!((result.status, result.output), expected, "{}: {}", path.display(), result.notes);
+    }
+}
+
+#[test]
+fn a_run_ends_rather_than_give_a_wrong_result() {
+    let module = "module pool\n\
+        type lease\ncontains\nfinal :: give_back\nend type\n\
+        type workspace\ntype(lease) :: held(2)\nend type\n\
+        type cell\nreal :: x = 0\nend type\n\
+        interface assignment(=)\nmodule procedure copy\nend interface\ncontains\n\
+        impure elemental subroutine give_back(this)\ntype(lease), intent(inout) :: this\nprint *, 1\nend subroutine\n\
+        elemental subroutine copy(a, b)\ntype(cell), intent(out) :: a\ntype(cell), intent(in) :: b\nend subroutine\n\
+        subroutine hold()\ntype(workspace) :: unused\nend subroutine\nend module\n";
+    for statements in [
+        "type(workspace), allocatable :: w\nallocate (w)\ndeallocate (w)",
+        "type(workspace) :: v, w\nv = w",
+        "block\ntype(lease) :: unused\nend block",
+        "call hold()",
+        "type(cell) :: a(2), b(2)\nwhere ([.true., .false.]) a = b",
+        "type(cell) :: a(2)\nforall (i = 1:2) a(i) = a(3 - i)",
+        "complex :: z\ncall set(z%re)\ncontains\nsubroutine set(x)\nx = 1\nend subroutine",
+        "complex, target :: z\nreal, pointer :: p\np => z%im",
+        "j = 5\ndo concurrent (j = 1:2)\nk = f()\nend do\ncontains\npure function f()\nf = j\nend function",
+    ] {
+        let folder = Folder::with(&[("a.f90", &format!("{module}use pool\n{statements}\nend\n"))]);
+        let result = folder.run(&["debug", "run", "a.f90"]);
+        assert!(result.status != 0 && result.notes.contains("is not modelled"), "{statements}: {}", result.notes);
+    }
+}
+
+#[test]
 fn the_examples_print_the_same() {
     let mut count = 0;
     let is_short = |path: &PathBuf| SHORT_EXAMPLES.split(' ').any(|name| path.file_stem().unwrap() == name);

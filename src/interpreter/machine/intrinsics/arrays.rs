@@ -7,9 +7,11 @@ use camfort_syntax::intrinsics::Intrinsic;
 
 use super::elemental::trimmed_length;
 use crate::forms::Form;
+use crate::machine::algorithms::{Algorithm, euclidean_norm};
+use crate::machine::operators::{function_value, proportional_slope};
 use crate::machine::{Machine, Result, World};
 use crate::trace::Trace;
-use crate::value::{Data, Integer, Operand, Type, Value};
+use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
 /// The positions of an array's elements, grouped into lines along one dimension, with the shape of the set of lines.
 struct Lines {
@@ -187,7 +189,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let mut results = Vec::new();
         for line in lines.positions {
             let mut result = Value::from(start.clone());
-            for (index, position) in self.selected(line, mask)?.into_iter().enumerate() {
+            let positions = self.selected(line, mask)?;
+            for (index, &position) in positions.iter().enumerate() {
                 let value = array.element(position);
                 result = match (name, &result.data, &value.data) {
                     ("sum", ..) => self.arithmetic(Add, &result, &value, span)?,
@@ -209,10 +212,19 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     _ => Data::Undefined(start.type_()).into(),
                 };
             }
-            results.push(result);
+            results.push(if name == "norm2" { self.norm(result, array, &positions) } else { result });
         }
-        let result = Operand::shaped(lines.shape, results, start.type_());
-        if name == "norm2" { self.elemental_intrinsic("sqrt", &[Some(result)], None) } else { Ok(result) }
+        Ok(Operand::shaped(lines.shape, results, start.type_()))
+    }
+
+    /// Returns NORM2 of some elements. The plain sum of their `squares` gives only its exact value and its origin.
+    fn norm(&mut self, squares: Value, array: &Operand, positions: &[usize]) -> Value {
+        let Data::Real(sum, kind) = squares.data else { return squares };
+        let elements = positions.iter().filter_map(|&position| array.element(position).data.to_float());
+        let norm = Number { float: euclidean_norm(elements, kind), exact: function_value("sqrt", &[sum]) };
+        let data = Algorithm::Norm.result::<W>(Data::Real(norm, kind));
+        let slope = proportional_slope(&data, &squares.data);
+        self.computed(data, [squares.trace, Trace::NONE], [slope, 0.0], self.operation_span)
     }
 
     /// Evaluates MAXLOC, MINLOC, or FINDLOC of the `wanted` value.
@@ -291,6 +303,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return self.not_modelled(format!("{} of logicals", name.to_uppercase()));
         }
 
+        let algorithm = match (rows, columns) {
+            ([], []) => None,
+            (_, []) => Some(Algorithm::MatrixTimesVector),
+            ([], _) => Some(Algorithm::VectorTimesMatrix),
+            _ => Some(Algorithm::MatrixProduct),
+        };
         let shape = [rows, columns].concat();
         let length = inner.value as usize;
         let span = self.operation_span;
@@ -305,7 +323,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let product = self.arithmetic(Multiply, &factors[0], &factors[1], span)?;
                 sum = self.arithmetic(Add, &sum, &product, span)?;
             }
-            elements.push(sum);
+            elements.push(match algorithm {
+                Some(algorithm) => {
+                    self.computed(algorithm.result::<W>(sum.data), [sum.trace, Trace::NONE], [1.0, 0.0], span)
+                }
+                None => sum,
+            });
         }
         Ok(Operand::shaped(shape, elements, type_))
     }

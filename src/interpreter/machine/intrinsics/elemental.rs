@@ -8,6 +8,7 @@ use camfort_syntax::intrinsics::{
 
 use super::representation::model_function;
 use crate::forms::Form;
+use crate::machine::algorithms::Algorithm;
 use crate::machine::cells::to_integer;
 use crate::machine::complex::complex_function;
 use crate::machine::operators::{function_value, proportional_slope};
@@ -117,6 +118,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Returns the larger or the smaller of two values. The other does not count as contributing to the result.
     pub(super) fn extremum(&mut self, is_maximum: bool, first: &Value, second: &Value) -> Result<Value> {
         let (mut one, mut other) = self.promoted(&first.data, &second.data)?;
+        // The result has the length of the longer string.
+        if let (Type::Character(left), Type::Character(right)) = (one.type_(), other.type_()) {
+            one = self.convert(one, Type::Character(left.max(right)))?;
+            other = self.convert(other, one.type_())?;
+        }
         if !matches!(one, Data::Undefined(_)) && matches!(other, Data::Undefined(_)) {
             return Ok(Value { data: other, trace: second.trace });
         }
@@ -154,7 +160,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let order = if matches!(one, Data::Undefined(_)) { Some(Ordering::Equal) } else { self.order(first, second)? };
         let takes_second = match order {
             None if W::IS_NAN_UNDEFINED => return Ok(Data::Undefined(one.type_()).into()),
-            None => !one.is_usable(),
+            None => one.to_float().is_some_and(f64::is_nan),
             Some(order) => order == if is_maximum { Ordering::Less } else { Ordering::Greater },
         };
         let (data, winner, loser) = if takes_second { (other, second, first) } else { (one, first, second) };
@@ -209,7 +215,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     }
                     Data::Integer(_, argument_kind) => self.integer_function(name, arguments, argument_kind),
                     Data::Real(_, argument_kind) => self.real_intrinsic(name, arguments, argument_kind, kind),
-                    Data::Complex(parts, argument_kind) => complex_function(name, parts, argument_kind),
+                    Data::Complex(parts, argument_kind) => {
+                        complex_function(name, parts, argument_kind).map(|result| match name {
+                            "aimag" | "conjg" => result,
+                            "abs" => Algorithm::Hypotenuse.result::<W>(result),
+                            _ => Algorithm::ComplexFunction.result::<W>(result),
+                        })
+                    }
                     _ => None,
                 });
             }
@@ -297,6 +309,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let quotient = Number::from_float(((x.float - float) / y.float).round());
                 Number { float, exact: x.exact - quotient.exact * y.exact }
             }
+            ("hypot", _) => Algorithm::Hypotenuse.rounded::<W>(self.mathematical_function(name, &numbers, kind)?, kind),
             _ => self.mathematical_function(name, &numbers, kind)?,
         };
         Some(Data::Real(number, kind))

@@ -9,7 +9,7 @@ use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass, ResultType, la
 
 use super::actual::Actual;
 use super::callee::Callee;
-use super::memory::{Referent, Slot, Status, Storage};
+use super::memory::{Referent, Slot, Status, Storage, View};
 use super::{Machine, Result, World};
 use crate::forms::Form;
 use crate::machine::world::Event;
@@ -35,6 +35,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
         if row.class == IntrinsicClass::Elemental {
             self.load_arguments(&mut actuals)?;
+        }
+        if let "lbound" | "ubound" = row.name {
+            for actual in &mut actuals {
+                let Some(expression) = actual.expression else { continue };
+                actual.referent = self.without_result_bounds(expression, actual.referent.clone());
+            }
         }
         let mut arguments = self.intrinsic_arguments(row, actuals);
         if row.arguments.iter().zip(&arguments).any(|(dummy, argument)| !dummy.is_optional && argument.is_none()) {
@@ -116,7 +122,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             if is_mask && row.position("dim") == Some(position) {
                 position = row.position("mask").unwrap_or(position);
             }
-            let is_passed = row.name == "present" || self.is_present(&actual.referent);
+            // An inquiry such as `associated(p, q)` takes a disassociated pointer as it is.
+            let is_optional = !row.is_inquiry() && row.arguments.get(position).is_none_or(|dummy| dummy.is_optional);
+            let is_absent = !self.is_present(&actual.referent) || is_optional && self.is_unallocated(&actual.referent);
+            let is_passed = row.name == "present" || !is_absent;
             arguments[position] = is_passed.then_some(actual.referent);
         }
         arguments
@@ -198,8 +207,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     let other = self.view_of(&target)?;
                     self.spend(pointee.length())?;
                     // By the standard, `associated(p, t)` is false for arrays of size zero.
-                    status.holds = pointee.length() == other.length()
-                        && pointee.length() > 0
+                    status.holds = pointee.length() > 0
+                        && lengths(pointee).eq(lengths(&other))
+                        && characters(pointee) == characters(&other)
                         && (0..pointee.length()).all(|index| pointee.address(index) == other.address(index));
                 }
                 Ok(self.query(status))
@@ -270,6 +280,16 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             && self.require_order(dimension, Integer::constant(rank as i64), message)?;
         if is_valid { Ok(dimension.value as usize - 1) } else { self.fault(message()) }
     }
+}
+
+fn lengths(view: &View) -> impl Iterator<Item = i64> {
+    view.dimensions.iter().map(|dimension| dimension.length())
+}
+
+/// Returns the start and the length of the characters that a view has in each string.
+fn characters(view: &View) -> Option<(u32, u32)> {
+    let Type::Character(length) = view.type_ else { return None };
+    Some((view.substring.map_or(0, |(start, _)| start), length))
 }
 
 /// Evaluates an inquiry function that depends only on a type and a rank.
