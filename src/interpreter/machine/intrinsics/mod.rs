@@ -206,8 +206,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 {
                     let other = self.view_of(&target)?;
                     self.spend(pointee.length())?;
-                    // By the standard, `associated(p, t)` is false for arrays of size zero.
+                    // By the standard, `associated(p, t)` is false for arrays of size zero and for empty strings.
                     status.holds = pointee.length() > 0
+                        && pointee.type_ != Type::Character(0)
                         && lengths(pointee).eq(lengths(&other))
                         && characters(pointee) == characters(&other)
                         && (0..pointee.length()).all(|index| pointee.address(index) == other.address(index));
