@@ -55,7 +55,7 @@ use camfort_interpreter::program::{Program, ProgramUnit};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::Versions;
 use camfort_project::workspace::words::WordCache;
-use camfort_project::workspace::{Driver, OtherFiles, Project};
+use camfort_project::workspace::{Driver, ListedOptions, OtherFiles, Project};
 use camfort_source::join_with_and;
 use camfort_source::limits;
 
@@ -197,13 +197,19 @@ impl ResultComparer<'_> {
         let projects = (self.projects)();
         let mut compared = self.compare_kinds(projects, files, progress)?;
 
-        let [old_options, mut options] =
-            self.driver.install(|| projects.each_ref().map(Project::options_for_omitted_files));
-        options.extend(Vec::from_iter(old_options.into_iter().filter(|listed| !options.contains(listed))));
-        for listed in &options {
+        let options = self.driver.install(|| projects.each_ref().map(Project::options_for_omitted_files));
+        let is_old_only = |old: &&ListedOptions| !options[New].sets.iter().any(|new| new.agrees_with(old, |_| true));
+        for listed in options[New].sets.iter().chain(options[Old].sets.iter().filter(is_old_only)) {
             let completed = projects.each_ref().map(|project| project.assuming(listed));
             let other_results = self.compare_kinds(&completed, files, progress)?.results;
             compared.reconcile(other_results, OtherBuild::Completed(listed), self.accepted);
+        }
+        if options.iter().any(|options| options.is_incomplete) {
+            files
+                .texts
+                .iter()
+                .filter_map(verdict::untried_macros)
+                .for_each(|change| change.add_to(&mut compared.results));
         }
         Ok(compared)
     }

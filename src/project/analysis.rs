@@ -223,7 +223,7 @@ impl<'p, A: Analysis> Session<'p, A> {
             return;
         }
         let find_builds = || {
-            let listed = self.project.options_for_omitted_files().into_iter();
+            let listed = self.project.options_for_omitted_files().sets.iter().cloned();
             listed.map(|listed| OtherBuild { listed, prepared: OnceLock::new() }).collect()
         };
         for build in self.other_builds.get_or_init(find_builds) {

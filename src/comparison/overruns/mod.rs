@@ -137,9 +137,9 @@ impl OverrunSearch<'_> {
             }
         }
         if !by_cause.is_empty() {
-            for listed in self.driver.install(|| new_project.options_for_omitted_files()) {
-                let others = self.errors_in(new_project.assuming(&listed), outcome);
-                by_cause.values_mut().for_each(|findings| lower_errors_missing_from(findings, &others, &listed));
+            for listed in &self.driver.install(|| new_project.options_for_omitted_files()).sets {
+                let others = self.errors_in(new_project.assuming(listed), outcome);
+                by_cause.values_mut().for_each(|findings| lower_errors_missing_from(findings, &others, listed));
             }
         }
         by_cause.values_mut().for_each(|findings| self.options.levels.apply(findings));

@@ -113,6 +113,13 @@ impl ChangedText {
         digest(&Vec::from_iter((0..self.hunks.len()).map(|hunk| self.hunk_digest(hunk))))
     }
 
+    /// Returns the first changed line of the new version, or else the place of the first deleted one.
+    pub(crate) fn first_changed_place(&self) -> Option<Location> {
+        let new_lines = self.changed_items(New).map(|item| Location::whole_line(&self.sources[New], item.lines[0]));
+        let old_lines = self.changed_items(Old).map(|item| self.new_place(item.lines[0]));
+        new_lines.chain(old_lines).next()
+    }
+
     /// Returns the line of the new version that has the place of an old line.
     pub(crate) fn new_place(&self, old_line: u32) -> Location {
         let old = self.items[Old].partition_point(|item| item.lines[0] < old_line);

@@ -33,7 +33,7 @@ use serde::Serialize;
 pub(super) use self::causes::merge_causes;
 pub(super) use self::changed_code::add_changed_code;
 pub(super) use self::not_compared::OTHER_TEST;
-pub(super) use self::other_builds::{OtherBuild, reconcile};
+pub(super) use self::other_builds::{OtherBuild, reconcile, untried_macros};
 pub(super) use self::other_changes::{OtherChange, untested_text};
 use super::cause::Cause;
 use super::changes::structure::{called_names, callees_at, running_units};

@@ -3,9 +3,13 @@
 use camfort_diagnostics::{Finding, paths};
 use camfort_project::workspace::ListedOptions;
 
-use super::{ProcedureResult, Verdict};
+use super::{OtherChange, ProcedureResult, Verdict, untested_text};
 use crate::cause::Cause;
+use crate::changes::text::ChangedText;
 use crate::rules;
+
+const COMPLETE_DATABASE: &str =
+    "rebuild all files to complete the database, or state their dialect and macros in camfort.toml";
 
 /// The way in which a build differs from the usual one.
 #[derive(Clone, Copy)]
@@ -49,9 +53,7 @@ impl OtherBuild<'_> {
             OtherBuild::PromotedReals => {
                 "state the kind of your build in camfort.toml: `default-real = 4`, or 8 for `-r8` and the like"
             }
-            OtherBuild::Completed(_) => {
-                "rebuild all files to complete the database, or state their dialect and macros in camfort.toml"
-            }
+            OtherBuild::Completed(_) => COMPLETE_DATABASE,
         }
     }
 }
@@ -111,6 +113,16 @@ pub(crate) fn reconcile(
         }
     }
     undecided
+}
+
+/// Returns the verdict on an edited text if some sets of macros were not tried for the files that the compilation
+/// database omits. A text whose statements have not changed gets none.
+pub(crate) fn untried_macros(text: &ChangedText) -> Option<OtherChange> {
+    let reason = "the files that the compilation database omits may have more sets of macros than were tried";
+    let mut change = untested_text(text.first_changed_place()?, Cause::OmittedFile, reason);
+    change.finding.set_help(COMPLETE_DATABASE);
+    change.finding.add_change(text.digest());
+    Some(change)
 }
 
 impl ProcedureResult {

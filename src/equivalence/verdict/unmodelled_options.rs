@@ -5,7 +5,6 @@
 
 use std::collections::BTreeSet;
 
-use camfort_diagnostics::Location;
 use camfort_interpreter::program::accesses::direct_access;
 use camfort_interpreter::program::{Entity, ProgramUnit};
 use camfort_project::workspace::Side::{New, Old};
@@ -74,9 +73,7 @@ pub(crate) fn doubt_texts(
             let is_doubted = |result: &ProcedureResult| {
                 result.cause == Some(cause(option.effect)) && pair.paths[New].as_ref() == Some(&result.path)
             };
-            let new_line = text.changed_items(New).map(|item| Location::whole_line(&text.sources[New], item.lines[0]));
-            let old_line = text.changed_items(Old).map(|item| text.new_place(item.lines[0]));
-            if let Some(place) = new_line.chain(old_line).next()
+            if let Some(place) = text.first_changed_place()
                 && !results.iter().any(is_doubted)
             {
                 let change = changes.push_mut(untested_text(place, cause(option.effect), &reason(option)));

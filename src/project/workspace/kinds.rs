@@ -52,9 +52,9 @@ impl Project {
             self.with_options(options).configurations_with_other_kinds()
         });
         let configurations = configurations.flatten();
-        let listed = std::iter::once_with(|| self.options_for_omitted_files()).flatten();
+        let listed = std::iter::once_with(|| &self.options_for_omitted_files().sets).flatten();
         listed
-            .map(|listed| self.assuming(&listed))
+            .map(|listed| self.assuming(listed))
             .chain(promoted)
             .chain(configurations.filter_map(|configuration| Some(self.with_options(self.choosing(configuration)?))))
     }

@@ -93,6 +93,7 @@ pub use module_search::{FileModules, ModuleSearch};
 pub use options::{DEFAULT_MAX_CONFIGURATIONS, SourceOptions};
 pub use order::FileDependencies;
 pub use outline::FileOutline;
+pub use partial_database::OmittedFileOptions;
 pub use procedure_texts::{ProcedureTexts, Repetitions};
 pub use program_inputs::program_digest;
 pub use project::Project;

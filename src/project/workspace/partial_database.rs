@@ -7,32 +7,80 @@
 use std::path::Path;
 
 use camfort_source::dependencies::untraced;
-use camfort_source::{Configuration, SourceText, limits};
+use camfort_source::limits::Cutoff;
+use camfort_source::{Configuration, SourceText, words};
+use rustc_hash::FxHashSet;
 
 use super::build_description::ListedOptions;
 use super::digest::digest;
 use super::reading::PendingFile;
 use super::{Project, SourceOptions};
 
-impl Project {
-    /// Returns the options of listed files under which an omitted file would mean something else. Of several with the
-    /// same effect, only the most common is returned. The list is empty if the database is complete.
-    pub fn options_for_omitted_files(&self) -> Vec<ListedOptions> {
-        let options = self.options();
-        let mut candidates = options.build.listed_options();
-        if candidates.is_empty() {
-            return candidates;
-        }
-        let omitted = Vec::from_iter(self.all_paths().filter(|path| !options.build.lists(path)));
+/// Some builds have a macro for the name of each file. The first set of macros of each dialect does not count, because
+/// a build has few dialects.
+const MAX_MACRO_SETS: Cutoff = Cutoff::new(4, "further sets of macros for the files that the database omits");
+const MAX_PRESCANS: Cutoff = Cutoff::new(32, "readings of the files that the database omits");
 
-        let mut meanings = vec![meaning_digest(&omitted, options)];
-        candidates.retain(|listed| {
-            let meaning = meaning_digest(&omitted, &options.assuming(listed));
-            let is_new = !meanings.contains(&meaning);
-            meanings.push(meaning);
-            is_new
-        });
-        candidates
+/// The options of listed files under which an omitted file would mean something else.
+#[derive(Debug, Default)]
+pub struct OmittedFileOptions {
+    /// The sets to try. Of several with the same effect, only the most common is here.
+    pub sets: Vec<ListedOptions>,
+    /// Whether a limit has dropped a set of macros that may have yet another effect.
+    pub is_incomplete: bool,
+}
+
+impl OmittedFileOptions {
+    fn new(omitted: &[&Path], options: &SourceOptions) -> Self {
+        let mut selected = OmittedFileOptions::default();
+        let candidates = options.build.listed_options();
+        if candidates.is_empty() {
+            return selected;
+        }
+
+        let mut reader = OmittedFileReader { paths: omitted, words: FxHashSet::default() };
+        reader.add_definitions(&options.defines);
+        let mut meanings = FxHashSet::from_iter([reader.meaning_digest(options)]);
+        let (mut scanned, mut macro_set_count) = (Vec::new(), 0);
+        for listed in &candidates {
+            // Most sets differ only in macros that no omitted file names, and need no prescan.
+            if scanned.iter().any(|other| listed.agrees_with(other, |name| reader.has_read(name))) {
+                continue;
+            }
+            let has_known_dialect = scanned.iter().any(|other| listed.has_dialect_of(other));
+            if has_known_dialect && (selected.is_incomplete || MAX_PRESCANS.is_exceeded_by(scanned.len() + 1)) {
+                selected.is_incomplete = true;
+                continue;
+            }
+
+            scanned.push(listed.clone());
+            reader.add_definitions(listed.defines());
+            let is_new = meanings.insert(reader.meaning_digest(&options.assuming(listed)));
+            if !is_new {
+                continue;
+            }
+            macro_set_count += usize::from(has_known_dialect);
+            if has_known_dialect && MAX_MACRO_SETS.is_exceeded_by(macro_set_count) {
+                selected.is_incomplete = true;
+            } else {
+                selected.sets.push(listed.clone());
+            }
+        }
+        selected
+    }
+}
+
+impl Project {
+    /// Returns the options that are tried for the omitted files. There are none if the database is complete.
+    pub fn options_for_omitted_files(&self) -> &OmittedFileOptions {
+        self.omitted_file_options().get_or_init(|| {
+            let options = self.options();
+            let omitted = Vec::from_iter(self.all_paths().filter(|path| !options.build.lists(path)));
+            if omitted.is_empty() {
+                return OmittedFileOptions::default();
+            }
+            untraced(|| OmittedFileOptions::new(&omitted, options))
+        })
     }
 
     /// Returns the project in which the omitted files have some options.
@@ -47,17 +95,49 @@ impl SourceOptions {
     }
 }
 
-/// Returns a hash of the statements of some files in their primary configurations, and of the options that give these
-/// statements their meaning.
-fn meaning_digest(paths: &[&Path], options: &SourceOptions) -> u128 {
-    let primary = Configuration::default();
-    let meaning = |path: &&Path| {
-        let text = SourceText::new(path, options.files.read(path).ok()?);
-        let source = PendingFile::new(&text, options, &primary).first_prescan();
-        let dialect = source.dialect;
-        let kinds = [dialect.real_kind(), dialect.double_kind(), dialect.integer_kind()];
-        let saves_locals = dialect.saved_locals == Some(true);
-        Some(digest(&(&source.cooked, kinds, saves_locals, options.build.unmodelled_options(path))))
-    };
-    untraced(|| limits::ignore(|| digest(&Vec::from_iter(paths.iter().map(meaning)))))
+/// Prescans the omitted files under several sets of options.
+struct OmittedFileReader<'p> {
+    paths: &'p [&'p Path],
+    /// The words of all texts and macro values so far. A macro with another name has had no effect.
+    words: FxHashSet<Vec<u8>>,
+}
+
+impl OmittedFileReader<'_> {
+    /// Returns a hash of the files' statements in their primary configurations, and of the options that give these
+    /// statements their meaning.
+    fn meaning_digest(&mut self, options: &SourceOptions) -> u128 {
+        let (primary, mut meanings) = (Configuration::default(), Vec::new());
+        for path in self.paths {
+            let Ok(bytes) = options.files.read(path) else { continue };
+            let text = SourceText::new(path, bytes);
+            let source = PendingFile::new(&text, options, &primary).first_prescan();
+            self.add_words(&text.bytes);
+            source.texts.all().iter().for_each(|text| self.add_words(&text.bytes));
+
+            let dialect = source.dialect;
+            let kinds = [dialect.real_kind(), dialect.double_kind(), dialect.integer_kind()];
+            let saves_locals = dialect.saved_locals == Some(true);
+            meanings.push(digest(&(&source.cooked, kinds, saves_locals, options.build.unmodelled_options(path))));
+        }
+        digest(&meanings)
+    }
+
+    /// Adds the words in the values of some operands of `-D`. With `-DA=B`, a file that names A also depends on B.
+    fn add_definitions(&mut self, defines: &[String]) {
+        for (_, value) in defines.iter().filter_map(|define| define.split_once('=')) {
+            self.add_words(value.as_bytes());
+        }
+    }
+
+    fn add_words(&mut self, text: &[u8]) {
+        for word in words(text) {
+            if !self.words.contains(word) {
+                self.words.insert(word.to_vec());
+            }
+        }
+    }
+
+    fn has_read(&self, word: &str) -> bool {
+        self.words.contains(word.as_bytes())
+    }
 }

@@ -20,6 +20,7 @@ use super::layout::ProgramLayout;
 use super::mentions::{Mention, WordSearch};
 use super::module_search::ModuleSearch;
 use super::options::SourceOptions;
+use super::partial_database::OmittedFileOptions;
 use super::sharing::{Memo, PerFile};
 use super::variants::forget_switches;
 use super::view_data::ParsedFiles;
@@ -71,6 +72,7 @@ struct DerivedFacts {
     tested_macros: PerFile<TestedMacros>,
     /// The hash of the overview of each file on which some result depends.
     overview_digests: Memo<PathBuf, u128>,
+    omitted_file_options: TracedCell<OmittedFileOptions>,
     words: OnceLock<Arc<WordSearch>>,
     parsed: ParsedFiles,
 }
@@ -258,6 +260,10 @@ impl Project {
 
     pub(super) fn parsed(&self) -> &ParsedFiles {
         &self.derived.parsed
+    }
+
+    pub(super) fn omitted_file_options(&self) -> &TracedCell<OmittedFileOptions> {
+        &self.derived.omitted_file_options
     }
 
     pub fn index(&self) -> &ModuleIndex {

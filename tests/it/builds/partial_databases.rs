@@ -59,6 +59,37 @@ fn the_edited_file_may_be_the_omitted_one() {
     expect(&folder, ".", GATE, 3, "the options of 'm.F90'");
 }
 
+/// Returns a repository whose database omits `s.F90`, and lists an empty procedure for each of the `options`.
+fn built_with_each(text: &str, options: &[String]) -> Folder {
+    let (mut files, mut entries) = (vec![("s.F90".to_owned(), text.to_owned())], Vec::new());
+    for (index, options) in options.iter().enumerate() {
+        let file = format!("p{index}.f90");
+        entries.push(json!({ "directory": ".", "file": file, "command": format!("gfortran {options} -c {file}") }));
+        files.push((file, format!("subroutine p{index}\nend\n")));
+    }
+    files.push(("compile_commands.json".to_owned(), json!(entries).to_string()));
+    committed(&Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))))
+}
+
+#[test]
+fn many_sets_of_macros_do_not_hide_a_dialect() {
+    let mut options = Vec::from_iter((0..8).map(|index| format!("-DF{index}")));
+    options.push("-fno-automatic".to_owned());
+    let folder = built_with_each("subroutine s(x)\n  if (x > 0) k = 1\n  x = k\n  k = k + 1\nend\n", &options);
+    edit(&folder, "s.F90", "k + 1", "k + 2");
+    expect(&folder, ".", GATE, 3, "the options of 'p8.f90'");
+}
+
+#[test]
+fn a_set_of_macros_that_is_not_tried_needs_a_review() {
+    for (name, count, status, text) in [("UNUSED", 40, 0, ""), ("N", 5, 0, ""), ("N", 6, 3, "more sets of macros")] {
+        let options = Vec::from_iter((0..count).map(|value| format!("-D{name}={value}")));
+        let folder = built_with_each("subroutine s(x, k)\n  k = N\n  x = 2*x\nend\n", &options);
+        edit(&folder, "s.F90", "x = 2*x", "t = x\n  x = 2*t");
+        expect(&folder, ".", GATE, status, text);
+    }
+}
+
 #[test]
 fn no_error_needs_two_files_to_disagree_on_a_macro() {
     let with_openmp = [STORE, TANK].map(|text| text.replace("SALT", "_OPENMP"));

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use anyhow::anyhow;
 use camfort_diagnostics::paths;
 use camfort_semantics::names::BuildTarget;
-use camfort_source::limits::Threshold;
+use camfort_source::macro_name;
 use rustc_hash::FxHashMap;
 
 use super::command_line::{CompilerOptions, ReadResponseFile};
@@ -19,16 +19,34 @@ use crate::workspace::digest::digest;
 use crate::workspace::discovery;
 use crate::workspace::ignored::IgnoreRules;
 
-/// The number of sets of options that are tried for the files that a database omits. Some builds have a macro for the
-/// name of each file.
-const MAX_LISTED_OPTIONS: Threshold = 4;
-
 /// The options that some files of a compilation database share.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ListedOptions {
     /// The real path of the first of these files.
     pub file: PathBuf,
     options: CompilerOptions,
+}
+
+impl ListedOptions {
+    /// Returns whether two sets agree in everything but their macros and their paths.
+    pub(in crate::workspace) fn has_dialect_of(&self, other: &ListedOptions) -> bool {
+        let (left, right) = (&self.options, &other.options);
+        left.dialect == right.dialect
+            && left.unmodelled == right.unmodelled
+            && left.fixed_line_length == right.fixed_line_length
+    }
+
+    /// Returns whether two sets agree in their dialects, and in the macros whose names `is_relevant` accepts.
+    pub fn agrees_with(&self, other: &ListedOptions, is_relevant: impl Fn(&str) -> bool) -> bool {
+        let [left, right] =
+            [self, other].map(|listed| listed.defines().iter().filter(|define| is_relevant(macro_name(define))));
+        self.has_dialect_of(other) && left.eq(right)
+    }
+
+    /// Returns the macros of the compiler, followed by the operands of `-D`.
+    pub(in crate::workspace) fn defines(&self) -> &[String] {
+        &self.options.defines
+    }
 }
 
 /// The compiler options that the build uses for each file. The default value has no entries.
@@ -156,7 +174,7 @@ impl BuildDescription {
         self.options(file).map_or(&[], |options| &options.unmodelled)
     }
 
-    /// Returns the most common sets of options among the listed Fortran files, in that order.
+    /// Returns the sets of options of the listed Fortran files, with the most common one first.
     pub(in crate::workspace) fn listed_options(&self) -> Vec<ListedOptions> {
         let mut groups: FxHashMap<_, Vec<_>> = FxHashMap::default();
         for (file, compilations) in self.compilations.iter().filter(|(file, _)| discovery::is_fortran(file)) {
@@ -173,7 +191,7 @@ impl BuildDescription {
             file: file.clone(),
             options: options.clone(),
         };
-        groups.into_iter().take(MAX_LISTED_OPTIONS).map(listed).collect()
+        groups.into_iter().map(listed).collect()
     }
 
     /// Returns the description in which the files without an entry have some options, in addition to those of their
