@@ -198,6 +198,13 @@ impl ResultComparer<'_> {
         let mut compared = self.compare_kinds(projects, files, progress)?;
 
         let options = self.driver.install(|| projects.each_ref().map(Project::options_for_omitted_files));
+        let is_linked =
+            |side: Side| projects[side].is_linked_to_omitted_file(files.edited_paths(side), self.word_cache);
+        let has_options = options.iter().any(|options| !options.sets.is_empty() || options.is_incomplete);
+        if !has_options || !(is_linked(New) || is_linked(Old)) {
+            return Ok(compared);
+        }
+
         let is_old_only = |old: &&ListedOptions| !options[New].sets.iter().any(|new| new.agrees_with(old, |_| true));
         for listed in options[New].sets.iter().chain(options[Old].sets.iter().filter(is_old_only)) {
             let completed = projects.each_ref().map(|project| project.assuming(listed));
@@ -225,9 +232,7 @@ impl ResultComparer<'_> {
         if !compared.mixes_kinds && !files.texts.iter().any(ChangedText::may_change_kinds) {
             return Ok(compared);
         }
-        let edited_paths =
-            |side: Side| files.edited().filter_map(move |index| files.pairs[index].paths[side].as_deref());
-        let promoted = [Old, New].map(|side| projects[side].with_promoted_reals(edited_paths(side)));
+        let promoted = [Old, New].map(|side| projects[side].with_promoted_reals(files.edited_paths(side)));
         if promoted.iter().all(Option::is_none) {
             return Ok(compared);
         }

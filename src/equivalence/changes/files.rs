@@ -101,6 +101,11 @@ impl Files {
         files
     }
 
+    /// Returns the paths that the edited files have in one version.
+    pub(crate) fn edited_paths(&self, side: Side) -> impl Iterator<Item = &Path> {
+        self.edited().filter_map(move |index| self.pairs[index].paths[side].as_deref())
+    }
+
     /// Returns each file of one version that the other has too, with its path there.
     pub(crate) fn other_paths(&self, side: Side) -> impl Iterator<Item = (PathBuf, PathBuf)> {
         self.pairs.iter().filter_map(move |pair| pair.paths[side].clone().zip(pair.paths[side.other()].clone()))

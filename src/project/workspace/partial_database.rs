@@ -14,6 +14,7 @@ use rustc_hash::FxHashSet;
 use super::build_description::ListedOptions;
 use super::digest::digest;
 use super::reading::PendingFile;
+use super::words::{FileWords, WordCache, WordScanner};
 use super::{Project, SourceOptions};
 
 /// Some builds have a macro for the name of each file. The first set of macros of each dialect does not count, because
@@ -81,6 +82,36 @@ impl Project {
             }
             untraced(|| OmittedFileOptions::new(&omitted, options))
         })
+    }
+
+    /// Returns whether a chain of uses, calls and COMMON blocks leads from one of the `files` to an omitted file. Links
+    /// count in both directions, because a procedure's inputs also depend on its callers and on its modules' users.
+    pub fn is_linked_to_omitted_file<'f>(&self, files: impl Iterator<Item = &'f Path>, cache: &WordCache) -> bool {
+        let options = self.options();
+        let scanner = WordScanner::new(options, cache);
+        let words_of = |path| scanner.words(&SourceText::new(path, options.files.read(path).unwrap_or_default()));
+        let files = FxHashSet::from_iter(files);
+        if files.iter().any(|path| !options.build.lists(path)) {
+            return true;
+        }
+
+        // The value of a macro may name a module or a procedure.
+        let defines = options.build.defines().chain(&options.defines);
+        let mut reached = FileWords::new(defines.map(String::as_bytes));
+        let mut pending = Vec::from_iter(self.all_paths().map(|path| (path, words_of(path))));
+        loop {
+            let is_linked = |(path, words): &mut (&Path, FileWords)| {
+                files.contains(*path) || reached.uses(words) || words.uses(&reached)
+            };
+            let linked = Vec::from_iter(pending.extract_if(.., is_linked));
+            if linked.is_empty() {
+                return false;
+            }
+            if linked.iter().any(|(path, _)| !options.build.lists(path)) {
+                return true;
+            }
+            linked.iter().for_each(|(_, words)| reached.add(words));
+        }
     }
 
     /// Returns the project in which the omitted files have some options.

@@ -91,6 +91,16 @@ fn a_set_of_macros_that_is_not_tried_needs_a_review() {
 }
 
 #[test]
+fn an_omitted_file_matters_only_if_it_is_linked_to_the_edit() {
+    let options = Vec::from_iter((0..6).map(|value| format!("-DN={value}")));
+    for (call, status) in [("", 0), ("  call p0\n", 3)] {
+        let folder = built_with_each(&format!("subroutine s(k)\n  k = N\n{call}end\n"), &options);
+        edit(&folder, "p0.f90", "\nend", "\n  continue\nend");
+        expect(&folder, ".", GATE, status, "");
+    }
+}
+
+#[test]
 fn no_error_needs_two_files_to_disagree_on_a_macro() {
     let with_openmp = [STORE, TANK].map(|text| text.replace("SALT", "_OPENMP"));
     for (texts, option) in [([STORE, TANK], "-DSALT"), (with_openmp.each_ref().map(String::as_str), "-fopenmp")] {

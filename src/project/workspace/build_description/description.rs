@@ -157,6 +157,12 @@ impl BuildDescription {
         directories
     }
 
+    /// Returns the operands of `-D` of all compilations and packages, in no particular order.
+    pub(in crate::workspace) fn defines(&self) -> impl Iterator<Item = &String> {
+        let packages = self.packages.iter().map(|(_, options)| options);
+        self.compilations.values().flatten().chain(packages).flat_map(|options| &options.defines)
+    }
+
     /// Returns the compiler options of a file, from its first entry in a compilation database or else from its fpm
     /// package.
     pub(in crate::workspace) fn options(&self, file: &Path) -> Option<&CompilerOptions> {
