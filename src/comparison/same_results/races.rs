@@ -54,9 +54,9 @@ fn new_findings_in_file(
         return Vec::new();
     };
     // After `-finit-local-zero`, a variable that the source leaves undefined may have the right value.
+    // `-finit-integer` does not count, because it leaves the reals undefined.
     let mut options = projects[1].options().build.unmodelled_options(paths[1]).iter();
-    let has_initial_values =
-        options.any(|option| matches!(option.effect, OptionEffect::InitialValues | OptionEffect::InitialIntegers));
+    let has_initial_values = options.any(|option| option.effect == OptionEffect::InitialValues);
     let families: &[&dyn Family] = if has_initial_values { &[&Parallel] } else { &[&Undefined, &Parallel] };
 
     let mut new = findings(&view, families, reporter, |_| true);
