@@ -60,7 +60,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let has_length = symbol.type_.is_some_and(|type_| type_.is_character() && type_.length.is_none());
             if symbol.is_value
                 || W::creates_early(self, local)
-                || !is_static(local) && (is_automatic(local) || has_length)
+                || !is_static(local) && (local.is_automatic() || has_length)
             {
                 // A variable that cannot be created matters only if it is used, and then fails again.
                 let _ = self.slot_of(id);
@@ -473,8 +473,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 /// Returns whether an entity exists once for the whole run, and not once for each call.
 pub(crate) fn is_static(entity: Entity<'_>) -> bool {
     let symbol = entity.symbol();
-    let is_saved =
-        || symbol.is_saved && !is_automatic(entity) && !entity.has_automatic_length() || entity.declaration().has_data;
+    let is_saved = || symbol.is_saved && !entity.is_automatic() || entity.declaration().has_data;
     !symbol.is_dummy
         && !symbol.is_result
         && (matches!(symbol.kind, SymbolKind::Parameter(_))
@@ -571,12 +570,4 @@ fn cell_type(symbol: &Symbol) -> Option<(TypeCategory, i64)> {
         return None;
     }
     Some((category, type_.bytes()?))
-}
-
-/// Returns whether an array has explicit bounds that are not known to be constant.
-fn is_automatic(entity: Entity<'_>) -> bool {
-    let symbol = entity.symbol();
-    let mut constant_bounds = symbol.shape.iter().flat_map(|shape| &shape.bounds);
-    let has_variable_bounds = constant_bounds.any(|bounds| bounds.lower.is_none() || bounds.upper.is_none());
-    has_variable_bounds && !symbol.is_allocatable && !symbol.is_pointer && !entity.declaration().is_initialised()
 }

@@ -17,7 +17,7 @@ use camfort_project::program::definitions::{Definitions, Place};
 use camfort_project::program::effects::{CodeEffects, EffectSummary};
 use camfort_project::workspace::{Memo, Project};
 use camfort_semantics::identity::{EntityId, UnitPath};
-use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, SymbolType, nearest_files};
+use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, nearest_files};
 use camfort_semantics::values::accesses::{FileAccesses, Liveness, OuterConstants};
 use camfort_source::Configuration;
 use camfort_source::limits;
@@ -189,13 +189,17 @@ impl<'p> Entity<'p> {
         self.file.declaration(self.symbol().scope, self.symbol().name)
     }
 
-    /// Returns whether the entity is a string whose length depends on an argument. SAVE does not apply to it.
-    pub(crate) fn has_automatic_length(self) -> bool {
+    /// Returns whether the entity counts as an automatic data object, to which SAVE does not apply.
+    pub(crate) fn is_automatic(self) -> bool {
         let symbol = self.symbol();
-        let is_evaluated = |type_: SymbolType| type_.is_character() && type_.length.is_none();
-        if symbol.is_allocatable || symbol.is_pointer || !symbol.type_.is_some_and(is_evaluated) {
-            return false;
-        }
+        // The length in `character(len=max_path), save :: name` is constant, even if its module is missing.
+        symbol.may_be_automatic()
+            && !self.declaration().is_initialised()
+            && (symbol.has_unknown_bounds() || self.is_declared_with_argument())
+    }
+
+    /// Returns whether a statement that declares the entity reads a dummy argument.
+    fn is_declared_with_argument(self) -> bool {
         let mut reads_argument = false;
         for &id in self.declaring_statements() {
             self.file.walk_entities(id, |operand, _, access| {

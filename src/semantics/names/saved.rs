@@ -42,7 +42,7 @@ impl Resolved {
         matches!(scope.kind, ScopeKind::Unit(_) | ScopeKind::Block(_))
             && self.unit_of_scope(symbol.scope).is_some_and(|unit| may_have_static_locals(tree, unit))
             && !is_declared_automatic
-            && !has_computed_size(symbol)
+            && !symbol.may_be_automatic()
     }
 }
 
@@ -58,12 +58,4 @@ fn may_have_static_locals(tree: &Tree, unit: UnitId) -> bool {
         && tree
             .subprogram(unit)
             .is_none_or(|heading| !heading.is_pure() && !heading.prefixes.contains(&Prefix::Recursive))
-}
-
-/// Returns whether a local variable may be an automatic data object (Fortran 2023, 8.3).
-fn has_computed_size(symbol: &Symbol) -> bool {
-    let mut bounds = symbol.shape.iter().flat_map(|shape| &shape.bounds);
-    let has_computed_bounds = bounds.any(|bounds| bounds.lower.is_none() || bounds.upper.is_none());
-    let has_computed_length = symbol.has_explicit_length && symbol.type_.is_some_and(|type_| type_.length.is_none());
-    (has_computed_bounds || has_computed_length) && !symbol.is_allocatable && !symbol.is_pointer
 }

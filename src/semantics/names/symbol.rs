@@ -103,9 +103,23 @@ impl Symbol {
     /// Returns whether the symbol is a dummy string whose length is an expression of unknown value. Unlike one of
     /// assumed length, it may be shorter than its actual argument.
     pub fn has_computed_length(&self) -> bool {
-        self.is_dummy
-            && self.has_explicit_length
-            && self.type_.is_some_and(|type_| type_.is_character() && type_.length.is_none())
+        self.is_dummy && self.has_unknown_explicit_length()
+    }
+
+    fn has_unknown_explicit_length(&self) -> bool {
+        self.has_explicit_length && self.type_.is_some_and(|type_| type_.is_character() && type_.length.is_none())
+    }
+
+    /// Returns whether the symbol is an array with a bound that is not known to be constant.
+    pub fn has_unknown_bounds(&self) -> bool {
+        let mut bounds = self.shape.iter().flat_map(|shape| &shape.bounds);
+        bounds.any(|bounds| bounds.lower.is_none() || bounds.upper.is_none())
+    }
+
+    /// Returns whether a local variable may be an automatic data object (Fortran 2023, 8.3). Its size may also be a
+    /// constant whose value is not known.
+    pub fn may_be_automatic(&self) -> bool {
+        (self.has_unknown_bounds() || self.has_unknown_explicit_length()) && !self.is_allocatable && !self.is_pointer
     }
 
     /// Returns whether the symbol is a scalar variable. An associate name does not count.
