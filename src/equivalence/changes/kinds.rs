@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use camfort_interpreter::program::Entity;
 use camfort_project::workspace::Side::{self, New, Old};
-use camfort_semantics::names::{BaseType, TypeCategory};
+use camfort_semantics::names::{BaseType, SymbolType, TypeCategory};
 use camfort_syntax::StatementKind;
 
 use super::text::{ChangedText, Item};
@@ -103,21 +103,27 @@ impl Variant<'_> {
     /// Returns whether the changed statements have both default reals and reals of a stated kind.
     pub(crate) fn mixes_kinds(&self) -> bool {
         let (mut has_default, mut has_stated) = (false, false);
-        for side in [Old, New] {
-            let file = self.units[side].file;
-            for id in self.changed_ids(side) {
-                file.walk_entities(id, |_, reference, _| {
-                    let Some(type_) = file.names.type_of(&file.tree, id, reference) else { return };
-                    match type_.base {
-                        BaseType::Real | BaseType::Complex if type_.kind.is_none() => has_default = true,
-                        BaseType::Real | BaseType::Complex | BaseType::DoublePrecision | BaseType::DoubleComplex => {
-                            has_stated = true;
-                        }
-                        _ => {}
-                    }
-                });
+        for type_ in self.changed_types() {
+            match type_.base {
+                BaseType::Real | BaseType::Complex if type_.kind.is_none() => has_default = true,
+                BaseType::Real | BaseType::Complex | BaseType::DoublePrecision | BaseType::DoubleComplex => {
+                    has_stated = true;
+                }
+                _ => {}
             }
         }
         has_default && has_stated
+    }
+
+    /// Returns the type of each reference in the changed statements of both versions.
+    pub(crate) fn changed_types(&self) -> Vec<SymbolType> {
+        let mut types = Vec::new();
+        for side in [Old, New] {
+            let file = self.units[side].file;
+            for id in self.changed_ids(side) {
+                file.walk_entities(id, |_, reference, _| types.extend(file.names.type_of(&file.tree, id, reference)));
+            }
+        }
+        types
     }
 }

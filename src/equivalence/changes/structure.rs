@@ -10,8 +10,7 @@ use rustc_hash::FxHashSet;
 
 /// Returns the units of a file that are not interface bodies.
 pub(crate) fn units(file: &File) -> impl Iterator<Item = ProgramUnit<'_>> {
-    let ids = file.tree.units.indices().filter(|&id| file.tree.units[id].kind != UnitKind::InterfaceBody);
-    ids.map(move |id| ProgramUnit { file, id })
+    file.units()
 }
 
 /// Returns whether a unit has statements that can run.

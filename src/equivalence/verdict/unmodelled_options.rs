@@ -140,16 +140,8 @@ fn concerns_runs(effect: OptionEffect, variant: &Variant<'_>) -> bool {
 
 /// Returns whether the changed statements of both versions name data of some types in more than one kind.
 fn has_several_kinds(variant: &Variant<'_>, categories: [TypeCategory; 2]) -> bool {
-    let mut kinds = Vec::new();
-    for side in [Old, New] {
-        let file = variant.units[side].file;
-        for id in variant.changed_ids(side) {
-            file.walk_entities(id, |_, reference, _| {
-                let type_ = file.names.type_of(&file.tree, id, reference).and_then(|type_| type_.intrinsic());
-                kinds.extend(type_.filter(|type_| categories.contains(&type_.category)).map(|type_| type_.kind));
-            });
-        }
-    }
+    let types = variant.changed_types().into_iter().filter_map(|type_| type_.intrinsic());
+    let kinds = Vec::from_iter(types.filter(|type_| categories.contains(&type_.category)).map(|type_| type_.kind));
     kinds.iter().any(|kind| *kind != kinds[0])
 }
 

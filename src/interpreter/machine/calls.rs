@@ -8,6 +8,7 @@ use rustc_hash::FxHashMap;
 
 use super::actual::Actual;
 use super::callee::Callee;
+use super::keywords::dummy_names;
 use super::memory::{Referent, Slot, SlotId, Storage, UNKNOWN_LENGTH, View};
 use super::{Arguments, Frame, Machine, Result, World};
 use crate::execution::Fault;
@@ -188,9 +189,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     fn is_present_array(&self, callee: &Callee<'p>, actuals: &[Actual<'p>], index: usize) -> bool {
         let Actual { referent, keyword, .. } = &actuals[index];
         let is_optional = || {
-            let dummies = callee.interface.map_or(&[][..], |(_, interface)| &interface.dummies);
-            let position = dummy_index(*keyword, index, dummies.iter().map(|dummy| &*dummy.name));
-            position.and_then(|position| dummies.get(position)).is_some_and(|dummy| dummy.attributes.optional)
+            let Some((_, interface)) = callee.interface else { return false };
+            let position = dummy_index(*keyword, index, dummy_names(interface));
+            position.and_then(|position| interface.dummies.get(position)).is_some_and(|dummy| dummy.attributes.optional)
         };
         self.describe(referent).is_some_and(|(_, rank)| rank > 0)
             && self.is_present(referent)

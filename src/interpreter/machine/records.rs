@@ -246,12 +246,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.not_modelled("this form of structure constructor");
             };
             let slot = self.component(record, position)?;
-            let is_unallocated =
-                matches!(actual.referent, Referent::Whole(given) if !self.memory.slots[given].allocation.holds);
             match self.memory.slots[slot].storage {
                 Storage::Pointer => self.point(slot, actual.referent, None)?,
                 // `t(null())`, or an unallocated argument, leaves the component unallocated.
-                Storage::Allocatable if is_unallocated => {}
+                Storage::Allocatable if self.is_unallocated(&actual.referent) => {}
                 Storage::Allocatable | Storage::Fixed => {
                     self.assign_referent(Referent::Whole(slot), actual.referent, Copying::Value)?
                 }

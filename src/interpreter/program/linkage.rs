@@ -60,7 +60,7 @@ impl Program<'_> {
         let label = binding_label(file, name, binding)?;
         let has_label = |unit: &ProgramUnit<'_>| {
             let own_label = unit.binding().and_then(|binding| binding_label(unit.file, unit.name(), binding));
-            own_label.as_ref() == Some(&label) && unit.file.tree.units[unit.id].kind != UnitKind::InterfaceBody
+            own_label.as_ref() == Some(&label)
         };
         user.units().find(has_label).or_else(|| {
             // Only the Fortran names are indexed. A procedure that has neither of these counts as missing.
@@ -81,8 +81,10 @@ impl Program<'_> {
 }
 
 impl File {
-    fn units(&self) -> impl Iterator<Item = ProgramUnit<'_>> {
-        self.tree.units.indices().map(|id| ProgramUnit { file: self, id })
+    /// Returns the units that are not interface bodies.
+    pub fn units(&self) -> impl Iterator<Item = ProgramUnit<'_>> {
+        let ids = self.tree.units.indices().filter(|&id| self.tree.units[id].kind != UnitKind::InterfaceBody);
+        ids.map(|id| ProgramUnit { file: self, id })
     }
 
     /// Returns the interface that a statement such as `procedure(flux) :: f` names.

@@ -67,8 +67,7 @@ impl CompilerOptions {
                 attached_operand => attached_operand,
             };
             match option {
-                // Intel's `-DD` is an option for D lines.
-                "-D" if argument == "-DD" && compiler.is_some_and(Compiler::is_intel) => {}
+                "-D" if dialect.is_intel_d_lines(argument) => {}
                 "-D" => options.defines.push(operand.to_owned()),
                 "-U" => options.defines.retain(|define| macro_name(define) != operand),
                 "-I" | "-iquote" => options.include_directories.push(path(operand)),

@@ -29,6 +29,11 @@ impl DialectOptions {
         DialectOptions { is_intel: compiler.is_some_and(Compiler::is_intel), ..DialectOptions::default() }
     }
 
+    /// Returns whether an argument is Intel's option for D lines, which defines the macro D for other compilers.
+    pub(super) fn is_intel_d_lines(&self, argument: &str) -> bool {
+        self.is_intel && argument == "-DD"
+    }
+
     /// Reads one argument. `next` is the argument after it.
     pub(super) fn add(&mut self, argument: &str, next: &str) {
         // A database has many of these, and none sets the dialect.
@@ -38,7 +43,7 @@ impl DialectOptions {
         match argument {
             // Intel's `-mp` maintains the precision of reals.
             "-mp" if self.is_intel => return,
-            "-DD" if self.is_intel => self.stated.d_lines = Some(true),
+            _ if self.is_intel_d_lines(argument) => self.stated.d_lines = Some(true),
             _ => {}
         }
         for option in Spelling::parse(argument, next) {
@@ -53,8 +58,8 @@ impl DialectOptions {
             let Some((effect, is_on)) = switched_effect(&option) else { continue };
             self.unmodelled.retain(|other| other.effect != effect);
             if is_on {
-                let has_operand = matches!(argument, "-assume" | "-d" | "-e" | "-init");
-                let text = if has_operand { format!("{argument} {next}") } else { argument.to_owned() };
+                let text =
+                    if Spelling::has_operand(argument) { format!("{argument} {next}") } else { argument.to_owned() };
                 self.unmodelled.push(UnmodelledOption { text, effect });
             }
         }

@@ -4,6 +4,9 @@
 const NOT_FEATURES: [&str; 12] =
     ["-debug", "-double", "-dry", "-dump", "-dyn", "-e03", "-e08", "-e18", "-e90", "-e95", "-exp", "-ext"];
 
+/// The options whose operand becomes part of the name: `-e Z` is `-eZ`.
+const JOINED_OPTIONS: [&str; 3] = ["-d", "-e", "-x"];
+
 /// An option with at most one value. It has hyphens in place of underscores.
 pub(super) struct Spelling {
     pub name: String,
@@ -17,9 +20,8 @@ impl Spelling {
     pub(super) fn parse(argument: &str, next: &str) -> Vec<Spelling> {
         // Cray accepts both `-h omp` and `-homp`, and Intel both `-real-size 64` and `-real_size=64`.
         let (name, values) = match argument {
-            "-d" | "-e" | "-x" => (format!("{argument}{next}"), ""),
-            "-assume" | "-h" | "-init" | "-s" => (argument.to_owned(), next),
-            _ if argument.ends_with("size") => (argument.to_owned(), next),
+            _ if JOINED_OPTIONS.contains(&argument) => (format!("{argument}{next}"), ""),
+            _ if Spelling::has_operand(argument) => (argument.to_owned(), next),
             _ if argument.starts_with("-h") => ("-h".to_owned(), &argument[2..]),
             _ if ["-sdefault", "-sinteger", "-sreal"].iter().any(|start| argument.starts_with(start)) => {
                 ("-s".to_owned(), &argument[2..])
@@ -28,6 +30,13 @@ impl Spelling {
         };
         let spelling = |value: &str| Spelling { name: name.replace('_', "-"), value: value.replace('_', "-") };
         values.split(',').map(spelling).collect()
+    }
+
+    /// Returns whether the argument after an option belongs to it.
+    pub(super) fn has_operand(argument: &str) -> bool {
+        JOINED_OPTIONS.contains(&argument)
+            || matches!(argument, "-assume" | "-h" | "-init" | "-s")
+            || argument.ends_with("size")
     }
 
     /// Returns whether an option of Cray such as `-emZ` or `-dp` enables or disables the feature with a letter.
