@@ -164,6 +164,16 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         let actuals = self.arguments_for_body(callee, actuals)?;
         self.refuse_complex_parts(callee, &actuals)?;
+        self.invoke_once(callee, actuals, is_function)
+    }
+
+    /// Calls a procedure with arguments that have been checked, and whose keywords are those of its body.
+    fn invoke_once(
+        &mut self,
+        callee: &Callee<'p>,
+        actuals: Vec<Actual<'p>>,
+        is_function: bool,
+    ) -> Result<Option<Referent<'p>>> {
         match callee.body {
             Some(body) if W::executes(self, body) => self.inline(body, callee.host, actuals),
             _ => {
@@ -226,7 +236,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         actuals: Vec<Actual<'p>>,
         is_function: bool,
     ) -> Result<Option<Referent<'p>>> {
-        self.refuse_complex_parts(callee, &actuals)?;
+        self.refuse_complex_parts(callee, &self.arguments_for_body(callee, actuals.clone())?)?;
         let mut views = Vec::new();
         let mut shape = Vec::new();
         let mut length = 0;
@@ -248,7 +258,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 Some(view) => Actual { referent: Referent::Part(Rc::new(view.element(index))), ..*actual },
                 None => actual.clone(),
             };
-            if let Some(result) = self.invoke(callee, actuals.iter().zip(&views).map(element).collect(), is_function)? {
+            let elements = self.arguments_for_body(callee, actuals.iter().zip(&views).map(element).collect())?;
+            if let Some(result) = self.invoke_once(callee, elements, is_function)? {
                 results.push(self.value_of(result)?.element(0));
             }
         }

@@ -291,6 +291,8 @@ pub(crate) struct RecordType<'p> {
     pub(crate) ancestry: Vec<DerivedType<'p>>,
     pub(crate) components: Vec<Component<'p>>,
     pub(crate) positions: FxHashMap<&'p str, usize>,
+    /// Whether the type has or inherits a generic binding for assignment.
+    pub(crate) has_bound_assignment: bool,
 }
 
 #[derive(Debug)]

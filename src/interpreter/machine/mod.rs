@@ -131,6 +131,8 @@ pub(crate) struct Machine<'p, W> {
     common_blocks: FxHashMap<&'p str, Vec<(std::ops::Range<i64>, SlotId)>>,
     applied_data: FxHashSet<Site>,
     record_types: FxHashMap<TypeKey, Rc<RecordType<'p>>>,
+    /// The scopes whose local variables are known not to be finalised.
+    scopes_without_finalisation: FxHashSet<(FileId, ScopeId)>,
     literals: FxHashMap<*const Literal, Data>,
     procedures: FxHashMap<(FileId, ScopeId, &'p str), Option<ProgramUnit<'p>>>,
 }
@@ -166,6 +168,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             common_blocks: FxHashMap::default(),
             applied_data: FxHashSet::default(),
             record_types: FxHashMap::default(),
+            scopes_without_finalisation: FxHashSet::default(),
             literals: FxHashMap::default(),
             procedures: FxHashMap::default(),
         }

@@ -259,11 +259,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
     }
 
-    /// Returns whether a type has or inherits a binding with a name.
-    pub(super) fn has_binding(&mut self, key: TypeKey, name: &str) -> Result<bool> {
-        Ok(!self.bindings(key, name)?.is_empty())
-    }
-
     /// Returns the specific bindings that a name or operator denotes for a type, each by its nearest override.
     fn bindings(&mut self, key: TypeKey, name: &str) -> Result<Vec<(Callee<'p>, Passing<'p>)>> {
         let ancestry = self.record_type(key)?.ancestry.clone();

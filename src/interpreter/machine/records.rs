@@ -44,7 +44,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         // Inherited components come first, so a component has the same position in all extensions.
         let components = Vec::from_iter(ancestry.iter().rev().flat_map(|type_| type_.own_components()));
         let positions = components.iter().map(|component| component.name).zip(0..).collect();
-        let type_ = Rc::new(RecordType { ancestry, components, positions });
+        let has_bound_assignment = ancestry.iter().copied().any(binds_assignment);
+        let type_ = Rc::new(RecordType { ancestry, components, positions, has_bound_assignment });
         Ok(Rc::clone(self.record_types.entry(key).or_insert(type_)))
     }
 
@@ -63,8 +64,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     /// Ends the run if a local variable is finalised at the end of a scope of the present file.
-    pub(super) fn refuse_finalised_locals(&self, scope: ScopeId) -> Result<()> {
+    pub(super) fn refuse_finalised_locals(&mut self, scope: ScopeId) -> Result<()> {
         let file = self.file;
+        if self.scopes_without_finalisation.contains(&(file.id, scope)) {
+            return Ok(());
+        }
         for local in file.locals(scope).iter().map(|&id| Entity { file, id }) {
             let symbol = local.symbol();
             if symbol.type_.is_some_and(|type_| type_.derived().is_some())
@@ -74,6 +78,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 self.refuse_finalisable(type_)?;
             }
         }
+        self.scopes_without_finalisation.insert((file.id, scope));
         Ok(())
     }
 
@@ -192,7 +197,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// that this has assigned.
     fn assign_parent(&mut self, type_: &RecordType<'p>, source: RecordId, target: RecordId) -> Result<usize> {
         for parent in type_.ancestry[1..].iter().map(|parent| parent.key()) {
-            if !self.has_binding(parent, "=")? {
+            if !self.record_type(parent)?.has_bound_assignment {
                 break;
             }
             let target = Referent::Part(self.temporary(&Data::Record(target, parent).into())?);
@@ -210,7 +215,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         // The declared type must have the binding. A generic interface for `=` does not apply to components.
         if let (Copying::Assignment, Type::Derived(key)) = (copying, self.memory.slots[to].declared_type) {
             let actuals = assignment_arguments(&target, &source);
-            if self.has_binding(key, "=")?
+            if self.record_type(key)?.has_bound_assignment
                 && let Some(callee) = self.bound_overload("=", &actuals)?
             {
                 return self.invoke(&callee, actuals, false).map(drop);
@@ -257,4 +262,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         Ok(Referent::Value(Data::Record(record, key).into()))
     }
+}
+
+/// Returns whether the definition of a type has a generic binding for assignment.
+fn binds_assignment(type_: DerivedType<'_>) -> bool {
+    type_.statements().any(|(_, kind)| {
+        matches!(kind, StatementKind::Generic { spec, .. } if type_.file.text(spec.identifier().name) == "=")
+    })
 }
