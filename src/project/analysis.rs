@@ -173,11 +173,11 @@ pub struct Session<'p, A: Analysis> {
     state: Arc<AnalysisState<A>>,
     options: A::Options,
     /// The builds in which the files that the compilation database omits have other options, once an error needs them.
-    other_builds: OnceLock<Vec<OtherBuild<A>>>,
+    completed_builds: OnceLock<Vec<CompletedBuild<A>>>,
 }
 
 /// A build in which the files that the compilation database omits have the options of some listed files.
-struct OtherBuild<A: Analysis> {
+struct CompletedBuild<A: Analysis> {
     listed: ListedOptions,
     prepared: OnceLock<(Project, Arc<AnalysisState<A>>)>,
 }
@@ -192,7 +192,7 @@ impl<'p, A: Analysis> Session<'p, A> {
     pub fn with_collector(mut collector: Collector<'p, '_>, options: A::Options) -> Self {
         let mut state = AnalysisState::<A>::new(options.clone());
         state.analysis.prepare(&mut collector);
-        Session { project: collector.project(), state: Arc::new(state), options, other_builds: OnceLock::new() }
+        Session { project: collector.project(), state: Arc::new(state), options, completed_builds: OnceLock::new() }
     }
 
     pub fn project(&self) -> &'p Project {
@@ -224,9 +224,9 @@ impl<'p, A: Analysis> Session<'p, A> {
         }
         let find_builds = || {
             let listed = self.project.options_for_omitted_files().sets.iter().cloned();
-            listed.map(|listed| OtherBuild { listed, prepared: OnceLock::new() }).collect()
+            listed.map(|listed| CompletedBuild { listed, prepared: OnceLock::new() }).collect()
         };
-        for build in self.other_builds.get_or_init(find_builds) {
+        for build in self.completed_builds.get_or_init(find_builds) {
             let others = untraced(|| {
                 limits::ignore(|| {
                     let session = self.in_build(build);
@@ -243,7 +243,7 @@ impl<'p, A: Analysis> Session<'p, A> {
     }
 
     /// Returns the session for another build of the project, which is prepared on first use.
-    fn in_build<'b>(&self, build: &'b OtherBuild<A>) -> Session<'b, A> {
+    fn in_build<'b>(&self, build: &'b CompletedBuild<A>) -> Session<'b, A> {
         let (project, state) = build.prepared.get_or_init(|| {
             let project = self.project.assuming(&build.listed);
             let options = &self.options;
@@ -253,7 +253,12 @@ impl<'p, A: Analysis> Session<'p, A> {
             });
             (project, state)
         });
-        Session { project, state: Arc::clone(state), options: self.options.clone(), other_builds: Vec::new().into() }
+        Session {
+            project,
+            state: Arc::clone(state),
+            options: self.options.clone(),
+            completed_builds: Vec::new().into(),
+        }
     }
 
     /// Calls `query` with the analysis and its context, for a query other than analysing a file.

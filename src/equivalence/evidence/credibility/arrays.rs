@@ -2,7 +2,7 @@
 
 use camfort_guard::pairing::Lifetime;
 use camfort_interpreter::Label;
-use camfort_interpreter::execution::{Call, CallKind, Origin};
+use camfort_interpreter::execution::{Call, CallKind};
 use camfort_interpreter::program::ProgramUnit;
 use camfort_project::workspace::Side::{self, New, Old};
 
@@ -46,40 +46,6 @@ impl Critic<'_> {
         let guessed =
             |side: Side| self.runs[side].guessed_bounds.iter().find(|(name, _)| is_local_in(side.other(), name));
         guessed(Old).or_else(|| guessed(New)).map(|(name, _)| guessed_bounds(name))
-    }
-
-    /// Objects to a difference in a local variable that only a compiler option saves, unless a run has read the value
-    /// from an earlier call. `-fno-automatic` also saves the work arrays, whose last values are not results.
-    pub(super) fn unread_saved_local(&self, difference: Difference<'_>) -> Option<Obstacle> {
-        let (side, output) = match difference {
-            Difference::Value(_, new) | Difference::Rounding(_, new) => (New, new),
-            Difference::Assigned(side, output) => (side, output),
-            _ => return None,
-        };
-        let name = output.element.variable.names().next()?;
-        let variant = &self.runner.variant;
-        let writer =
-            self.runs[side].traces.step(output.value.trace).site().and_then(|site| variant.unit_at(side, site));
-        let variable = writer
-            .into_iter()
-            .chain([variant.units[side]])
-            .filter_map(|unit| unit.declared(name))
-            .find(|variable| !variable.symbol().is_dummy)?;
-        let mut inputs = self.runs.iter().flat_map(|run| &run.inputs);
-        if output.element.origin != Origin::Shared
-            || !variable.symbol().is_saved_by_dialect
-            || inputs.any(|input| input.element.variable.names().next() == Some(name))
-        {
-            return None;
-        }
-
-        let reason = format!(
-            "they differ in '{name}', which the build saves between calls, but no run has read its earlier value"
-        );
-        let help = format!(
-            "check that each call sets '{name}' before it reads it, and then accept this with --write-baseline"
-        );
-        Some(Obstacle::new(Cause::UnusualInputs, reason).with_help(help))
     }
 
     /// Objects if a dummy array has an assumed shape in only one version, and the runs gave it two different shapes.

@@ -80,6 +80,40 @@ impl Critic<'_> {
         (is_new && output.element.is_property).then(|| Obstacle::new(Cause::Hazard, reason))
     }
 
+    /// Objects to a difference in a local variable that only a compiler option saves, unless a run has read the value
+    /// from an earlier call. `-fno-automatic` also saves the work arrays, whose last values are not results.
+    pub(super) fn unread_saved_local(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let (side, output) = match difference {
+            Difference::Value(_, new) | Difference::Rounding(_, new) => (New, new),
+            Difference::Assigned(side, output) => (side, output),
+            _ => return None,
+        };
+        let name = output.element.variable.names().next()?;
+        let variant = &self.runner.variant;
+        let writer =
+            self.runs[side].traces.step(output.value.trace).site().and_then(|site| variant.unit_at(side, site));
+        let variable = writer
+            .into_iter()
+            .chain([variant.units[side]])
+            .filter_map(|unit| unit.declared(name))
+            .find(|variable| !variable.symbol().is_dummy)?;
+        let mut inputs = self.runs.iter().flat_map(|run| &run.inputs);
+        if output.element.origin != Origin::Shared
+            || !variable.symbol().is_saved_by_dialect
+            || inputs.any(|input| input.element.variable.names().next() == Some(name))
+        {
+            return None;
+        }
+
+        let reason = format!(
+            "they differ in '{name}', which the build saves between calls, but no run has read its earlier value"
+        );
+        let help = format!(
+            "check that each call sets '{name}' before it reads it, and then accept this with --write-baseline"
+        );
+        Some(Obstacle::new(Cause::UnusualInputs, reason).with_help(help))
+    }
+
     /// Objects to a difference in an excerpt, unless it is one of plain arithmetic on the same inputs. An edit from
     /// `a/dx` to `a*rdx` may rely on an earlier `rdx = 1/dx`.
     pub(super) fn invented_state(&self, difference: Difference<'_>) -> Option<Obstacle> {
