@@ -44,6 +44,8 @@ pub enum Cause {
     OmittedFile,
     /// The verdict may depend on a compiler option that the runs do not obey.
     UnmodelledOption,
+    /// A value passes through a narrower kind than before, or underflows.
+    NarrowerKind,
     /// Each version tests a macro that the other does not.
     RenamedMacro,
     /// The versions differ only under conditions that the program may never meet.

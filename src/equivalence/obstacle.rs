@@ -1,6 +1,7 @@
 //! The reasons why a procedure is not compared.
 
 use camfort_diagnostics::{Finding, Location};
+use camfort_interpreter::Label;
 use camfort_interpreter::program::Site;
 use camfort_project::workspace::Side;
 
@@ -56,4 +57,16 @@ impl Obstacle {
     pub(crate) fn with_help(self, help: impl Into<String>) -> Self {
         Obstacle { help: Some(help.into()), ..self }
     }
+}
+
+/// Returns the objection to a difference that depends on the bounds of an array.
+pub(crate) fn guessed_bounds(array: &Label) -> Obstacle {
+    let reason = format!(
+        "the runs had to guess the bounds of arrays such as '{array}', and the versions differ only for some guesses"
+    );
+    let help = format!(
+        "state the bounds under `[guard] assume` in camfort.toml, as in \"lbound({array}, 1) == 0\" and \
+         \"ubound({array}, 1) == nx\""
+    );
+    Obstacle::new(Cause::GuessedBounds, reason).with_help(help)
 }

@@ -78,7 +78,8 @@ point. It marks the first expression whose bits differ, or the clause of a new p
 
 **Why it matters.** A chaotic model amplifies the last bit, so its regression tests and restarts no longer reproduce.
 
-**Options.** Needs `--same-results`. With `--same-results=algebraic`, such procedures are only counted.",
+**Options.** Needs `--same-results`. With `--same-results=algebraic`, such procedures are only counted, unless a value
+has fewer digits than before (G015).",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("3*(temp(i,j)/3 - temp(i-1,j)/3)") },
     ..RESULTS_DIFFER
 };
@@ -91,8 +92,8 @@ pub(crate) static RESULTS_NOT_COMPARED: Rule = Rule {
     explanation: "\
 **What it does.** Reports a changed procedure in which the runs found no credible difference, but were not a full
 test. It gives the reason: a missing module, a feature that the interpreter lacks, a change that had no effect on an
-output, a difference for inputs that the program may never have, a removed transfer, or an exhausted budget.
-It also reports any other changed line that nothing has tested, such as a binding, an attribute or a template.
+output, a difference for inputs that the program may never have, a narrower kind, a removed transfer, or an exhausted
+budget. It also reports any other changed line that nothing has tested, such as a binding, an attribute or a template.
 
 **Why it matters.** Such a procedure needs another test, or a careful reading, so the exit status is 3.
 

@@ -1,14 +1,16 @@
 //! The result of running a procedure once.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
 use crate::forms::{Constraint, InputId};
+use crate::inputs::Subjects;
 use crate::label::Label;
 use crate::parallel::ParallelRun;
+use crate::precision::Precision;
 use crate::probe::Evaluation;
 use crate::program::{ExpressionId, Site, UnitKey};
 use crate::trace::{Step, Trace, Traces};
@@ -130,8 +132,11 @@ pub struct LostTerm {
     pub term: Trace,
     /// The change of the term that would let it show.
     pub increase: f64,
-    /// Whether the term is the result, and has underflowed. Otherwise a larger term of a sum has absorbed it.
+    /// Whether the term is the result, and has underflowed. Otherwise a larger term of a sum has absorbed it, or it is
+    /// a product with a factor that has already underflowed to 0.
     pub is_underflow: bool,
+    /// The hash of the two operands, in any order.
+    pub operands: u64,
 }
 
 /// The kinds of invented variables.
@@ -325,16 +330,16 @@ pub struct Execution {
     pub digests: FxHashMap<Site, u64>,
     /// The pairs of statements of which the second has assigned an element that the first had assigned.
     pub overwrites: FxHashSet<[Site; 2]>,
-    /// The comparisons of reals, each as a hash of the exact difference between its operands, with their origins.
-    pub comparisons: Vec<(u64, [Trace; 2])>,
+    /// The comparisons of reals, each as the hashes of the difference between its operands, with their origins.
+    pub comparisons: Vec<(Fingerprint, [Trace; 2])>,
     /// The hashes of the exact reals that were truncated, as by INT or MOD.
     pub truncations: FxHashSet<u64>,
     /// The operations that have lost a term, by the origins of their results.
     pub lost_terms: FxHashMap<Trace, LostTerm>,
-    /// The READ statements near an edit that ran, and that handle a failure.
-    pub fallible_reads: Vec<Site>,
-    /// The largest number of statements that aim one of the pointers near an edit.
-    pub aiming_statements: usize,
+    /// The open facts for which the run has invented a value.
+    pub subjects: Subjects,
+    /// The uses of single precision, if the scenario asks for them.
+    pub precision: Precision,
     /// The first thing that the run did which is harmless here, but need not be in a compiled program.
     pub hazard: Option<Hazard>,
     /// The latest statement whose condition was not a constant, with the outcome.
@@ -345,8 +350,6 @@ pub struct Execution {
     pub surplus: Vec<Trace>,
     /// An array of which the run used a [slice](Surplus::Slice) that the other version lacks.
     pub sliced_array: Option<Label>,
-    /// The kinds whose values are not known, as they are written.
-    pub missing_kinds: BTreeSet<String>,
     /// The upper bounds of allocatable and pointer arrays that were guessed, each with the name of its array.
     pub guessed_bounds: Vec<(Label, InputId)>,
     /// The shapes of the tested procedure's dummy arrays, by their keys, unless they are allocatable or pointers.

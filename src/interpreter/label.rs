@@ -33,6 +33,11 @@ impl Label {
         if subscripts.is_empty() { self.clone() } else { self.followed_by(LabelPart::Subscripts(subscripts.into())) }
     }
 
+    /// Returns `a` for `size(a,1)`, and any other label unchanged.
+    pub(crate) fn without_property(&self) -> Self {
+        if let [variable @ .., LabelPart::Property(..)] = &*self.0 { Label(variable.into()) } else { self.clone() }
+    }
+
     pub(crate) fn component_count(&self) -> usize {
         self.0.iter().filter(|part| matches!(part, LabelPart::Component(_))).count()
     }

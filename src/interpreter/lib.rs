@@ -14,7 +14,8 @@
 //! 3. [`trace`]: the graph of the operations and statements that led to each value.
 //! 4. [`inputs`]: invents the inputs of a procedure, and learns from each run which sizes are valid.
 //! 5. [`probe`]: watches operands and statements.
-//! 6. [`execution`]: the result of a run. [`parallel`] is the part that concerns directives.
+//! 6. [`execution`]: the result of a run. [`parallel`] is the part that concerns directives, and [`precision`] the
+//!    part that concerns single precision.
 //! 7. `machine`: the language. It leaves everything else to a *world*.
 //! 8. `trial`: the world of one procedure on invented inputs. [`whole_program`] is the world of a complete program.
 //!
@@ -39,6 +40,7 @@ pub mod inputs;
 mod label;
 mod machine;
 pub mod parallel;
+pub mod precision;
 pub mod probe;
 pub mod program;
 pub mod trace;

@@ -260,6 +260,23 @@ impl Traces {
         &self.nodes[trace.0 as usize].0
     }
 
+    /// Returns the operands of a node that may pass their digits on to it. Subscripts and branches do not.
+    pub fn value_operands(&self, trace: Trace) -> &[Trace] {
+        let (step, operands) = self.node(trace);
+        match step {
+            Step::Join | Step::Operation(..) => operands,
+            Step::RealStore(..) | Step::Selection | Step::Operand(..) => &operands[..1],
+            Step::Input(_)
+            | Step::Real(_)
+            | Step::Comparison(_)
+            | Step::Store(..)
+            | Step::Outweighed
+            | Step::Arguments
+            | Step::Statement(_)
+            | Step::Call(..) => &[],
+        }
+    }
+
     /// Returns all steps, the oldest first.
     pub fn steps(&self) -> impl Iterator<Item = &Step> {
         self.nodes.iter().map(|(step, _)| step)
@@ -325,29 +342,32 @@ impl Traces {
         })
     }
 
-    /// Returns the computed reals that have an exact effect on the `results`, the youngest first, with the bits that
-    /// they have when they are used. A copy or a conversion is not a use, because `real(dble(a)*b)` passes through
-    /// other bits, but ends with those of `a*b`.
+    /// Returns the computed reals that affect the `results`, if only through a comparison or a truncation, the youngest
+    /// first. They have the bits with which they are used. A copy or a conversion is not a use, because
+    /// `real(dble(a)*b)` passes through other bits, but ends with those of `a*b`.
     pub fn used_reals(&self, results: &[Trace]) -> Vec<(Fingerprint, Trace)> {
         let mut is_used = vec![false; self.nodes.len()];
         results.iter().for_each(|&result| is_used[self.source(result).0 as usize] = true);
         let mut reals = Vec::new();
         for (trace, effect) in self.effects(results.iter().copied()) {
             let (step, operands) = self.node(trace);
-            let (Some(value), Effect::Exact) = (step.value(), effect) else { continue };
+            if effect < Effect::Discrete || matches!(step, Step::Operand(..) | Step::Selection) {
+                continue;
+            }
+            let exact = step.value().map(|value| value.exact);
             for source in operands.map(|operand| self.source(operand)) {
-                is_used[source.0 as usize] |= self.step(source).value().is_some_and(|used| used.exact != value.exact);
+                is_used[source.0 as usize] |= self.step(source).value().is_some_and(|used| Some(used.exact) != exact);
             }
             // A constant has no node where it is written in place, so its assignment must not count either.
             if is_used[trace.0 as usize] && self.constant_store(trace) == Trace::NONE {
-                reals.push((value, trace));
+                reals.extend(step.value().map(|value| (value, trace)));
             }
         }
         reals
     }
 
     /// Returns the node that gives a value, without the steps that only watch or select it.
-    fn source(&self, mut value: Trace) -> Trace {
+    pub fn source(&self, mut value: Trace) -> Trace {
         while let (Step::Operand(..) | Step::Selection, [inner, _]) = *self.node(value) {
             value = inner;
         }

@@ -44,6 +44,11 @@ impl Type {
     pub fn is_floating(self) -> bool {
         matches!(self, Type::Real(_) | Type::Complex(_))
     }
+
+    /// Returns whether the type is real or complex, and has double precision.
+    pub fn is_wide(self) -> bool {
+        matches!(self, Type::Real(8) | Type::Complex(8))
+    }
 }
 
 /// A real number, computed both in floating point and exactly.
@@ -85,7 +90,7 @@ impl Number {
         Number { float: operation.apply_to_reals(self.float, other.float, kind), exact }
     }
 
-    fn fingerprint(self) -> Fingerprint {
+    pub(crate) fn fingerprint(self) -> Fingerprint {
         // Adding 0 removes the sign of a zero, which `t = 0; t = t + x` and `t = x` do not agree on.
         let bits = if self.float.is_nan() { u64::MAX } else { (self.float + 0.0).to_bits() };
         Fingerprint { exact: self.exact.residue(), bits }

@@ -29,6 +29,18 @@ pub enum MacroSetting {
     Example(i64),
     /// The macro's `#define` in the source gives it this number, as if the user had edited that line.
     Switched(i64),
+    /// The macro does not have the default that the source gives it under `#ifndef`, as if the user had passed `-D`.
+    /// The first number in that default is replaced by its [`other_setting`]. A default without one is not expanded.
+    OtherDefault,
+}
+
+/// Returns another number that a user may choose for a size or a kind. It is a valid kind if the given one is.
+pub fn other_setting(number: i64) -> i64 {
+    match number {
+        4 => 8,
+        8 => 4,
+        _ => number.wrapping_add(1),
+    }
 }
 
 /// The override of one macro.
@@ -78,6 +90,12 @@ impl Configuration {
         })
     }
 
+    /// Returns the macros that do not have their [defaults](MacroSetting::OtherDefault).
+    pub fn replaced_defaults(&self) -> impl Iterator<Item = &str> {
+        let replaced = self.overrides.iter().filter(|other| other.setting == MacroSetting::OtherDefault);
+        replaced.map(|macro_override| &*macro_override.name)
+    }
+
     /// Returns the configuration with another setting for one macro.
     #[must_use]
     pub fn with_override(mut self, name: &str, setting: MacroSetting) -> Self {
@@ -105,6 +123,7 @@ impl Configuration {
                     clauses.push(format!("the condition '{condition}' is false"));
                 }
                 MacroSetting::Example(1) => defined_names.push(name.clone()),
+                MacroSetting::OtherDefault => clauses.push(format!("{name} does not have its default value")),
                 MacroSetting::Undefined => clauses.push(format!("{name} is not defined")),
                 MacroSetting::Exact(value) | MacroSetting::Example(value) | MacroSetting::Switched(value) => {
                     clauses.push(format!("{name} is {value}"));

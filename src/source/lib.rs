@@ -46,7 +46,9 @@ pub use comments::{
     append_conditional_code, conditional_code, cuda_attribute, cuda_conditional_code, is_comment_in_fixed_form,
     is_conditional_line, is_cuda_directive, is_d_line,
 };
-pub use configuration::{Configuration, MacroOverride, MacroSetting, OPENACC_MACRO, OPENMP_MACRO, join_with_and};
+pub use configuration::{
+    Configuration, MacroOverride, MacroSetting, OPENACC_MACRO, OPENMP_MACRO, join_with_and, other_setting,
+};
 pub use dialect::{Dialect, USUAL_DOUBLE_KIND, USUAL_KIND};
 pub use dump::dump;
 pub use form::SourceForm;

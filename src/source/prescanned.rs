@@ -264,7 +264,7 @@ impl Prescanned {
     }
 
     /// Returns whether a span is in an included file that was chosen among different files with the same name.
-    fn is_in_ambiguous_include(&self, span: Span) -> bool {
+    pub fn is_in_ambiguous_include(&self, span: Span) -> bool {
         let path = |span: Span| &self.texts.text_at(span.start).path;
         let mut ambiguity_notes =
             self.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));

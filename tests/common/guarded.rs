@@ -9,6 +9,12 @@ use super::{Folder, Ran};
 /// The start of a subroutine with some arrays.
 pub const OPENING: &str = "subroutine step(m, n, a, b, u, v, w)\nreal :: a(m,n), b(m,n), u(m), v(m), w(m)\n";
 
+/// Returns the old (0) or the new (1) version of a text with choices `{old|new}`.
+pub fn version(text: &str, side: usize) -> String {
+    let parts = text.split(['{', '}']).enumerate();
+    parts.map(|(index, part)| if index % 2 == 0 { part } else { part.split('|').nth(side).unwrap() }).collect()
+}
+
 /// Writes the two versions of one file.
 pub fn versions(old: &str, new: &str) -> Folder {
     Folder::with(&[("old/a.F90", old), ("new/a.F90", new), ("new/camfort.toml", "")])

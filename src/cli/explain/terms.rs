@@ -107,7 +107,7 @@ const TERMS: &[(&[&str], &str)] = &[
         too long or its runs do not test the edit."),
     (&["same up to rounding", "up to rounding", "rounding", "algebraic"],
         "Both versions agree in exact arithmetic, but may round differently (G014). `--same-results=algebraic` \
-        accepts this."),
+        accepts this, unless a value passes through a narrower kind than before."),
     (&["assume"],
         "A relation between inputs that `--same-results` may rely on, such as `assume = [\"dzi == 1/dz\"]` under \
         `[guard]` in `camfort.toml`. The facts about sizes under `[facts]` have the same key, and also serve `shapes` and \

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::paths;
-use camfort_interpreter::program::ProgramUnit;
+use camfort_interpreter::program::{File, ProgramUnit};
 use camfort_project::workspace::ModuleSearch;
 use camfort_project::workspace::Side::New;
 use camfort_project::workspace::words::FileWords;
@@ -13,7 +13,7 @@ use camfort_syntax::UnitKind;
 use super::Auditor;
 use crate::changes::files::FilePair;
 use crate::changes::meaning::Meanings;
-use crate::changes::structure::{is_procedure, units};
+use crate::changes::structure::is_procedure;
 
 impl<'p> Auditor<'_, 'p> {
     /// Returns the plain text of each statement with a lower-case word. An included file counts once.
@@ -57,7 +57,7 @@ impl<'p> Auditor<'_, 'p> {
         if self.is_declared_twice(block) {
             return false;
         }
-        let storages = self.primary.files_with(block).flat_map(units).filter_map(|unit| {
+        let storages = self.primary.files_with(block).flat_map(File::units).filter_map(|unit| {
             let member = unit.declared(name).filter(|member| member.common_block() == Some(block))?;
             let (block, index) = unit.file.names.common_block(member.id)?;
             let meanings = Meanings::new(unit, New, self.primary);
@@ -95,7 +95,7 @@ impl<'p> Auditor<'_, 'p> {
 
     /// Returns the main programs.
     pub(super) fn main_programs(&self) -> impl Iterator<Item = ProgramUnit<'p>> {
-        let candidates = self.primary.files_with("program").flat_map(units);
+        let candidates = self.primary.files_with("program").flat_map(File::units);
         candidates.filter(|&unit| is_procedure(unit) && unit.file.tree.units[unit.id].kind == UnitKind::MainProgram)
     }
 }

@@ -4,7 +4,7 @@
 //! callee. Only a plain assignment counts: a namelist need not set a variable.
 
 use camfort_interpreter::program::accesses::{conditional_texts, direct_access, is_plain, may_hide_a_read};
-use camfort_interpreter::program::{Program, ProgramUnit, UnitKey};
+use camfort_interpreter::program::{File, Program, ProgramUnit, UnitKey};
 use camfort_project::workspace::Side::New;
 use camfort_semantics::flow::FirstAccess;
 use camfort_semantics::names::{PartClass, SymbolKind};
@@ -15,7 +15,7 @@ use rustc_hash::FxHashMap;
 
 use super::Auditor;
 use crate::changes::facts::Subject;
-use crate::changes::structure::{callees_at, is_procedure, statement_words, units};
+use crate::changes::structure::{callees_at, is_procedure, statement_words};
 
 /// The maximum number of procedures that are followed.
 const MAX_PROCEDURES: Cutoff = Cutoff::new(100, "procedures through which an initial value is followed");
@@ -26,7 +26,7 @@ impl Auditor<'_, '_> {
             return false;
         }
         let name = subject.name.as_str();
-        let all_units = Vec::from_iter(self.primary.files_with(name).flat_map(units));
+        let all_units = Vec::from_iter(self.primary.files_with(name).flat_map(File::units));
         let Some(owner) = all_units.iter().find(|unit| unit.path() == subject.owner) else { return false };
         if !owner.declared(name).is_some_and(is_plain)
             || subject.word.is_none()

@@ -37,6 +37,11 @@ struct Signature {
 }
 
 impl Callee {
+    /// Returns whether the call is that of a binding with a passed object, whose procedure has none of these paths.
+    pub(crate) fn is_method_other_than(&self, mut paths: impl Iterator<Item = String>) -> bool {
+        self.passed_object.is_some() && paths.all(|path| Some(&path) != self.declared.as_ref())
+    }
+
     /// Returns whether any procedure is known, so that the name of the binding does not matter.
     pub(super) fn is_resolved(&self) -> bool {
         self.declared.is_some() || !self.overriders.is_empty()

@@ -64,6 +64,9 @@ impl<'m> Normaliser<'_, 'm> {
         // A value may name its own constant, as in `small = epsilon(small)`.
         values.borrow_mut().insert(key, None);
         let home = self.program().home(constant);
+        if home.is_chosen_by_header() {
+            return None;
+        }
         let declaration = home.declaration();
         let [value] = declaration.values else { return None };
         let value = self.initial_value(home, declaration.statement?, value);

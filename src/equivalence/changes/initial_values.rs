@@ -7,8 +7,6 @@ use camfort_project::workspace::Side::{New, Old};
 use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
-use super::structure::units;
-
 /// Withdraws the pairs whose initial values differ. `files` are the edited files of each version.
 pub(crate) fn check_initial_values(
     correspondence: &mut Correspondence,
@@ -50,7 +48,7 @@ pub(crate) fn check_initial_values(
 /// Returns the variables that some files declare, and the type of each component.
 fn holders<'p>(program: &'p Program<'p>, files: &[&'p File]) -> FxHashMap<EntityId, Vec<Holder<'p>>> {
     let mut holders: FxHashMap<EntityId, Vec<Holder<'p>>> = FxHashMap::default();
-    for unit in files.iter().flat_map(|&file| units(file)) {
+    for unit in files.iter().flat_map(|&file| file.units()) {
         for name in unit.file.entities().filter(|entity| entity.symbol().scope == unit.scope()).map(Entity::name) {
             let Some(entity) = unit.declared(name) else { continue };
             match program.derived_type(unit.file, unit.scope(), name) {

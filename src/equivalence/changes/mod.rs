@@ -37,5 +37,6 @@ pub(super) mod structure;
 pub(super) mod text;
 pub(super) mod types;
 mod unused;
+mod uses;
 pub(super) mod variant;
 pub(super) mod versions;

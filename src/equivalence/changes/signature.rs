@@ -282,7 +282,8 @@ impl<'p> Signature<'p> {
             key: key(side, position),
             is_unshared: !matches!(fate, Fate::Paired(_) | Fate::Size | Fate::Absent),
             is_absent: matches!(fate, Fate::Absent),
-            old: if let (New, Fate::Paired(old)) = (side, fate) { self.dummies[Old][old] } else { None },
+            other: if let Fate::Paired(other) = fate { self.dummies[side.other()][other] } else { None },
+            is_new_version: side == New,
             variable: if let Fate::Replaced(pair) = fate { self.variable(side, pair) } else { None },
             extents: self.symbolic_extents(side, position).into_iter().map(|sum| extent(sum?)).collect(),
         };

@@ -8,11 +8,6 @@ use camfort_syntax::visit::Access;
 use camfort_syntax::*;
 use rustc_hash::FxHashSet;
 
-/// Returns the units of a file that are not interface bodies.
-pub(crate) fn units(file: &File) -> impl Iterator<Item = ProgramUnit<'_>> {
-    file.units()
-}
-
 /// Returns whether a unit has statements that can run.
 pub(crate) fn is_procedure(unit: ProgramUnit<'_>) -> bool {
     let kind = unit.file.tree.units[unit.id].kind;
@@ -21,7 +16,7 @@ pub(crate) fn is_procedure(unit: ProgramUnit<'_>) -> bool {
 
 /// Returns a procedure followed by its internal procedures.
 pub(crate) fn with_internal_procedures(unit: ProgramUnit<'_>) -> impl Iterator<Item = ProgramUnit<'_>> {
-    units(unit.file).filter(move |other| other.id == unit.id || unit.file.tree.units[other.id].parent == Some(unit.id))
+    unit.file.units().filter(move |other| other.id == unit.id || unit.file.tree.units[other.id].parent == Some(unit.id))
 }
 
 /// Returns the names that a procedure and its internal procedures call, or may call.

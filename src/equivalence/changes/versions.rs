@@ -19,7 +19,7 @@ use super::files::{FileNames, Files};
 use super::initial_values::check_initial_values;
 use super::layouts::Layouts;
 use super::literals::{Literals, long_literals};
-use super::structure::{callees_at, is_procedure, units};
+use super::structure::{callees_at, is_procedure};
 
 /// The properties of a change that hold in all configurations.
 pub(crate) struct Surroundings {
@@ -77,7 +77,7 @@ impl Surroundings {
         let has_other_result =
             |unit: &ProgramUnit<'_>| unit.result().is_some_and(|result| layouts.of(New, result).is_some());
         let functions = FxHashSet::from_iter(
-            files[New].iter().flat_map(|file| units(file)).filter(has_other_result).map(|unit| unit.name().to_owned()),
+            files[New].iter().flat_map(|file| file.units()).filter(has_other_result).map(|unit| unit.name().to_owned()),
         );
         let moved_procedures = moved.flat_map(UnitPair::names).map(str::to_owned).chain(functions.clone()).collect();
 
@@ -114,7 +114,7 @@ impl Surroundings {
 
     /// Finds the unmatched arrays and the affecting names, given the edited files of the new version.
     fn add_names(&mut self, files: &[&File]) {
-        let modules = files.iter().flat_map(|file| units(file)).filter(|&unit| !is_procedure(unit));
+        let modules = files.iter().flat_map(|file| file.units()).filter(|&unit| !is_procedure(unit));
         let modules = FxHashSet::from_iter(modules.map(ProgramUnit::path));
         let is_global = |array: &&EntityId| array.unit().is_none_or(|owner| modules.contains(&owner.with_file(None)));
         let names = self.layouts.maps.unmapped_arrays().filter(is_global);
@@ -216,7 +216,7 @@ impl<'p> ProgramPair<'p> {
 
     /// Returns the long literals outside the procedures of the edited files.
     pub(super) fn module_literals(&self, side: Side) -> &Literals {
-        let modules = self.edited_files(side).flat_map(units).filter(|&unit| !is_procedure(unit));
+        let modules = self.edited_files(side).flat_map(File::units).filter(|&unit| !is_procedure(unit));
         self.module_literals[side].get_or_init(|| limits::ignore(|| long_literals(modules)))
     }
 
@@ -242,7 +242,7 @@ impl<'p> ProgramPair<'p> {
                 [same_file.and_then(|path| other.file_at(path)), near]
             }
         };
-        let mut known = files.into_iter().flatten().flat_map(units);
+        let mut known = files.into_iter().flatten().flat_map(File::units);
         known
             .find(|candidate| candidate.path() == *path)
             .or_else(|| other.unit_at(near.or_else(|| self.edited_files(side.other()).next())?, path.names()))

@@ -92,7 +92,7 @@ impl RunEffects {
         let is_defined = |trace| run.traces.step(trace).value() != Some(Fingerprint::UNDEFINED);
         let executions =
             run.traces.executions().filter(|&(trace, site)| open_statements.contains(&site) && is_defined(trace));
-        let shared_comparisons = run.comparisons.iter().filter(|(hash, _)| other_comparisons.contains(hash));
+        let shared_comparisons = run.comparisons.iter().filter(|(test, _)| other_comparisons.contains(&test.exact));
         RunEffects {
             outputs,
             digests: Effects::new(run, executions.map(|(trace, _)| trace)),

@@ -148,7 +148,7 @@ impl Witness<'_> {
             Difference::Absorbed(_) => (
                 &rules::ROUNDING_DIFFERS,
                 OTHER_ROUNDING,
-                "this value has other bits, although it was too small to change an output".to_owned(),
+                "this value has other bits, although that changed no output of this run".to_owned(),
             ),
             Difference::Assigned(side, Output { element, value, .. }) => {
                 let value =

@@ -70,7 +70,7 @@ pub(crate) struct OtherVersion<'p> {
 }
 
 impl<'p> OtherVersion<'p> {
-    pub(crate) fn new(variant: Variant<'p>, side: Side) -> Self {
+    pub(crate) fn new(variant: Variant<'p>, side: Side, may_reorder_accesses: bool) -> Self {
         let [old_words, new_words] = variant.changed_words();
         let mut surplus: FxHashMap<String, i64> = FxHashMap::default();
         for (side, sign) in [(Old, -1), (New, 1)] {
@@ -99,6 +99,7 @@ impl<'p> OtherVersion<'p> {
             Moves::new(&variant.pair.surroundings.correspondence, &signature, side, variant.units[side]);
         let changes = KnownChanges {
             one_sided_words: &old_words ^ &new_words,
+            may_reorder_accesses,
             appended_length: appended_length(variant.units[Old]).max(appended_length(variant.units[New])),
             rounded_literals: variant.one_sided_literals(),
             roles,

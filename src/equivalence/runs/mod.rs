@@ -1,48 +1,44 @@
-//! Runs both versions of a procedure in one scenario, and repairs the inputs until they are valid for the old one.
+//! Runs both versions of a procedure in one scenario.
 //!
-//! Entry point: [`Runner::valid_runs`]; result: two executions, which `differences` and `absorption` compare.
-//! `environment` decides which callees are executed, with `parallel_callees`. If a run halts, `remedies` chooses a
-//! measure, such as one of the `shortcuts`. `excerpts` finds the blocks that can be run in place of the whole
-//! procedure, and `allocations` the statements whose effect a declaration of the other version has.
+//! Entry point: [`Runner::valid_runs`]; result: two executions, which `differences`, `absorption` and `digits` compare.
+//! `validity` repairs the inputs until they suit the old version. `environment` decides which callees are executed,
+//! with `parallel_callees`. If a run halts, `remedies` chooses a measure, such as one of the `shortcuts`. `excerpts`
+//! finds the blocks that can be run in place of the whole procedure, and `allocations` the statements whose effect a
+//! declaration of the other version has.
 
 pub(super) mod absorption;
 mod allocations;
 mod copies;
 pub(super) mod differences;
+pub(super) mod digits;
 mod environment;
 pub(super) mod excerpts;
 pub(super) mod loops;
 mod parallel_callees;
 mod remedies;
 pub(super) mod shortcuts;
+mod validity;
 
 use camfort_interpreter::execution::{Budget, CallKind, Resource};
 use camfort_interpreter::hash::mix;
-use camfort_interpreter::inputs::{Adjustments, Assumption, InputId, Inputs, Reals, Repair, Scenario};
+use camfort_interpreter::inputs::{Adjustments, Assumption, InputId, Inputs, Reals, Scenario, Subjects};
 use camfort_interpreter::program::{Program, ProgramUnit, Site, UnitKey};
-use camfort_interpreter::trace::Trace;
-use camfort_interpreter::{Excerpt, Execution, Halt, HaltKind, Trial, run_procedure};
+use camfort_interpreter::{Excerpt, Execution, Trial, run_procedure};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::limits::{Cutoff, Threshold};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::allocations::replaces_declaration;
 use self::environment::{Inlining, OtherVersion};
-use super::cause::Cause;
 use super::changes::structure::running_units;
 use super::changes::variant::Variant;
+use super::coverage::Coverage;
 use super::coverage::goal::Goal;
-use super::coverage::{Coverage, deciding_inputs};
 use super::obstacle::Obstacle;
 use super::wording::location;
 
-/// The number of times that a scenario is repeated while its sizes are being learnt.
-const MAX_REPAIRS: Cutoff = Cutoff::new(24, "attempts to find valid sizes");
 /// The number of runs that may end in something that is not modelled, or in a budget, before the search ends.
 const MAX_FAILURES: Cutoff = Cutoff::new(3, "runs that could not be finished");
-/// The number of times that reals are moved to keep subscripts in bounds: in one scenario, and in vain in all.
-const MAX_RANGE_REPAIRS: Cutoff = Cutoff::new(6, "changes of reals to keep the subscripts of one run in bounds");
-const MAX_VAIN_REPAIRS: Cutoff = Cutoff::new(24, "unsuccessful changes of reals to keep subscripts in bounds");
 /// The number of steps after which a run is made shorter if that is possible, and the maximum number otherwise.
 /// The new version may always take [`step_limit`] of the old one's.
 const USUAL_RUN_STEPS: u64 = 400_000;
@@ -71,11 +67,14 @@ pub(crate) struct Runner<'p> {
     /// The callees whose changed statements have been added to the coverage.
     pub(crate) tested_callees: [FxHashSet<UnitKey>; 2],
     is_called_twice: bool,
-    /// Whether a run has made a call that was not executed.
-    pub(crate) has_opaque_calls: bool,
-    /// The largest numbers, in any run, of READ statements that may fail and of statements that aim one pointer.
-    pub(crate) fallible_reads: usize,
-    pub(crate) aiming_statements: usize,
+    /// The names that the versions [use differently](Variant::differently_used_names).
+    pub(crate) differently_used: FxHashSet<String>,
+    /// The subjects of the open facts in all runs of each version.
+    pub(crate) subjects: [Subjects; 2],
+    /// The first fault of the new version that only other bounds avoid than those with which the old one has run.
+    pub(crate) overrun: Option<Obstacle>,
+    /// Whether the runs record their precision.
+    pub(crate) records_precision: bool,
     seed: u64,
     /// The steps for all runs together, and the memory for each.
     pub(crate) budget: Budget,
@@ -115,18 +114,21 @@ impl<'p> Runner<'p> {
             running_units(variant.units[side]).into_iter().for_each(|unit| coverage.add_unit(&variant, side, unit));
             coverage
         });
+        let differently_used = variant.differently_used_names();
+        let may_reorder_accesses = variant.tests_directives || !differently_used.is_empty();
         Runner {
             variant,
             excerpt: None,
             assumptions,
             inputs: Inputs::default(),
-            environments: [Old, New].map(|side| OtherVersion::new(variant, side)),
+            environments: [Old, New].map(|side| OtherVersion::new(variant, side, may_reorder_accesses)),
             coverage,
             tested_callees: variant.units.map(|unit| running_units(unit).into_iter().map(ProgramUnit::key).collect()),
             is_called_twice: false,
-            has_opaque_calls: false,
-            fallible_reads: 0,
-            aiming_statements: 0,
+            differently_used,
+            subjects: Default::default(),
+            overrun: None,
+            records_precision: false,
             seed: 0,
             budget,
             steps: 0,
@@ -234,9 +236,7 @@ impl<'p> Runner<'p> {
         if rest < limit && run.steps > rest {
             self.shortage = Some(Resource::Steps);
         }
-        self.has_opaque_calls |= !run.calls.is_empty();
-        self.fallible_reads = self.fallible_reads.max(run.fallible_reads.len());
-        self.aiming_statements = self.aiming_statements.max(run.aiming_statements);
+        self.subjects[side].extend(&run.subjects);
         tracing::debug!(
             "{} version of {}, {:?} reals: {} steps, {:?}, {:?}",
             side.name(),
@@ -273,232 +273,6 @@ impl<'p> Runner<'p> {
     /// iteration such as `do while (residual > tolerance)` need not converge for them.
     fn has_strange_reals(&self) -> bool {
         self.run_count > 0 && self.inputs.scenario().reals != Reals::Positive
-    }
-
-    /// Runs one version without the other, with sizes that suit the old one.
-    pub(crate) fn run_alone(&mut self, side: Side, scenario: &mut Scenario) -> Option<Execution> {
-        scenario.adjustments.complete(&self.ranges);
-        self.inputs.forget_scenario();
-        for _ in MAX_REPAIRS.take(0..) {
-            let has_sizes = self.inputs.choose(scenario);
-            if !has_sizes {
-                return None;
-            }
-            let run = self.execute(side, None);
-            if side == Old {
-                run.violations.iter().for_each(|violation| self.inputs.avoid(violation));
-            }
-            if !self.inputs.is_outdated() {
-                return Some(run);
-            }
-        }
-        None
-    }
-
-    /// Returns a repair of the reals from which a subscript out of bounds was computed. `earlier` are those that the
-    /// scenario has already had.
-    fn range_repair(&mut self, run: &Execution, earlier: &[Repair]) -> Option<Repair> {
-        let violation = run.violations.iter().find(|violation| violation.real_test != Trace::NONE)?;
-        let is_allowed = self.inputs.scenario().reals == Reals::Positive
-            && !MAX_RANGE_REPAIRS.is_exceeded_by(earlier.len() + 1)
-            && !MAX_VAIN_REPAIRS.is_exceeded_by(self.vain_repairs + 1);
-        if !is_allowed {
-            return None;
-        }
-
-        let repairs = run.traces.repairs(violation.real_test);
-        let choice = if self.vain_repairs == 0 { 0 } else { self.random() as usize };
-        repairs.get(choice % repairs.len().max(1)).copied()
-    }
-
-    /// Runs both versions, and repeats that until the inputs are valid for the old one.
-    pub(crate) fn valid_runs(&mut self, scenario: &mut Scenario) -> Option<[Execution; 2]> {
-        scenario.adjustments.complete(&self.ranges);
-        let mut repairs = Vec::new();
-        loop {
-            if let Some(runs) = self.try_runs(scenario, &mut repairs) {
-                if runs[Old].violations.iter().any(|violation| violation.real_test != Trace::NONE) {
-                    self.vain_repairs += repairs.len();
-                } else {
-                    repairs.into_iter().for_each(|repair| self.ranges.add(repair));
-                }
-                // These statements have accepted some inputs, so `bypass` must never skip them.
-                self.rejections.extend(runs[Old].executed.keys().map(|&site| (site, None)));
-                self.longest_run = self.longest_run.max(runs[Old].steps);
-                return Some(runs);
-            }
-            self.vain_repairs += std::mem::take(&mut repairs).len();
-
-            // The tables from which subscripts are computed may need values that no repair finds.
-            if self.run_count == 0 && !self.is_optional {
-                let has_sizes = self.inputs.choose(scenario);
-                if !has_sizes && !self.inputs.is_lenient {
-                    self.inputs.is_lenient = true;
-                    self.inputs.forget_scenario();
-                    continue;
-                }
-            }
-
-            let Obstacle { place: Some((Old, site)), reason, .. } = self.rejection.clone()? else { return None };
-            if self.has_given_up() {
-                return None;
-            }
-            let is_bypassed = self.bypass(site, &reason);
-            if !is_bypassed {
-                return None;
-            }
-        }
-    }
-
-    /// Like [`Runner::valid_runs`], without bypassing any statement. Adds the repairs of reals to `repairs`.
-    fn try_runs(&mut self, scenario: &mut Scenario, repairs: &mut Vec<Repair>) -> Option<[Execution; 2]> {
-        for _ in MAX_REPAIRS.take(0..) {
-            scenario.is_called_twice = self.is_called_twice;
-            let has_sizes = if self.shortage.is_some() { false } else { self.inputs.choose(scenario) };
-            if !has_sizes {
-                tracing::debug!("no sizes satisfy the constraints of {}", self.variant.units[New].name());
-                return None;
-            }
-
-            let known_callees = self.tested_callees.each_ref().map(FxHashSet::len);
-            let old = self.execute(Old, None);
-            old.violations.iter().for_each(|violation| self.inputs.avoid(violation));
-            if let Some(violation) = old.violations.first() {
-                self.rejection =
-                    Some(Obstacle::new(Cause::NoValidInputs, &violation.fault.message).at(Old, violation.site));
-            }
-            if let Some(Halt { kind: HaltKind::Excluded(index, trace), .. }) = old.halt {
-                self.failed_assumption = Some(index);
-                self.vary_excluded_inputs(scenario, &old, trace);
-                continue;
-            }
-
-            self.has_passed_assumptions = true;
-            // STOP is a behaviour to compare, and not a failure of the run.
-            let halt = old.halt.as_ref().filter(|halt| !matches!(halt.kind, HaltKind::Stop(_)));
-            // The run has revealed more about the inputs, so they are chosen again before any halt is judged.
-            if self.inputs.is_outdated() {
-                continue;
-            }
-            if let Some(repair) = self.range_repair(&old, repairs) {
-                scenario.adjustments.add(repair);
-                repairs.push(repair);
-                continue;
-            }
-            let remedy = if halt.is_some() { self.work_around(Old, &old) } else { None };
-            if remedy.is_some() {
-                continue;
-            }
-
-            // If no sizes avoid a subscript out of bounds, the element is undefined, and the rest can be compared.
-            let is_invalid = !old.violations.iter().all(|violation| violation.is_tolerable);
-            if halt.is_some() || is_invalid {
-                if let Some(halt) = halt
-                    && old.violations.is_empty()
-                {
-                    self.record_halt(Old, halt);
-                }
-                self.follow(Old, &old, scenario);
-                return None;
-            }
-
-            let new = self.execute_new_version(&old);
-            // A fault of only the new version is a difference, so it must not be worked around.
-            let halt = new.halt.as_ref().filter(|halt| !matches!(halt.kind, HaltKind::Stop(_) | HaltKind::Fault(_)));
-            // A saved variable shows its effect only in a second call.
-            self.is_called_twice |= old.has_own_state || new.has_own_state;
-            // The operands of a callee are watched only once a run has reached it.
-            let has_new_goals = known_callees != self.tested_callees.each_ref().map(FxHashSet::len);
-            let is_repeated =
-                self.inputs.is_outdated() || self.is_called_twice != scenario.is_called_twice || has_new_goals;
-            if is_repeated {
-                continue;
-            }
-            let remedy = if halt.is_some() { self.work_around(New, &new) } else { None };
-            if remedy.is_some() {
-                continue;
-            }
-            if let Some(halt) = halt
-                && new.violations.is_empty()
-            {
-                self.record_halt(New, halt);
-                return None;
-            }
-            return Some([old, new]);
-        }
-        None
-    }
-
-    /// Changes an input on which a failed assumption depends, or else takes new reals.
-    fn vary_excluded_inputs(&mut self, scenario: &mut Scenario, old: &Execution, assumption: Trace) {
-        let inputs = deciding_inputs(old, &self.inputs, assumption);
-        let choice = self.random() as usize % inputs.len().max(1);
-        if !old.violations.is_empty() {
-            return;
-        }
-        match inputs.get(choice) {
-            Some(&input) => self.change(scenario, input),
-            None => {
-                scenario.reals = Reals::Positive;
-                scenario.real_seed = self.random();
-            }
-        }
-    }
-
-    /// Runs the new version after a valid run of the old one. Later runs avoid its violations of invented bounds.
-    fn execute_new_version(&mut self, old: &Execution) -> Execution {
-        let mut new = self.execute(New, Some(old));
-        new.violations.retain(|violation| !violation.is_tolerable || old.violations.is_empty());
-        let invented =
-            Vec::from_iter(new.violations.iter().filter(|violation| self.inputs.is_invented_bound(violation)));
-        invented.iter().for_each(|violation| self.inputs.avoid(violation));
-        new
-    }
-
-    /// Like [`Runner::valid_runs`], for a scenario that may be impossible. It is not an obstacle if its runs fail.
-    pub(crate) fn optional_runs(&mut self, scenario: &mut Scenario) -> Option<[Execution; 2]> {
-        let obstacle = self.obstacle.take();
-        let rejection = self.rejection.take();
-        let failures = self.failures;
-        let coverage = std::mem::take(&mut self.coverage);
-        let tested_callees = self.tested_callees.clone();
-
-        self.is_optional = true;
-        self.inputs.forget_scenario();
-        let runs = self.valid_runs(scenario);
-
-        self.obstacle = obstacle;
-        self.rejection = rejection;
-        self.failures = failures;
-        self.coverage = coverage;
-        self.tested_callees = tested_callees;
-        self.is_optional = false;
-        runs
-    }
-
-    /// Records a halt that has no remedy: as a rejection if other inputs may avoid it, and otherwise as an obstacle.
-    fn record_halt(&mut self, side: Side, halt: &Halt) {
-        let cause = match halt.kind {
-            HaltKind::NotModelled(_) => Cause::NotModelled,
-            HaltKind::Budget(_) => Cause::Budget,
-            HaltKind::Fault(_) | HaltKind::Stop(_) | HaltKind::Excluded(..) => Cause::NoValidInputs,
-        };
-        let obstacle = Obstacle::new(cause, halt.kind.to_string()).at(side, halt.site);
-        if self.shortage.is_some() {
-            return;
-        }
-
-        // An iteration need not converge for strange inputs, and then the old version has no results to compare with.
-        let diverges = side == Old && matches!(halt.kind, HaltKind::Budget(_)) && self.has_strange_reals();
-        if diverges || matches!(halt.kind, HaltKind::Fault(_)) {
-            self.rejection = Some(obstacle);
-        } else {
-            if matches!(halt.kind, HaltKind::Budget(Resource::Memory)) && !self.is_optional {
-                self.shortage = Some(Resource::Memory);
-            }
-            self.failures += if matches!(halt.kind, HaltKind::Budget(_)) { 2 } else { 1 };
-            self.obstacle.get_or_insert(obstacle);
-        }
     }
 
     /// Returns a clause for each kind of shortcut that the latest run of the new version took. `with_values` adds the

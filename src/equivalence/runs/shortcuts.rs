@@ -8,7 +8,7 @@ use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::limits::Threshold;
 use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::*;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
 use super::environment::OtherVersion;
 use super::loops::repeats_work;
@@ -69,19 +69,8 @@ pub(crate) fn shrink_constants(variant: &Variant<'_>, versions: &mut [OtherVersi
 
 /// Returns whether an integer in a changed statement has another kind than before. It may overflow only in a full run.
 fn has_other_integer_kinds(variant: &Variant<'_>) -> bool {
-    let kinds = |side: Side| {
-        let file = variant.units[side].file;
-        let mut kinds = FxHashMap::default();
-        for id in variant.changed_ids(side) {
-            file.walk_entities(id, |entity, _, _| {
-                let type_ = entity.symbol().type_.filter(|type_| type_.is_integer());
-                kinds.extend(type_.map(|type_| (entity.name(), type_.bytes())));
-            });
-        }
-        kinds
-    };
-    let new_kinds = kinds(New);
-    kinds(Old).iter().any(|(name, bytes)| new_kinds.get(name).is_some_and(|new_bytes| new_bytes != bytes))
+    let [old, new] = variant.integer_kinds();
+    old.iter().any(|(name, bytes)| new.get(name).is_some_and(|new_bytes| new_bytes != bytes))
 }
 
 /// Returns whether one number has replaced another, and the first iterations of a loop may not tell them apart. They

@@ -41,11 +41,14 @@ impl Search<'_> {
                 continue;
             }
             let other_values = FxHashSet::from_iter(runs[side.other()].values().map(|value| value.exact));
-            // A sum of the other version may have the same exact value, but an underflow must have the same bits too.
             let other_bits = FxHashSet::from_iter(runs[side.other()].values());
+            let other_operands = FxHashSet::from_iter(runs[side.other()].lost_terms.values().map(|lost| lost.operands));
             lost.retain(|&(&result, lost)| {
-                traces.step(result).value().is_some_and(|value| {
-                    if lost.is_underflow { !other_bits.contains(&value) } else { !other_values.contains(&value.exact) }
+                traces.step(result).value().is_some_and(|value| match (lost.is_underflow, self.accepts_rounding) {
+                    (false, _) => !other_values.contains(&value.exact),
+                    (true, true) => !other_bits.contains(&value),
+                    // Two groupings of a product both give 0, but need not for the program's inputs.
+                    (true, false) => !other_operands.contains(&lost.operands),
                 })
             });
             if lost.is_empty() {

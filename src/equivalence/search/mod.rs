@@ -6,8 +6,8 @@
 //!
 //! Entry point: [`Search::run`]; result: the findings and the [gaps](Search::gaps). `modes` lists the kinds of reals,
 //! `pursuit` repairs inputs, `outcome` records a scenario's result, and `stresses` makes the unusual runs.
-//! `lost_terms` enlarges the terms that are too small to show. `excerpts` repeats the search for the blocks around the
-//! edits, if the procedure is too long or gives no verdict.
+//! `unknowns` varies the facts that the sources leave open. `lost_terms` enlarges the terms that are too small to show.
+//! `excerpts` repeats the search for the blocks around the edits, if the procedure is too long or gives no verdict.
 
 mod excerpts;
 mod lost_terms;
@@ -15,6 +15,7 @@ mod modes;
 mod outcome;
 mod pursuit;
 mod stresses;
+mod unknowns;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -22,7 +23,7 @@ use std::rc::Rc;
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Note};
 use camfort_interpreter::execution::Budget;
-use camfort_interpreter::inputs::{Assumption, Comparisons, InputId, Inputs, Reals, Scenario};
+use camfort_interpreter::inputs::{Assumption, Comparisons, InputId, Inputs, Reals, Scenario, Unknown};
 use camfort_interpreter::program::Site;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::limits::{Cutoff, Hint};
@@ -66,8 +67,8 @@ const BRIEF_RUNS: u64 = 4;
 /// The runs of one procedure in one configuration, with the findings so far.
 pub(crate) struct Search<'p> {
     pub(crate) runner: Runner<'p>,
-    /// The valid scenarios, each with the number of changed statements that it executed.
-    scenarios: Vec<(usize, Scenario)>,
+    /// The valid scenarios, each with the changed statements that it executed.
+    scenarios: Vec<(Vec<(Side, Site)>, Scenario)>,
     /// The numbers of runs with a credible difference of values, and with any difference.
     refuting_runs: usize,
     pub(crate) differing_runs: usize,
@@ -92,6 +93,8 @@ pub(crate) struct Search<'p> {
     lost_term: Option<HiddenOperation>,
     /// The first fault of the new version that a relation between two sizes avoids.
     precondition: Option<Report>,
+    /// For each subject of an open fact, the first scenario in which only the new version has used it.
+    new_uses: BTreeMap<(Unknown, u64), Scenario>,
 }
 
 impl<'p> Search<'p> {
@@ -112,6 +115,7 @@ impl<'p> Search<'p> {
             accepts_rounding: false,
             lost_term: None,
             precondition: None,
+            new_uses: BTreeMap::new(),
         }
     }
 
@@ -183,9 +187,8 @@ impl<'p> Search<'p> {
             return;
         }
 
-        let mut best = self.scenarios.clone();
-        best.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
-        let best = Vec::from_iter(best.into_iter().take(REPEATED_RUNS).map(|(_, scenario)| scenario));
+        self.scenarios.sort_by_key(|(executed, _)| std::cmp::Reverse(executed.len()));
+        let best = Vec::from_iter(self.scenarios.iter().take(REPEATED_RUNS).map(|(_, scenario)| scenario.clone()));
         if !self.runner.variant.changes_only_directives() {
             self.vary(&best);
         } else if let Some(scenario) = best.first().filter(|_| !self.is_settled()) {
@@ -193,6 +196,10 @@ impl<'p> Search<'p> {
             self.test_long_axes(scenario);
         }
         self.confirm_forced_runs();
+        self.test_unknowns();
+        if let Some(overrun) = self.runner.overrun.take() {
+            self.runner.obstacle.get_or_insert(overrun);
+        }
         self.add_precondition();
 
         if !self.has_enough_evidence() {

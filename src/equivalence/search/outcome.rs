@@ -15,13 +15,13 @@ use rustc_hash::FxHashSet;
 use super::Search;
 use crate::cause::Cause;
 use crate::coverage::effects::RunEffects;
-use crate::evidence::credibility::guessed_bounds;
 use crate::evidence::flaws::new_flaws;
 use crate::evidence::{Evidence, Report, explain, is_alike};
-use crate::obstacle::Obstacle;
+use crate::obstacle::{Obstacle, guessed_bounds};
 use crate::rules;
 use crate::runs::absorption::absorbed_rounding;
-use crate::runs::differences::{RunComparison, compare_runs, fault};
+use crate::runs::differences::{Difference, RunComparison, compare_runs, fault};
+use crate::runs::digits::lost_digits;
 
 /// The number of unconfirmed scenarios beyond which only those for a further edit are kept.
 const MAX_UNCONFIRMED: Cutoff = Cutoff::new(4, "forced runs whose differences are reproduced");
@@ -50,13 +50,26 @@ impl Search<'_> {
             return;
         }
 
-        self.runner.run_count += 1;
         let comparison = compare_runs(runs.each_ref());
         // After a fault, the other differences may be only its consequences.
         let mut differences = fault(&runs[New]).map_or_else(|| comparison.differences.clone(), |fault| vec![fault]);
         if differences.is_empty() && self.findings.is_empty() && !scenario.reals.has_coincidences() {
             differences.extend(absorbed_rounding(&runs, &comparison.roots));
         }
+        let is_rounding = |found: &Difference<'_>| matches!(found, Difference::Rounding(..) | Difference::Absorbed(_));
+        let may_have_fewer_digits = self.accepts_rounding && differences.iter().any(is_rounding);
+        if may_have_fewer_digits && !self.runner.records_precision {
+            self.runner.records_precision = true;
+            drop(runs);
+            return self.test(scenario);
+        }
+        let narrowing = if may_have_fewer_digits && !scenario.reals.has_coincidences() {
+            lost_digits(&runs, &comparison.roots)
+        } else {
+            None
+        };
+
+        self.runner.run_count += 1;
         self.note_lost_term(&runs, &comparison.roots, &scenario);
         self.differing_runs += usize::from(comparison.has_exact_difference() || fault(&runs[New]).is_some());
         let reports = explain(&self.runner, &runs, &differences);
@@ -70,6 +83,7 @@ impl Search<'_> {
             self.shortcuts = self.runner.shortcuts_in(&runs[New], false);
         }
         self.count(&runs, &comparison, &scenario, &pinned);
+        self.note_new_uses(&runs, &pinned);
 
         let hazard = match (&runs[Old].hazard, &runs[New].hazard) {
             (None, Some(Hazard { site, message })) => Some(Obstacle::new(Cause::Hazard, message).at(New, *site)),
@@ -83,7 +97,7 @@ impl Search<'_> {
         let objection = self.add_reports(reports, &pinned, guessed_array.as_ref());
         self.add_flaws(flaws);
         if self.runner.obstacle.is_none() {
-            self.runner.obstacle = hazard.or(objection).or(doubt).or(doubtful_flaw);
+            self.runner.obstacle = hazard.or(objection).or(doubt).or(doubtful_flaw).or(narrowing);
         }
 
         if self.has_enough_evidence() {
@@ -238,7 +252,7 @@ impl Search<'_> {
     fn count(&mut self, runs: &[Execution; 2], comparison: &RunComparison<'_>, scenario: &Scenario, pinned: &Scenario) {
         let agrees = !comparison.has_exact_difference() && fault(&runs[New]).is_none();
         let comparisons =
-            runs.each_ref().map(|run| FxHashSet::from_iter(run.comparisons.iter().map(|&(hash, _)| hash)));
+            runs.each_ref().map(|run| FxHashSet::from_iter(run.comparisons.iter().map(|(test, _)| test.exact)));
 
         let has_extra_comparison = |side: Side| !comparisons[side].is_subset(&comparisons[side.other()]);
         // Rewritten checks may end both runs before they have made the same comparisons.
@@ -251,7 +265,7 @@ impl Search<'_> {
             && has_extra_comparison(New)
             && !(ends_at_new_check(Old) && ends_at_new_check(New));
 
-        let mut executed_count = 0;
+        let mut executed = Vec::new();
         let mut exact_inputs = Vec::new();
         for (side, run) in Side::enumerate(runs) {
             let (program, both_runs) = (self.runner.program(side), [run, &runs[side.other()]]);
@@ -262,7 +276,8 @@ impl Search<'_> {
             let effects = RunEffects::new(run, &comparison.roots[side], &comparisons[side.other()], statements);
             coverage.observe(program, run, &self.runner.inputs, pinned, &effects);
             coverage.add_evidence(program, both_runs, scenario, agrees.then_some(&effects));
-            executed_count += coverage.goals.keys().filter(|site| run.executed.contains_key(site)).count();
+            executed
+                .extend(coverage.goals.keys().filter(|site| run.executed.contains_key(site)).map(|&site| (side, site)));
             self.runner.follow(side, run, scenario);
             if side == Old {
                 exact_inputs = effects.outputs.exact_inputs;
@@ -270,7 +285,7 @@ impl Search<'_> {
         }
 
         self.runner.inputs.observe_limits(&runs[Old], &exact_inputs);
-        self.scenarios.push((executed_count, pinned.clone()));
+        self.scenarios.push((executed, pinned.clone()));
     }
 
     /// Adds the fault of the new version that a relation between two sizes avoids, if there was one.

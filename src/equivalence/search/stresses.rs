@@ -11,32 +11,20 @@ use crate::runs::differences::{Difference, compare_runs, fault, have_other_scala
 
 /// Each further variable is empty in only one run, in which its value is 0.
 const MAX_EMPTY_RUNS: Cutoff = Cutoff::new(3, "axes that get a run with each kind of empty range");
-/// The number of runs in which callees change switches, if a statement has moved. In any one of them, the new values
-/// may keep that statement from running.
-const RUNS_FOR_MOVED_CALLS: usize = 16;
-const MAX_FAILED_READS: Cutoff = Cutoff::new(6, "READ statements that get a run in which they fail");
-const END_OF_FILE: i64 = -1;
-const MAX_AIMS: Cutoff = Cutoff::new(4, "targets of one pointer that get a run");
 const POSITIVE_SIZES: &str =
     "if the sizes are always positive, state that under `[guard] assume` in camfort.toml, as in \"nx > 0\"";
 
 impl Search<'_> {
     /// Repeats a run under conditions that the program may never meet. A difference then proves nothing either way.
     pub(super) fn test_stresses(&mut self, scenario: &Scenario) {
-        let count = if self.runner.goals().any(|goal| goal.is_moved) { RUNS_FOR_MOVED_CALLS } else { 1 };
-        let changed_by_calls =
-            std::iter::repeat_n(Stress::ChangedByCalls, if self.runner.has_opaque_calls { count } else { 0 });
-
         let inputs = &self.runner.inputs;
-        let mut stresses = Vec::from_iter(MAX_EMPTY_RUNS.take(inputs.empty_loops(0)).chain(inputs.stresses()));
+        let mut stresses = Vec::from_iter(MAX_EMPTY_RUNS.take(inputs.empty_loops(0)));
+        stresses.extend(inputs.has_plain_values().then_some(Stress::LargeValues));
         // Earlier statements may give an excerpt a negative bound, or equal subscripts, as `j = max(i - 1, 1)` does.
         if self.runner.excerpt.is_some() {
             stresses.extend(MAX_EMPTY_RUNS.take(inputs.empty_loops(-1)).chain([Stress::EqualSubscripts]));
         }
-        let reads = MAX_FAILED_READS.take(0..self.runner.fallible_reads);
-        stresses.extend(reads.flat_map(|number| [END_OF_FILE, 1].map(|status| Stress::FailedRead(number, status))));
-        stresses.extend(MAX_AIMS.take(0..self.runner.aiming_statements).map(Stress::AimedPointers));
-        for stress in stresses.into_iter().chain(changed_by_calls) {
+        for stress in stresses {
             if self.is_settled() || self.is_confirmed() {
                 return;
             }
@@ -53,15 +41,7 @@ impl Search<'_> {
                     let is_rounded_anew = self.findings.is_empty() && !comparison.differences.is_empty();
                     (has_other_results || is_rounded_anew, "integers are very large or strings are long")
                 }
-                Stress::ChangedByCalls => {
-                    (has_other_results, "a called procedure that was not run modifies every variable that it can")
-                }
                 Stress::EqualSubscripts => (has_other_results, "two subscripts are equal"),
-                Stress::FailedRead(..) => (has_other_results, "a READ fails and leaves its items as they are"),
-                Stress::AimedPointers(_) => {
-                    (has_other_results, "pointers have the targets that the program gives them")
-                }
-                Stress::Unallocated => (fails, "an assignment must allocate its target"),
             };
             if differs {
                 self.runner.obstacle =

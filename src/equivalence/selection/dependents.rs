@@ -11,10 +11,11 @@ use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::words::FileWords;
 use camfort_project::workspace::{Driver, FileView, Project};
 use camfort_semantics::names::SymbolKind;
-use camfort_source::{Configuration, is_name_byte};
+use camfort_source::{Configuration, MacroSetting, is_name_byte};
 use camfort_syntax::{StatementId, StatementKind, UseItem};
 use rustc_hash::FxHashSet;
 
+use super::defaults::defaulted_macros;
 use crate::changes::facts::{Aspect, ChangedFact, changed_facts};
 use crate::changes::files::{FilePair, Files};
 use crate::changes::kinds::written_real_type;
@@ -286,6 +287,17 @@ impl<'p> DependentSearch<'_, 'p> {
         paths.into_iter().filter_map(|path| self.projects[side].read(path).ok()).collect()
     }
 
+    /// Returns a configuration for each macro with a default on which the edited lines may rely.
+    fn configurations_without_defaults(&self, pair: &FilePair) -> Vec<Configuration> {
+        let [old, new] = [Old, New].map(|side| {
+            let file = versions_of(self.primary, pair)[side];
+            file.map_or_default(|file| defaulted_macros(&self.primary[side], file, &self.changed_words(pair, side)))
+        });
+        // Without another value, the lines cannot be run at all. That matters only if one version needs the default.
+        let macros = old.union(&new).filter(|one| one.has_number || !(old.contains(one) && new.contains(one)));
+        macros.map(|one| Configuration::default().with_override(&one.name, MacroSetting::OtherDefault)).collect()
+    }
+
     /// Returns the further configurations of a file in either version, each as it applies to both.
     fn configurations(&self, file: &FilePair) -> Vec<[Configuration; 2]> {
         let views = [Old, New].map(|side| self.projects[side].read(file.paths[side].as_ref()?).ok());
@@ -308,6 +320,7 @@ impl<'p> DependentSearch<'_, 'p> {
                 wanted.extend(further.map(|view| view.configuration().clone()));
             }
         }
+        wanted.extend(self.configurations_without_defaults(file));
         if texts().any(ChangedText::may_change_kinds) || self.mixes_kinds(file) {
             let find = || self.projects[New].configurations_with_other_kinds();
             wanted.extend_from_slice(self.kind_configurations.get_or_init(find));

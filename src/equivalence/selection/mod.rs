@@ -1,12 +1,15 @@
 //! Finds the procedures that changed.
 //!
 //! Entry point: [`changed_procedures`]; result: a [`ChangedProcedure`] for each procedure that needs a verdict. A
-//! change that no run can test, such as lost `safeguards`, other `objects`, bypassed `private_copies` or
-//! `overlaps` of arguments, already gets its obstacle here. `standards` chooses the directives to execute.
-//! `dependents` finds the files to look at, and `paths` the changes that the user has asked about.
+//! change that no run can test, such as lost `safeguards`, other `objects`, narrower `integers`, bypassed
+//! `private_copies` or `overlaps` of arguments, already gets its obstacle here. `standards` chooses the directives to
+//! execute. `dependents` finds the files to look at, `defaults` the macros that need other values, and `paths` the
+//! changes that the user has asked about.
 
 mod cuda;
+mod defaults;
 pub(super) mod dependents;
+mod integers;
 mod objects;
 mod overlaps;
 pub(super) mod paths;
@@ -16,12 +19,13 @@ mod standards;
 
 use std::cell::LazyCell;
 
-use camfort_interpreter::program::{Entity, ProgramUnit};
+use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_project::workspace::Side::{New, Old};
 use camfort_syntax::Intent;
 
 use self::cuda::changed_device_use;
 use self::dependents::versions_of;
+use self::integers::narrower_integer;
 use self::objects::{changed_dispatch, changed_object};
 use self::overlaps::overlapping_arguments;
 use self::private_copies::bypassed_private_copy;
@@ -31,7 +35,7 @@ use super::cause::Cause;
 use super::changes::files::{FilePair, Files};
 use super::changes::signature::Fate;
 use super::changes::statements::ChangeTable;
-use super::changes::structure::{called_names, callees_at, is_procedure, running_units, units};
+use super::changes::structure::{called_names, callees_at, is_procedure, running_units};
 use super::changes::variant::Variant;
 use super::obstacle::Obstacle;
 use super::wording::location;
@@ -122,7 +126,7 @@ fn variants_by_procedure<'p>(source: &FilePair, tables: &[&'p ChangeTable<'p>]) 
     for &table in tables {
         let pair = table.pair;
         let [old_file, new_file] = versions_of(pair.programs, source);
-        for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit) || unit.is_module()) {
+        for unit in new_file.into_iter().flat_map(File::units).filter(|&unit| is_compared(unit) || unit.is_module()) {
             let Some(old) = pair.counterpart(New, unit, old_file) else { continue };
             let variant = Variant::new(table, [old, unit]);
             // A module has nothing to run. It is listed only to report a change of its CUDA attributes or lines.
@@ -162,7 +166,9 @@ fn find_changes<'p>(variants: Vec<Variant<'p>>, runs_unchanged: bool) -> Changed
 
     let is_changed = |variant: &Variant<'p>| variant.tests_directives || variant.has_changed_statements();
     let changed_variants = Vec::from_iter(variants.iter().copied().filter(is_changed));
-    untestable_change = untestable_change.or_else(|| changed_variants.iter().find_map(overlapping_arguments));
+    untestable_change = untestable_change
+        .or_else(|| changed_variants.iter().find_map(overlapping_arguments))
+        .or_else(|| changed_variants.iter().find_map(narrower_integer));
     let has_changed_statements = !changed_variants.is_empty();
     ChangedProcedure {
         variants: if has_changed_statements { changed_variants } else { vec![variants[0]] },

@@ -6,8 +6,9 @@ use std::collections::BTreeSet;
 
 use camfort_interpreter::program::ProgramUnit;
 use camfort_project::workspace::Side::{self, New, Old};
-use camfort_syntax::StatementId;
+use camfort_semantics::names::{BaseType, ExpressionContext};
 use camfort_syntax::visit::walk_references;
+use camfort_syntax::{Reference, StatementId};
 
 use crate::cause::Cause;
 use crate::changes::callees::Callee;
@@ -84,12 +85,29 @@ fn polymorphic_calls(
 ) -> Vec<(StatementId, Callee)> {
     let meanings = Meanings::new(unit, side, variant.pair);
     let tree = &unit.file.tree;
+    // The users of a library may extend its types, and override any binding that both versions have.
+    let is_library = LazyCell::new(|| !variant.pair.programs[side].is_called_by_main_program(variant.units[side]));
+    let unpaired = || variant.pair.surroundings.correspondence.unpaired(side).iter().map(|one| one.path.to_string());
     let mut calls = Vec::new();
     for id in ids {
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
+            let may_be_overridden = |callee: &Callee| {
+                !callee.overriders.is_empty()
+                    || callee.is_method_other_than(unpaired())
+                        && has_polymorphic_object(unit.file.context(id), reference)
+                        && *is_library
+            };
             let callees = meanings.normaliser(id).callees(reference).into_iter();
-            calls.extend(callees.filter(|callee| !callee.overriders.is_empty()).map(|callee| (id, callee)));
+            calls.extend(callees.filter(may_be_overridden).map(|callee| (id, callee)));
         });
     }
     calls
+}
+
+/// Returns whether the `s` in a call `s%area()` is declared with CLASS.
+fn has_polymorphic_object(context: ExpressionContext<'_>, call: &Reference) -> bool {
+    let mut object = call.clone();
+    object.parts.pop();
+    !object.parts.is_empty()
+        && context.declared_type(&object).is_some_and(|type_| matches!(type_.base, BaseType::Class(_)))
 }

@@ -17,7 +17,7 @@ use rustc_hash::FxHashSet;
 
 use super::dependents::{DependentSearch, versions_of};
 use crate::changes::files::FilePair;
-use crate::changes::structure::{is_procedure, units};
+use crate::changes::structure::is_procedure;
 use crate::changes::text::ChangedText;
 
 /// The part of a change that the named paths select.
@@ -96,7 +96,7 @@ fn used_words(search: &DependentSearch<'_, '_>, named: &BTreeSet<usize>, examine
             && let [_, Some(file)] = versions_of(search.primary, pair)
             && file.tree.source.inactive_spans.is_empty()
         {
-            parts.extend(units(file).map(unit_words));
+            parts.extend(file.units().map(unit_words));
         } else {
             parts.push(pair.words.clone());
         }

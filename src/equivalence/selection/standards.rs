@@ -2,14 +2,14 @@
 //! can test.
 
 use camfort_diagnostics::Location;
-use camfort_interpreter::program::ProgramUnit;
 use camfort_interpreter::program::directives::Treatment;
+use camfort_interpreter::program::{File, ProgramUnit};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::directives::DirectiveApi;
 
 use crate::cause::Cause;
 use crate::changes::directives::nests;
-use crate::changes::structure::{running_units, units};
+use crate::changes::structure::running_units;
 use crate::changes::variant::Variant;
 use crate::obstacle::Obstacle;
 
@@ -56,7 +56,7 @@ fn dependent_callees<'p>(variant: &Variant<'p>, side: Side) -> Vec<ProgramUnit<'
     if files.peek().is_none() || variant.changed_ids(side).next().is_none() {
         return Vec::new();
     }
-    variant.dependent_callees(side, files.flat_map(units).collect())
+    variant.dependent_callees(side, files.flat_map(File::units).collect())
 }
 
 /// Returns the obstacle for a changed directive of a procedure whose effect no run has.

@@ -5,13 +5,13 @@
 
 use std::collections::BTreeSet;
 
-use camfort_interpreter::program::ProgramUnit;
+use camfort_interpreter::program::{File, ProgramUnit};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::digest;
 
 use super::ProcedureResult;
 use crate::changes::facts::ChangedFact;
-use crate::changes::structure::{running_units, units};
+use crate::changes::structure::running_units;
 use crate::changes::variant::Variant;
 use crate::selection::ChangedProcedure;
 use crate::wording::location;
@@ -43,7 +43,7 @@ pub(crate) fn add_changed_code(
 
 /// Returns a hash of one version of a procedure, with its callees that have no runs of their own.
 fn code_digest(variant: &Variant<'_>, side: Side) -> u128 {
-    let callees = variant.dependent_callees(side, variant.pair.edited_files(side).flat_map(units).collect());
+    let callees = variant.dependent_callees(side, variant.pair.edited_files(side).flat_map(File::units).collect());
     let mut hashes = Vec::from_iter(running_units(variant.units[side]).into_iter().chain(callees).map(|unit| {
         // The meanings also depend on the declarations in modules and included files.
         let meanings = Vec::from_iter(variant.changed_statements(side, unit).iter().map(|changed| changed.meaning));

@@ -2,6 +2,7 @@
 //! without all callers following, and of procedures that may replace deleted ones.
 
 use camfort_guard::pairing::Caller;
+use camfort_interpreter::program::File;
 use camfort_project::workspace::Side::{New, Old};
 use camfort_semantics::identity::UnitPath;
 
@@ -9,7 +10,6 @@ use super::changed_code::text_digest;
 use super::not_compared::not_compared;
 use super::{ProcedureResult, Verdict};
 use crate::cause::Cause;
-use crate::changes::structure::units;
 use crate::changes::versions::{ProgramPair, Surroundings};
 use crate::obstacle::Obstacle;
 use crate::selection::ChangedProcedure;
@@ -71,7 +71,8 @@ pub(crate) fn unpaired_results(
         let untested =
             unpaired.filter(|procedure| !results.iter().any(|result| result.reached[side].contains(&procedure.path)));
         let find = |path: &UnitPath, file: &str| {
-            units(pair.edited_file(side, file)?)
+            pair.edited_file(side, file)?
+                .units()
                 .find(|unit| unit.path() == *path && unit.file.tree.subprogram(unit.id).is_some())
         };
         Vec::from_iter(
@@ -88,7 +89,7 @@ pub(crate) fn unpaired_results(
         // Namesakes in two renamed files have no pairs, but each was compared with the old version of its own file.
         let reading = readings.iter().find(|reading| std::ptr::eq(reading.file, unit.file));
         let old_file = reading.and_then(|reading| reading.other_version);
-        if old_file.into_iter().flat_map(units).any(|old| old.path() == unit.path()) {
+        if old_file.into_iter().flat_map(File::units).any(|old| old.path() == unit.path()) {
             continue;
         }
 

@@ -8,12 +8,15 @@
 //!   compared with constants. The role decides the variable's usual values;
 //! - *constraints*: linear inequalities that keep subscripts in bounds, make shapes conform and keep loops from being
 //!   empty. The usual values are adjusted until these hold.
+//!
+//! Every other fact that a run invents is an [`Unknown`].
 
 mod assumption;
 mod repair;
 mod roles;
 mod scenario;
 mod solve;
+mod unknown;
 
 use camfort_source::limits::Cutoff;
 use oxc_index::IndexVec;
@@ -24,6 +27,7 @@ pub use self::assumption::{Assumption, AssumptionError};
 pub use self::repair::{Adjustments, Repair};
 use self::roles::Role;
 pub use self::scenario::{Comparisons, Reals, Scenario, Stress};
+pub use self::unknown::{Subjects, Unknown, Variation, Varied};
 use crate::execution::{Element, Execution, Input, Violation};
 use crate::forms::Constraint;
 pub use crate::forms::InputId;
@@ -43,14 +47,26 @@ pub(crate) enum InputKind {
     Logical,
     /// A string, as an index into the strings with which it is compared.
     Text,
-    /// Whether an argument is present, or a variable is allocated or associated.
-    Status,
+    /// Whether an argument is present, or a variable is allocated or associated. The [`Unknown`] says which.
+    Status(Unknown),
     /// The lower bound of an array that has no known declaration or allocation.
     LowerBound,
     /// The upper bound of such an array, with the dimension counted from 0.
     UpperBound(u8),
     /// The named constants with this value, which become smaller if they are only sizes.
     Constant(i64),
+}
+
+impl InputKind {
+    /// Returns the open fact that such an input stands for, unless its value changes from run to run anyway.
+    pub(crate) fn unknown(self) -> Option<Unknown> {
+        match self {
+            InputKind::Integer | InputKind::Logical | InputKind::Text | InputKind::Constant(_) => None,
+            InputKind::Status(unknown) => Some(unknown),
+            InputKind::LowerBound => Some(Unknown::LowerBound),
+            InputKind::UpperBound(_) => Some(Unknown::Extent),
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -119,9 +135,21 @@ impl Inputs {
         self.add_constraint(violation.remedy.clone());
     }
 
-    /// Returns whether a violation concerns a bound that was invented, so that the code is not to blame.
-    pub fn is_invented_bound(&self, violation: &Violation) -> bool {
-        violation.remedy.terms.iter().any(|&(input, _)| self.is_bound(input))
+    /// Returns the subjects of the invented bounds that a violation concerns.
+    pub fn invented_bounds(&self, violation: &Violation) -> impl Iterator<Item = (Unknown, u64)> {
+        let bounds = violation.remedy.terms.iter().filter(|&&(input, _)| self.is_bound(input));
+        bounds.filter_map(|&(input, _)| self.subject(input))
+    }
+
+    /// Returns the open fact that an input stands for, with the key of its subject.
+    pub(crate) fn subject(&self, input: InputId) -> Option<(Unknown, u64)> {
+        let DiscreteInput { kind, variable, .. } = self.table[input];
+        Some((kind.unknown()?, variable))
+    }
+
+    /// Returns whether an input stands for an open fact that has its other value in this run.
+    fn is_varied(&self, input: InputId) -> bool {
+        self.subject(input).is_some_and(|(unknown, key)| self.scenario.varies_subject(unknown, key))
     }
 
     /// Returns whether a violation is avoided if one size is at least another. Each alone cannot be blamed.
@@ -215,6 +243,13 @@ impl Inputs {
         let mut text: Vec<u8> = text.map_or_else(letters, |string| string.to_vec());
         if self.scenario.reals == Reals::Signed && !mix(self.scenario.real_seed, key).is_multiple_of(3) {
             text.insert(0, b' ');
+        }
+        // A longer string must lose something in a shorter one, unless it is an option that the code tests for.
+        if self.scenario.varies_subject(Unknown::Length, variable)
+            && self.roles.get(&variable).is_none_or(|role| !role.is_compared)
+        {
+            let filling = (0..length as u64 / 2).map(|position| letter(mix(key, position)));
+            text = filling.chain(known.first().map_or(text, |pattern| pattern.to_vec())).collect();
         }
         text.resize(length, b' ');
         text

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use camfort_source::limits::{Cutoff, Threshold};
 
-use super::{Constraint, InputId, InputKind, Inputs, MAX_CONSTANTS, Reals, Stress};
+use super::{Constraint, InputId, InputKind, Inputs, MAX_CONSTANTS, Reals, Stress, Unknown};
 use crate::hash::mix;
 
 /// The least upper bound in a long run. It exceeds the boundary layers that codes peel off.
@@ -36,10 +36,10 @@ pub(super) struct Role {
     /// The strings with which the variable is compared, and how many of them were known when the run began.
     pub(super) strings: Vec<Rc<[u8]>>,
     pub(super) settled_strings: usize,
+    /// Whether the variable is compared with one of these strings as a whole, and not only searched for them.
+    pub(super) is_compared: bool,
     /// Whether the code asks for a status. Otherwise the variable is taken to be present or allocated.
     is_queried: bool,
-    /// Whether the status is that of an array which an assignment may allocate.
-    is_assigned_whole: bool,
     /// Whether the variable reaches BTEST or another function of bits.
     is_bit_field: bool,
     /// Whether the variable stands for constants that are more than sizes.
@@ -97,7 +97,8 @@ impl Inputs {
         let chosen = self.scenario.pinned.get(&id).or_else(|| self.scenario.uniform.get(&input.variable));
         match (self.scenario.stress, chosen) {
             (Some(Stress::EmptyLoop(axis, bound)), _) if axis == id => return bound,
-            (Some(Stress::Unallocated), _) if role.is_some_and(|role| role.is_assigned_whole) => return 0,
+            _ if matches!(input.kind, InputKind::Status(_)) && self.is_varied(id) => return 0,
+            _ if self.scenario.varies_subject(Unknown::FirstAssignment, input.variable) => return 0,
             (Some(Stress::EqualSubscripts), _) if matches!(self.class(id), Class::Subscript(_)) => return 2,
             (_, Some(&value)) => return value,
             (_, None) => {}
@@ -109,7 +110,7 @@ impl Inputs {
             // The further choice is a string that matches none of the known ones.
             (InputKind::Text, _) => draw(role.map_or(0, |role| role.strings.len()) + 1),
             // Code that never asks `present(x)` or `allocated(x)` relies on it. Otherwise a third of the runs lack `x`.
-            (InputKind::Status, _) => i64::from(!role.is_some_and(|role| role.is_queried) || draw(3) > 0),
+            (InputKind::Status(_), _) => i64::from(!role.is_some_and(|role| role.is_queried) || draw(3) > 0),
             (InputKind::LowerBound, _) => 1,
             // Arrays of one rank then conform without any constraint.
             (InputKind::UpperBound(dimension), _) => 3 + (mix(seed, dimension.into()) % 3) as i64,
@@ -147,7 +148,7 @@ impl Inputs {
         match (self.scenario.reals, moduli.get(choice % moduli.len().max(1))) {
             _ if self.scenario.stress == Some(Stress::LargeValues) => LARGE_INTEGER + (hash >> 40) as i64,
             // An item that keeps its value must not equal a usual default.
-            _ if matches!(self.scenario.stress, Some(Stress::FailedRead(..))) => 1001 + (hash % 997) as i64,
+            _ if self.scenario.varies(Unknown::ReadFailure) => 1001 + (hash % 997) as i64,
             (Reals::Signed, _) => 1 - small,
             // This makes `mod(n + offset, modulus)` zero.
             (Reals::Ties | Reals::Masks, Some((modulus, offset))) => {
@@ -182,7 +183,7 @@ impl Inputs {
         let input = &self.table[id];
         let role = self.roles.get(&input.variable);
         let mut values = match (input.kind, role.map_or(&[][..], |role| &role.constants)) {
-            (InputKind::Logical | InputKind::Status, _) => vec![0, 1],
+            (InputKind::Logical | InputKind::Status(_), _) => vec![0, 1],
             (InputKind::Text, _) => Vec::from_iter(0..=role.map_or(0, |role| role.strings.len()) as i64),
             (InputKind::LowerBound | InputKind::Constant(_), _) => Vec::new(),
             (InputKind::Integer | InputKind::UpperBound(_), []) => {
@@ -333,8 +334,9 @@ impl Inputs {
         }
     }
 
-    pub(crate) fn observe_string(&mut self, input: InputId, string: &Rc<[u8]>) {
+    pub(crate) fn observe_string(&mut self, input: InputId, string: &Rc<[u8]>, is_compared: bool) {
         if self.table[input].kind == InputKind::Text {
+            self.role(input).is_compared |= is_compared;
             let strings = &mut self.role(input).strings;
             if !strings.contains(string) && !MAX_CONSTANTS.is_exceeded_by(strings.len() / 2 + 1) {
                 // The longer string tells a test of a prefix from a test of the whole.
@@ -353,10 +355,6 @@ impl Inputs {
 
     pub(crate) fn observe_query(&mut self, status: InputId) {
         self.role(status).is_queried = true;
-    }
-
-    pub(crate) fn observe_whole_assignment(&mut self, status: InputId) {
-        self.role(status).is_assigned_whole = true;
     }
 
     /// Records that an integer with these terms is used as a set of bits.
@@ -393,20 +391,17 @@ impl Inputs {
         self.roles.get(&self.table[input].variable).is_some_and(|role| role.is_in_shape)
     }
 
-    /// Returns the other stresses that would change some input.
-    pub fn stresses(&self) -> Vec<Stress> {
-        let mut stresses = Vec::new();
-        let is_plain = |id: InputId| match self.table[id].kind {
+    /// Returns whether [`Stress::LargeValues`] would change some input.
+    pub fn has_plain_values(&self) -> bool {
+        self.table.indices().any(|id| match self.table[id].kind {
             InputKind::Integer => self.class(id) == Class::Other && !self.is_switch(id),
             kind => kind == InputKind::Text,
-        };
-        if self.table.indices().any(is_plain) {
-            stresses.push(Stress::LargeValues);
-        }
-        if self.roles.values().any(|role| role.is_assigned_whole) {
-            stresses.push(Stress::Unallocated);
-        }
-        stresses
+        })
+    }
+
+    /// Returns the change of a size by which its ranges lose one element.
+    pub(crate) fn narrowing_step(&self, size: InputId) -> i64 {
+        if self.class(size) == Class::Lower { 1 } else { -1 }
     }
 
     /// Returns whether moving an input to a value keeps it plausible for its role.

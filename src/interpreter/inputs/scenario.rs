@@ -2,7 +2,7 @@
 
 use rustc_hash::FxHashMap;
 
-use super::{Adjustments, InputId};
+use super::{Adjustments, InputId, Unknown, Varied};
 use crate::execution::{Element, Origin};
 use crate::hash::mix;
 use crate::value::Number;
@@ -46,18 +46,8 @@ pub enum Stress {
     EmptyLoop(InputId, i64),
     /// The integers that are neither sizes nor switches are so large that their sums overflow, and strings are long.
     LargeValues,
-    /// A callee that is not executed changes everything that it may change, apart from sizes.
-    ChangedByCalls,
-    /// The allocatable arrays that are assigned as a whole, and have no known ALLOCATE statement, are not allocated.
-    Unallocated,
     /// The integers that are only subscripts are all equal, so that `a(i)` and `a(j)` are one element.
     EqualSubscripts,
-    /// Among the READ statements near an edit that may fail, the one with this number from 0 fails with this status,
-    /// and leaves its items as they are.
-    FailedRead(usize, i64),
-    /// The pointers have the targets that the program gives them: each that of its statement with this number
-    /// from 0, or else of its last one.
-    AimedPointers(usize),
 }
 
 /// The ways to decide a comparison of reals.
@@ -85,6 +75,8 @@ pub struct Scenario {
     pub comparisons: Comparisons,
     /// The unusual condition of this run.
     pub stress: Option<Stress>,
+    /// The open facts that do not have their usual values.
+    pub varied: Option<Varied>,
     /// The inputs whose values are chosen and not left to chance.
     pub pinned: FxHashMap<InputId, i64>,
     /// The integer and logical variables whose elements all have one value, unless they are pinned.
@@ -99,9 +91,26 @@ pub struct Scenario {
     pub is_called_twice: bool,
     /// Whether the iterations of DO CONCURRENT loops run backwards, as the standard allows.
     pub reverses_concurrent_loops: bool,
+    /// Whether the run records its [precision](crate::precision).
+    pub records_precision: bool,
 }
 
 impl Scenario {
+    /// Returns whether some subject of an open fact has its other value.
+    pub(crate) fn varies(&self, unknown: Unknown) -> bool {
+        self.varied.as_ref().is_some_and(|varied| varied.unknown == unknown)
+    }
+
+    pub(crate) fn varies_subject(&self, unknown: Unknown, key: u64) -> bool {
+        self.varied.as_ref().is_some_and(|varied| varied.unknown == unknown && varied.keys.contains(&key))
+    }
+
+    /// Returns whether the callees that are not executed change all variables that they can reach. Only
+    /// [`Unknown::SizeAfterCall`] also changes sizes.
+    pub(crate) fn has_unrestrained_callees(&self) -> bool {
+        [Unknown::ChangeByCall, Unknown::SizeAfterCall, Unknown::SideEffect].into_iter().any(|kind| self.varies(kind))
+    }
+
     /// Returns whether the scenario chooses the value of an input.
     pub(crate) fn is_pinned(&self, input: InputId) -> bool {
         self.pinned.contains_key(&input) || matches!(self.stress, Some(Stress::EmptyLoop(axis, _)) if axis == input)

@@ -58,7 +58,20 @@ impl Inputs {
                 self.usual_value(id)
             };
         }
+        if !self.relax(with_preferences) {
+            return false;
+        }
 
+        // The constraints may have moved a bound from its usual value already, so it moves on from there.
+        let varied_bounds = Vec::from_iter(self.table.indices().filter(|&id| self.is_bound(id) && self.is_varied(id)));
+        for &id in &varied_bounds {
+            self.table[id].value += if self.table[id].kind == InputKind::LowerBound { -1 } else { 1 };
+        }
+        varied_bounds.is_empty() || self.relax(with_preferences)
+    }
+
+    /// Moves inputs until the constraints hold. Returns whether they do.
+    fn relax(&mut self, with_preferences: bool) -> bool {
         for pass in 0..ORDERS * PASSES_PER_ORDER {
             let mut is_satisfied = true;
             for index in 0..self.constraints.len() {

@@ -10,8 +10,9 @@
 use camfort_source::limits::Threshold;
 use camfort_syntax::intrinsics::round_to_kind;
 
-use super::World;
-use crate::value::{Data, Number};
+use super::{Machine, World};
+use crate::trace::Trace;
+use crate::value::{Data, Number, Type};
 
 /// A whole number below this is taken to be exact in any algorithm. It may serve as a count: `ceiling(n**0.5)`.
 const MAX_COUNT: Threshold<f64> = 1e4;
@@ -33,21 +34,34 @@ pub(super) enum Algorithm {
 }
 
 impl Algorithm {
-    /// Returns a result with the last bits that it has in a world.
-    pub(super) fn rounded<'p, W: World<'p>>(self, number: Number, kind: u8) -> Number {
-        if !W::SEPARATES_ALGORITHMS || number.float.fract() == 0.0 && number.float.abs() < MAX_COUNT {
+    /// Returns the algorithm of an elemental function, given its name and the type of its first argument.
+    pub(super) fn of_function(name: &str, argument: Type) -> Option<Algorithm> {
+        match (name, argument) {
+            ("hypot", _) | ("abs", Type::Complex(_)) => Some(Algorithm::Hypotenuse),
+            ("sqrt" | "exp" | "log" | "sin" | "cos" | "tan" | "sinh" | "cosh", Type::Complex(_)) => {
+                Some(Algorithm::ComplexFunction)
+            }
+            _ => None,
+        }
+    }
+
+    fn rounded(self, number: Number, kind: u8) -> Number {
+        if number.float.fract() == 0.0 && number.float.abs() < MAX_COUNT {
             return number;
         }
         let epsilon = if kind == 4 { f32::EPSILON.into() } else { f64::EPSILON };
         Number { float: round_to_kind(number.float * (1.0 + f64::from(self as u8) * epsilon), kind), ..number }
     }
+}
 
-    /// Like [`Algorithm::rounded`], for a result of any type.
-    pub(super) fn result<'p, W: World<'p>>(self, data: Data) -> Data {
-        match data {
-            Data::Real(number, kind) => Data::Real(self.rounded::<W>(number, kind), kind),
-            Data::Complex(parts, kind) => Data::Complex(parts.map(|part| self.rounded::<W>(part, kind)), kind),
-            _ => data,
+impl<'p, W: World<'p>> Machine<'p, W> {
+    /// Gives a result the last bits of an algorithm. A function of constants has none, because the compiler folds it.
+    pub(super) fn by_algorithm(&self, algorithm: Algorithm, result: Data, operands: [Trace; 2]) -> Data {
+        match result {
+            _ if !W::SEPARATES_ALGORITHMS || operands.iter().all(|&operand| self.traces.is_constant(operand)) => result,
+            Data::Real(number, kind) => Data::Real(algorithm.rounded(number, kind), kind),
+            Data::Complex(parts, kind) => Data::Complex(parts.map(|part| algorithm.rounded(part, kind)), kind),
+            _ => result,
         }
     }
 }

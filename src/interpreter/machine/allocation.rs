@@ -150,7 +150,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Associates a pointer with a target. `list` has the pointer's own bounds.
     pub(crate) fn point(&mut self, id: SlotId, target: Referent<'p>, list: Option<&'p ArgumentList>) -> Result<()> {
-        let given = if let Referent::Whole(given) = target { Some(self.memory.slots[given].clone()) } else { None };
+        let given = if let Referent::Whole(given) = target { Some(given) } else { None };
+        if let Some(given) = given {
+            self.observe_dereference(given);
+        }
+        let given = given.map(|given| self.memory.slots[given].clone());
         let procedure = if let Referent::Procedure(callee) = &target {
             Some(callee.clone())
         } else {
@@ -172,6 +176,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         if let (Some(view), Some(list)) = (&mut view, list) {
             self.remap(view, list)?;
+        }
+        // A value from a missing module has no shape.
+        if view.as_ref().is_some_and(|view| view.dimensions.len() != self.memory.slots[id].rank) {
+            return self.not_modelled("a pointer to an array whose declaration is missing");
         }
 
         self.associate(id, view.map(Rc::new), status.map_or(Trace::NONE, |status| status.trace));

@@ -226,7 +226,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         let result = callee.interface.and_then(|(_, interface)| interface.result.as_ref());
         let rank = result.and_then(|result| result.shape.as_ref()).map_or(0, |shape| shape.rank.into());
-        Ok(Slot::empty(callee.result_type, rank, Storage::Fixed))
+        let is_pointer = result.is_some_and(|result| result.attributes.pointer);
+        Ok(Slot::empty(callee.result_type, rank, Storage::new(false, is_pointer)))
     }
 
     /// Calls an elemental procedure once for each element of its array arguments.

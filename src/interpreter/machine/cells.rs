@@ -158,9 +158,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Reports the arguments of an operation that drops a fraction or a multiple, if one is a variable real.
     pub(crate) fn observe_truncation<'v>(&mut self, arguments: impl Iterator<Item = &'v Value> + Clone) {
         let has_fraction = |value: &Value| value.data.to_float().is_some_and(|float| float.fract() != 0.0);
-        if arguments.clone().any(|value| has_fraction(value) && !self.traces.is_constant(value.trace)) {
+        if let Some(real) = arguments.clone().find(|value| has_fraction(value) && !self.traces.is_constant(value.trace))
+        {
             let hash = arguments.fold(0, |hash, value| mix(hash, value.data.fingerprint().exact));
-            W::observe(self, Event::Truncation(hash));
+            W::observe(self, Event::Truncation(real, hash));
         }
     }
 
@@ -184,11 +185,19 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             (Data::Real(number, _) | Data::Complex([number, _], _), Type::Integer(kind)) => {
                 to_integer("int", number.float, kind)
             }
-            (Data::Real(number, _) | Data::Complex([number, _], _), Type::Real(kind)) => {
-                Data::Real(number.rounded(kind), kind)
+            (data @ (Data::Real(..) | Data::Complex(..)), _) if data.type_() == type_ => data,
+            (
+                data @ (Data::Real(number, _) | Data::Complex([number, _], _)),
+                Type::Real(kind) | Type::Complex(kind),
+            ) => {
+                let imaginary = if let Data::Complex([_, imaginary], _) = data { imaginary } else { zero };
+                let converted = match type_ {
+                    Type::Real(_) => Data::Real(number.rounded(kind), kind),
+                    _ => Data::Complex([number, imaginary].map(|part| part.rounded(kind)), kind),
+                };
+                W::observe(self, Event::Conversion(&data, &converted));
+                converted
             }
-            (Data::Real(number, _), Type::Complex(kind)) => Data::Complex([number.rounded(kind), zero], kind),
-            (Data::Complex(parts, _), Type::Complex(kind)) => Data::Complex(parts.map(|part| part.rounded(kind)), kind),
             (Data::Text(text), Type::Character(length))
                 if text.len() == length as usize || length == UNKNOWN_LENGTH =>
             {

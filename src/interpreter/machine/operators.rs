@@ -157,11 +157,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         {
             // All ways to write one test, or its negation, get the same hash.
             let difference = first.exact - second.exact;
-            let tested = match operator {
+            let exact = match operator {
                 BinaryOperator::Greater | BinaryOperator::LessEqual => difference,
                 BinaryOperator::Less | BinaryOperator::GreaterEqual => -difference,
                 _ => difference * difference,
             };
+            let tested = Number { float: (first.float - second.float).abs(), exact };
             W::observe(self, Event::RealTest(tested, [left.trace, right.trace]));
 
             return Ok(Value { data, trace: self.comparison([left, right], is_equality) });
@@ -229,7 +230,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             _ => match self.promoted(&left.data, &right.data)? {
                 (Data::Real(base, kind), Data::Real(exponent, _)) if operation == Power => {
-                    Data::Real(self.real_power(base, exponent, kind), kind)
+                    self.real_power(base, exponent, kind, [left.trace, right.trace])
                 }
                 (Data::Real(first, kind), Data::Real(second, _)) => {
                     Data::Real(first.apply(operation, second, kind), kind)
@@ -252,10 +253,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Power => [y * proportional_slope(&data, &left.data), x],
         };
         let result = self.computed(data, [left.trace, right.trace], slopes, span);
-        if let Data::Real(number, kind) = result.data
-            && result.trace != Trace::NONE
-            && let Some(lost) =
-                lost_term(operation, [(x, left.trace), (y, right.trace)], (number.float, result.trace), kind)
+        if result.data.type_().is_floating() {
+            W::observe(self, Event::Operation(&[left, right], &result));
+        }
+        if result.trace != Trace::NONE
+            && let Some(lost) = lost_term(operation, [(x, left), (y, right)], &result)
         {
             W::observe(self, Event::LostTerm(result.trace, lost));
         }
@@ -304,7 +306,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Data::wrapped_integer(value, form, kind)
     }
 
-    fn real_power(&mut self, mut base: Number, exponent: Number, kind: u8) -> Number {
+    fn real_power(&mut self, mut base: Number, exponent: Number, kind: u8, operands: [Trace; 2]) -> Data {
         let is_whole = exponent.float.abs() < 1e6 && exponent.exact == Exact::from_integer(exponent.float as i64);
         if base.float < 0.0 && !is_whole && W::mirrors(self, base) {
             base.float = -base.float;
@@ -314,11 +316,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         // `x**2.0` has the exact value of `x*x`, and `x**0.5` that of `sqrt(x)`.
         let is_half = exponent.exact + exponent.exact == Exact::from_integer(1);
         if is_whole {
-            Number { exact: base.exact.power(exponent.float as i64), ..power }
+            Data::Real(Number { exact: base.exact.power(exponent.float as i64), ..power }, kind)
         } else if is_half {
-            Algorithm::Power.rounded::<W>(Number { exact: function_value("sqrt", &[base]), ..power }, kind)
+            let root = Number { exact: function_value("sqrt", &[base]), ..power };
+            self.by_algorithm(Algorithm::Power, Data::Real(root, kind), operands)
         } else {
-            power
+            Data::Real(power, kind)
         }
     }
 
@@ -392,25 +395,25 @@ fn is_intrinsic_operation(operator: BinaryOperator, left: Type, right: Type) -> 
 }
 
 /// Returns the term that an operation on reals has absorbed, or its result if that has underflowed.
-fn lost_term(
-    operation: ArithmeticOperation,
-    operands: [(f64, Trace); 2],
-    result: (f64, Trace),
-    kind: u8,
-) -> Option<LostTerm> {
+fn lost_term(operation: ArithmeticOperation, operands: [(f64, &Value); 2], result: &Value) -> Option<LostTerm> {
+    let Data::Real(Number { float, exact }, kind) = result.data else { return None };
     let [larger, smaller] =
         if operands[0].0.abs() < operands[1].0.abs() { [operands[1], operands[0]] } else { operands };
     let least = if kind == 4 { f32::MIN_POSITIVE.into() } else { f64::MIN_POSITIVE };
-    match operation {
-        _ if smaller.0 == 0.0 || !larger.0.is_finite() => None,
-        Add | Subtract if result.0.abs() == larger.0.abs() => {
-            Some(LostTerm { term: smaller.1, increase: larger.0.copysign(smaller.0), is_underflow: false })
+    let (term, increase, is_underflow) = match operation {
+        _ if !larger.0.is_finite() => return None,
+        Add | Subtract if smaller.0 != 0.0 && float.abs() == larger.0.abs() => {
+            (smaller.1.trace, larger.0.copysign(smaller.0), false)
         }
-        Multiply | Divide if result.0.abs() < least => {
-            Some(LostTerm { term: result.1, increase: (1e3 * least).copysign(result.0), is_underflow: true })
+        // After an underflow, the further factors may come in any order.
+        Multiply | Divide | Power if float.abs() < least && exact != Exact::ZERO => {
+            (result.trace, (1e3 * least).copysign(float), smaller.0 != 0.0)
         }
-        Add | Subtract | Multiply | Divide | Power => None,
-    }
+        Add | Subtract | Multiply | Divide | Power => return None,
+    };
+    let [first, second] =
+        operands.map(|(_, operand)| operand.data.fingerprint()).map(|hash| mix(hash.exact, hash.bits));
+    Some(LostTerm { term, increase, is_underflow, operands: first.wrapping_add(second) })
 }
 
 /// Returns the change of `left - right` that gives their comparison the other outcome, with a margin.

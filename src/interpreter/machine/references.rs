@@ -63,11 +63,21 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Returns the cells of a variable that the present frame has used before, with the origin of its allocation, if
     /// the variable may be used.
-    fn known_variable(&self, part: &Part) -> Option<(Rc<View>, Trace)> {
+    fn known_variable(&mut self, part: &Part) -> Option<(Rc<View>, Trace)> {
         let symbol = self.file.names.symbol_at(self.statement, part.name.name)?;
-        let slot = &self.memory.slots[*self.frames[self.frame].slots.get(&symbol)?];
+        let id = *self.frames[self.frame].slots.get(&symbol)?;
+        self.observe_dereference(id);
+        let slot = &self.memory.slots[id];
         let view = slot.allocated_view().filter(|_| slot.presence.holds)?;
         Some((Rc::clone(view), slot.allocation.known_origin()))
+    }
+
+    /// Reports the use of a variable's association, if it is a pointer.
+    #[inline]
+    pub(super) fn observe_dereference(&mut self, id: SlotId) {
+        if self.memory.slots[id].storage == Storage::Pointer {
+            W::observe(self, Event::Dereference(id));
+        }
     }
 
     pub(crate) fn refer_expression(&mut self, expression: &'p Expression) -> Result<Referent<'p>> {
@@ -267,6 +277,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.not_modelled(format!("the use of '{}' as a value", callee.name));
             }
         };
+        self.observe_dereference(id);
         let Slot { presence, allocation, storage, .. } = self.memory.slots[id];
         let misuse = |state: &str| match name {
             "" => Fault::from(format!("a variable is used although it {state}")),

@@ -60,7 +60,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let has_length = symbol.type_.is_some_and(|type_| type_.is_character() && type_.length.is_none());
             if symbol.is_value
                 || W::creates_early(self, local)
-                || !is_static(local) && (local.is_automatic() || has_length)
+                || !is_static(local) && (symbol.may_be_automatic() || has_length)
             {
                 // A variable that cannot be created matters only if it is used, and then fails again.
                 let _ = self.slot_of(id);

@@ -3,7 +3,6 @@
 use std::cmp::Ordering;
 use std::rc::Rc;
 
-use camfort_math::exact::Exact;
 use camfort_source::Span;
 use camfort_syntax::{BinaryOperator, Expression, InputOutput, StatementId};
 
@@ -52,11 +51,17 @@ pub(crate) enum Event<'e> {
     /// A string with this origin is searched for a constant pattern.
     Search(Trace, &'e Rc<[u8]>),
     /// The sign of this real, or whether it is zero, decides a test of operands with these origins.
-    RealTest(Exact, [Trace; 2]),
-    /// A real has lost its fraction, or a multiple of another. This is the hash of the exact arguments.
-    Truncation(u64),
+    RealTest(Number, [Trace; 2]),
+    /// This real has lost its fraction, or a multiple of another. The hash is that of the exact arguments.
+    Truncation(&'e Value, u64),
     /// The result of an operation on reals, by its origin, has lost an operand or has underflowed.
     LostTerm(Trace, LostTerm),
+    /// An operation or an elemental function with these operands has this real or complex result.
+    Operation(&'e [&'e Value], &'e Value),
+    /// A real or complex value is converted to the second.
+    Conversion(&'e Data, &'e Data),
+    /// The target of this pointer is used or passed on to another.
+    Dereference(SlotId),
     /// SIGN tests the sign of a real.
     SignTest,
     /// An integer is converted to a real of single precision.

@@ -7,6 +7,7 @@ pub mod directives;
 mod file;
 mod ids;
 mod linkage;
+pub(crate) mod pointers;
 
 use std::ops::Range;
 use std::path::Path;
@@ -17,11 +18,11 @@ use camfort_project::program::definitions::{Definitions, Place};
 use camfort_project::program::effects::{CodeEffects, EffectSummary};
 use camfort_project::workspace::{Memo, Project};
 use camfort_semantics::identity::{EntityId, UnitPath};
-use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, nearest_files};
+use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, SymbolKind, nearest_files};
 use camfort_semantics::values::accesses::{FileAccesses, Liveness, OuterConstants};
 use camfort_source::Configuration;
 use camfort_source::limits;
-use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::visit::{Access, any_reference_in, walk_references};
 use camfort_syntax::*;
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -30,6 +31,7 @@ pub(crate) use self::callees::{always_aborts, storage_key};
 pub use self::derived::{Component, DerivedType, TypeKey};
 pub use self::file::{DEFINED_TRANSFERS, Declaration, File, declared_entities};
 pub use self::ids::{ExpressionId, FileId, Site};
+use self::pointers::PointerAssignments;
 
 /// The identity of a [`ProgramUnit`] in its program.
 pub type UnitKey = (FileId, UnitId);
@@ -191,22 +193,21 @@ impl<'p> Entity<'p> {
 
     /// Returns whether the entity counts as an automatic data object, to which SAVE does not apply.
     pub(crate) fn is_automatic(self) -> bool {
-        let symbol = self.symbol();
-        // The length in `character(len=max_path), save :: name` is constant, even if its module is missing.
-        symbol.may_be_automatic()
-            && !self.declaration().is_initialised()
-            && (symbol.has_unknown_bounds() || self.is_declared_with_argument())
+        self.symbol().may_be_automatic() && !self.declaration().is_initialised() && self.is_declared_with_variable()
     }
 
-    /// Returns whether a statement that declares the entity reads a dummy argument.
-    fn is_declared_with_argument(self) -> bool {
-        let mut reads_argument = false;
+    /// Returns whether a statement that declares the entity uses a variable or a function. The size in `save :: w(nx)`
+    /// is constant, even if the module of `nx` is missing.
+    fn is_declared_with_variable(self) -> bool {
+        let mut uses_variable = false;
         for &id in self.declaring_statements() {
-            self.file.walk_entities(id, |operand, _, access| {
-                reads_argument |= access == Access::Read && operand.symbol().is_dummy;
+            self.file.walk_entities(id, |operand, _, _| {
+                let symbol = operand.symbol();
+                uses_variable |=
+                    matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Function { .. }) && !symbol.is_doubtful;
             });
         }
-        reads_argument
+        uses_variable
     }
 
     /// Returns the unit that owns the symbol.
@@ -225,6 +226,13 @@ impl<'p> Entity<'p> {
         let statement =
             names.common_block(self.id).map(|(block, index)| &tree.statements[block.members[index].statement]);
         statement.is_some_and(|statement| !tree.source.texts.is_in_root(statement.span))
+    }
+
+    /// Returns whether the entity is a named constant to which one of several versions of a header gives a literal.
+    pub fn is_chosen_by_header(self) -> bool {
+        matches!(self.symbol().kind, SymbolKind::Parameter(_))
+            && matches!(self.declaration().values, [value]
+                if self.file.tree.source.is_in_ambiguous_include(value.span) && !any_reference_in(value, |_| true))
     }
 
     /// Returns the entity's identity in all files and versions.
@@ -280,6 +288,9 @@ pub struct Program<'p> {
     stops: Memo<UnitKey, bool>,
     /// Whether the objects of each type are finalised.
     finalisations: Memo<TypeKey, bool>,
+    pointer_assignments: Memo<EntityId, Arc<PointerAssignments>>,
+    /// Whether an object of the type with each name is copied as a whole.
+    copied_types: Memo<Arc<str>, bool>,
     /// The names in all ENTER DATA and DECLARE directives.
     resident_names: OnceLock<FxHashSet<String>>,
 }
@@ -300,6 +311,8 @@ impl<'p> Program<'p> {
             statement_summaries: Memo::default(),
             stops: Memo::default(),
             finalisations: Memo::default(),
+            pointer_assignments: Memo::default(),
+            copied_types: Memo::default(),
             resident_names: OnceLock::new(),
         }
     }
@@ -444,10 +457,5 @@ impl<'p> Program<'p> {
                 find(module.file, module.scope(), origin.name)
             })
         })
-    }
-
-    /// Returns the files that may have a pointer assignment to a variable or a component with a lower-case name.
-    pub(crate) fn files_that_may_aim<'a>(&'a self, name: &str, is_component: bool) -> impl Iterator<Item = &'a File> {
-        self.project.files_that_may_reshape(name, is_component).filter_map(|path| self.file_at(path))
     }
 }

@@ -7,10 +7,11 @@ use camfort_syntax::*;
 
 use super::source::Source;
 use super::state::Root;
+use super::targets::Aliasing;
 use super::{Axis, DummyRole, Extent, Layout, Machine, Result};
 use crate::execution::DummyShape;
 use crate::hash::{hash_text, mix};
-use crate::inputs::InputKind;
+use crate::inputs::{InputKind, Unknown};
 use crate::machine::memory::{Referent, SlotId, Status, Storage, View};
 use crate::machine::variables::DeclaredBounds;
 use crate::program::{Declaration, Entity};
@@ -37,7 +38,10 @@ impl<'p> Machine<'p> {
         let mut slot = self.entity_slot(entity, declaration)?;
         slot = if matches!(symbol.kind, SymbolKind::Variable) {
             let bounds = self.argument_bounds(entity, declaration, role, call)?;
-            self.invent_with_bounds(slot, bounds, source.clone())?
+            let slot = self.invent_with_bounds(slot, bounds, source.clone())?;
+            let aliasing =
+                if symbol.is_pointer { Some(Aliasing::Any) } else { symbol.is_target.then_some(Aliasing::Target) };
+            self.with_aliasing(slot, aliasing)?
         } else {
             self.invent_procedure(&source)
         };
@@ -45,7 +49,7 @@ impl<'p> Machine<'p> {
             slot.presence = Status::known(false);
         // No existing call omits an argument that used to be required.
         } else if symbol.is_optional && self.old_dummy(entity).is_none_or(|old| old.symbol().is_optional) {
-            slot.presence = self.invent_status(&source.property("present", None));
+            slot.presence = self.invent_status(&source.property("present", None), Unknown::Presence);
         }
         let view = if slot.presence.holds { slot.view.clone() } else { None };
         let storage = slot.storage;
@@ -120,7 +124,6 @@ impl<'p> Machine<'p> {
     }
 
     fn argument_source(&self, entity: Entity<'p>, declaration: &Declaration<'p>, call: u64) -> Source {
-        let symbol = entity.symbol();
         let role = self.role(entity);
         let mut source = Source::new(entity.name(), role.map_or_else(|| hash_text(entity.name()), |role| role.key));
         source.unshared = role.filter(|role| role.is_unshared).map(|role| role.key);
@@ -130,9 +133,9 @@ impl<'p> Machine<'p> {
         if call > 0 {
             source.key = mix(source.key, call);
         }
+        let keeps_bounds = |dummy: Entity<'_>| dummy.symbol().is_allocatable || dummy.symbol().is_pointer;
         if let Some(shape) = declaration.shape
-            && !symbol.is_allocatable
-            && !symbol.is_pointer
+            && !(keeps_bounds(entity) && role.and_then(|role| role.other).is_none_or(keeps_bounds))
         {
             // The caller's elements are the same whichever lower bounds the procedure gives them.
             source.layout = Some(Rc::new(Layout::by_position(source.layout.as_deref(), shape.dimensions.len())));
@@ -158,7 +161,7 @@ impl<'p> Machine<'p> {
     }
 
     fn old_dummy(&self, entity: Entity<'p>) -> Option<Entity<'p>> {
-        self.role(entity)?.old
+        self.role(entity).filter(|role| role.is_new_version)?.other
     }
 
     /// Returns whether an argument of the tested procedure has INTENT(OUT) only in this version. One that has it in

@@ -14,6 +14,8 @@ use crate::program::{Entity, storage_key};
 pub struct KnownChanges<'e> {
     /// The lower-case words that the changed statements of only one version have.
     pub one_sided_words: FxHashSet<String>,
+    /// Whether the versions may use storage in another order, so that it matters which variables share it.
+    pub may_reorder_accesses: bool,
     /// The number of characters that either version may append to a string. Invented strings leave that room.
     pub appended_length: u32,
     /// The positive literals that one version has where the other may compute a constant, such as π.
@@ -155,8 +157,10 @@ pub struct DummyRole<'e> {
     pub is_unshared: bool,
     /// Whether it is optional and new, so that no existing call passes it.
     pub is_absent: bool,
-    /// Its old version, if this is the new one.
-    pub old: Option<Entity<'e>>,
+    /// Its other version.
+    pub other: Option<Entity<'e>>,
+    /// Whether this version is the new one.
+    pub is_new_version: bool,
     /// The module variable that the other version uses in its place, and that callers therefore pass.
     pub variable: Option<Entity<'e>>,
     /// For each dimension of an assumed shape, the extent that the size arguments of the other version give it.

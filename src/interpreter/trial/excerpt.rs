@@ -11,6 +11,7 @@ use super::source::Source;
 use super::state::Root;
 use super::{Arguments, Machine, Result};
 use crate::hash::{hash_entity, hash_text, mix};
+use crate::inputs::Unknown;
 use crate::machine::flow::Flow;
 use crate::machine::memory::SlotId;
 use crate::program::{Declaration, Entity, ProgramUnit};
@@ -74,7 +75,7 @@ impl<'p> Machine<'p> {
         // The host may pass one of its own targets, which then has two names.
         self.world.execution.has_invented_target |= entity.symbol().is_dummy && entity.symbol().is_target;
         if entity.symbol().is_optional {
-            slot.presence = self.invent_status(&source.property("present", None));
+            slot.presence = self.invent_status(&source.property("present", None), Unknown::Presence);
         }
 
         let slot = self.add_slot(slot)?;

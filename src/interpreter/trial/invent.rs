@@ -11,14 +11,15 @@ use rustc_hash::FxHashSet;
 use super::counterparts::Trail;
 use super::source::Source;
 use super::state::{Counterpart, Invention, Region, Root, Shared};
+use super::targets::{Aim, Aliasing};
 use super::{Arguments, Layout, Machine, Result};
 use crate::execution::{Element, Input, Origin, Surplus};
 use crate::hash::{hash_entity, hash_text, mix};
-use crate::inputs::{InputId, InputKind, Stress};
+use crate::inputs::{InputId, InputKind, Stress, Unknown};
 use crate::machine::callee::Callee;
 use crate::machine::memory::{RecordType, Slot, SlotId, Status, Storage, UNKNOWN_LENGTH};
 use crate::machine::variables::DeclaredBounds;
-use crate::program::{Component, Declaration, Entity, ProgramUnit, TypeKey, storage_key};
+use crate::program::{Component, Declaration, Entity, Program, ProgramUnit, TypeKey, storage_key};
 use crate::trace::{Sample, Step, Trace};
 use crate::value::{Data, Integer, Number, RecordId, Type, Value};
 
@@ -125,33 +126,31 @@ impl<'p> Machine<'p> {
 
         let mut slot = self.entity_slot(entity, declaration)?;
         if matches!(entity.symbol().kind, SymbolKind::Variable) {
-            slot = self.invent_variable(slot, declaration, self.shared(entity), source.clone())?;
+            let is_target = entity.symbol().is_target;
+            slot = self.invent_variable(slot, declaration, (self.shared(entity), is_target), source.clone())?;
         } else {
             slot = self.invent_procedure(&source);
         }
         let slot = self.add_slot(slot)?;
 
-        let is_stressed = self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls);
-        let is_changed_by_calls =
-            is_stressed && entity.is_global() && !self.world.environment.is_safe_from_calls(entity);
-        // The variable is created on first use, so a call that may change any variable may have come before it.
-        if is_changed_by_calls
-            && let Some(salt @ (_, unknown_call)) = self.world.unknown_change
-            && source.salt.is_none_or(|(_, known_call)| known_call < unknown_call)
-        {
-            self.change_slot(slot, salt, &source, &mut FxHashSet::default())?;
-        }
+        let is_changed_by_calls = self.world.inputs.scenario.has_unrestrained_callees()
+            && entity.is_global()
+            && !self.world.environment.is_safe_from_calls(entity);
         let is_result = self.world.environment.is_result(entity);
         let is_on_device = self.world.monitor.is_watching() && self.program.home(entity).is_declared_on_device();
-        self.world.roots.push(Root {
-            source,
-            slot,
-            storage: Some(storage),
-            is_changed_by_calls,
-            is_result,
-            is_on_device,
-        });
-        Ok(slot)
+        self.add_global(Root { source, slot, storage: Some(storage), is_changed_by_calls, is_result, is_on_device })
+    }
+
+    /// Registers a variable that callees may reach by themselves, and returns its slot.
+    pub(super) fn add_global(&mut self, root: Root) -> Result<SlotId> {
+        // The variable is created on first use, so a call that may change any variable may have come before it.
+        if root.is_changed_by_calls
+            && let Some(salt @ (_, unknown_call)) = self.world.unknown_change
+            && root.source.salt.is_none_or(|(_, known_call)| known_call < unknown_call)
+        {
+            self.change_slot(root.slot, salt, &root.source, &mut FxHashSet::default())?;
+        }
+        Ok(self.world.roots.push_mut(root).slot)
     }
 
     /// Invents the number of this image and the number of images, such that `1 <= this_image() <= num_images()`.
@@ -170,7 +169,7 @@ impl<'p> Machine<'p> {
     /// Invents a procedure pointer, whose target is unknown.
     pub(super) fn invent_procedure(&mut self, source: &Source) -> Slot<'p> {
         self.world.execution.has_invented_target = true;
-        let allocation = self.invent_status(&source.property("associated", None));
+        let allocation = self.invent_status(&source.status(Storage::Pointer), Unknown::Allocation);
         let procedure = Some(Box::new(Callee::unknown(&source.name.to_string())));
         Slot { allocation, procedure, ..Slot::procedure_pointer() }
     }
@@ -223,7 +222,9 @@ impl<'p> Machine<'p> {
             object: Some((record, type_.ancestry[0].key())),
             is_in_both_versions: source.unshared.is_none(),
         });
-        self.invent_variable(slot.clone(), declaration, shared, source).map(Some)
+        // The object may have the TARGET attribute elsewhere.
+        let is_target = slot.storage == Storage::Allocatable;
+        self.invent_variable(slot.clone(), declaration, (shared, is_target), source).map(Some)
     }
 
     /// Invents an object, whose components are invented on first use.
@@ -239,12 +240,13 @@ impl<'p> Machine<'p> {
         &mut self,
         slot: Slot<'p>,
         declaration: &Declaration<'p>,
-        shared: Option<Shared>,
+        (shared, is_target): (Option<Shared>, bool),
         source: Source,
     ) -> Result<Slot<'p>> {
-        if let Some(pointer) = shared.as_ref().and_then(|shared| self.aimed_pointer(&slot, shared, &source)) {
-            return Ok(pointer);
-        }
+        let aliasing = match self.aim(&slot, shared.as_ref(), &source) {
+            Aim::Shown(pointer) => return Ok(pointer),
+            Aim::Invented(aliasing) => aliasing.or(is_target.then_some(Aliasing::Target)),
+        };
         let mut bounds = self.declared_bounds(declaration)?;
         // The declaration `a(:)` has no bounds, so they come from the program's ALLOCATE statement.
         if let Some(shared) = &shared
@@ -253,14 +255,22 @@ impl<'p> Machine<'p> {
         {
             self.add_allocated_bounds(shared, &source, &mut bounds);
         }
-        let slot = self.invent_with_bounds(slot, bounds, source)?;
+        let is_unallocated =
+            self.world.inputs.scenario.varies_subject(Unknown::Allocation, source.status(slot.storage).variable);
+        let mut slot = self.invent_with_bounds(slot, bounds, source)?;
+        // The search of the callers is slow, so only the run that would vary the status asks for it.
+        let Program { definitions, project, .. } = self.program;
+        if is_unallocated && shared.as_ref().is_some_and(|one| definitions.is_always_allocated(project, &one.variable))
+        {
+            slot.allocation.holds = true;
+        }
         let is_plain = !matches!(slot.declared_type, Type::Character(_) | Type::Derived(_) | Type::Unknown);
         if let Some((region, _)) = slot.input
             && is_plain
         {
             self.world.regions[region].shared = shared.filter(|shared| self.may_have_relation(shared));
         }
-        Ok(slot)
+        self.with_aliasing(slot, aliasing)
     }
 
     /// Makes a slot an input. Invents its status and missing bounds now, and leaves its elements to their first use.
@@ -293,20 +303,23 @@ impl<'p> Machine<'p> {
         }
 
         let type_ = if slot.declared_type == Type::Character(UNKNOWN_LENGTH) {
-            let is_long = self.world.inputs.scenario.stress == Some(Stress::LargeValues);
-            let usual_length = STRING_LENGTH.saturating_add(self.world.changes.appended_length);
-            Type::Character(if is_long { LONG_STRING_LENGTH } else { usual_length.min(LONG_STRING_LENGTH) })
+            Type::Character(self.invent_length(&source))
         } else {
             slot.declared_type
         };
         let view = self.new_view(type_, &bounds)?;
+        if slot.is_polymorphic {
+            self.invent_fact(Unknown::DynamicType, source.variable, &source.name);
+        }
         if slot.storage != Storage::Fixed {
-            let function = if slot.storage == Storage::Pointer { "associated" } else { "allocated" };
             // An invented linked list must end, or `do while (associated(p))` might not.
             let ends_chain =
                 matches!(type_, Type::Derived(_)) && MAX_CHAIN.is_exceeded_by(source.name.component_count() + 1);
-            slot.allocation =
-                if ends_chain { Status::known(false) } else { self.invent_status(&source.property(function, None)) };
+            slot.allocation = if ends_chain {
+                Status::known(false)
+            } else {
+                self.invent_status(&source.status(slot.storage), Unknown::Allocation)
+            };
         }
 
         self.world.execution.has_invented_target |= slot.storage == Storage::Pointer;
@@ -323,6 +336,15 @@ impl<'p> Machine<'p> {
         self.apply_assumed_definition(&view, &source)?;
         slot.view = Some(view);
         Ok(slot)
+    }
+
+    fn invent_length(&mut self, source: &Source) -> u32 {
+        let is_varied = self.invent_fact(Unknown::Length, source.variable, &source.name);
+        if self.world.inputs.scenario.stress == Some(Stress::LargeValues) {
+            return LONG_STRING_LENGTH;
+        }
+        let usual_length = STRING_LENGTH.saturating_add(self.world.changes.appended_length).min(LONG_STRING_LENGTH);
+        if is_varied { 2 * usual_length } else { usual_length }
     }
 
     /// Invents the upper bound of a dimension whose lower bound is known.
@@ -343,13 +365,21 @@ impl<'p> Machine<'p> {
         self.traces.add(Step::Input(self.world.execution.inputs.len() as u32 - 1), [Trace::NONE; 2])
     }
 
+    /// Returns the id of an input, and records the open fact that it stands for.
+    fn input_id(&mut self, source: &Source, kind: InputKind) -> InputId {
+        if let Some(unknown) = kind.unknown() {
+            self.invent_fact(unknown, source.variable, &source.name.without_property());
+        }
+        self.world.inputs.input(source.variable, source.key, kind)
+    }
+
     pub(super) fn invent_integer(&mut self, source: &Source, kind: InputKind) -> Integer {
-        let id = self.world.inputs.input(source.variable, source.key, kind);
+        let id = self.input_id(source, kind);
         Integer { value: self.world.inputs.value(id), form: self.forms.input(id) }
     }
 
-    pub(super) fn invent_status(&mut self, source: &Source) -> Status {
-        let id = self.world.inputs.input(source.variable, source.key, InputKind::Status);
+    pub(super) fn invent_status(&mut self, source: &Source, unknown: Unknown) -> Status {
+        let id = self.input_id(source, InputKind::Status(unknown));
         let holds = self.world.inputs.value(id) > 0;
         Status { holds, input: Some(id), trace: self.record_input(source.scalar(), Data::Logical(holds), Some(id)) }
     }
@@ -433,16 +463,22 @@ impl<'p> Machine<'p> {
         };
 
         let mut id = self.world.inputs.input(source.variable, element.key, kind);
-        // Such a value is usually a size or a switch. Calls change it in only one kind of run, and never change a size.
-        if let Some(salt) = salt
-            && self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls)
-            && !self.world.inputs.is_size(id)
-        {
-            id = self.world.inputs.input(source.variable, mix(element.key, salt.exact), kind);
+        // Such a value is usually a size or a switch, which calls change only in the runs that vary their effects.
+        let mut offset = 0;
+        if let Some(salt) = salt {
+            let inputs = &mut *self.world.inputs;
+            if !inputs.is_size(id) && inputs.scenario.has_unrestrained_callees() {
+                id = inputs.input(source.variable, mix(element.key, salt.exact), kind);
+            } else if inputs.is_size(id) && inputs.scenario.varies(Unknown::SizeAfterCall) {
+                // An independent size would not fit the arrays that the earlier one has shaped.
+                offset = inputs.narrowing_step(id) * (1 + (salt.exact % 2) as i64);
+            }
         }
 
         let data = match type_ {
-            Type::Integer(kind) => Data::wrapped_integer(Some(self.world.inputs.value(id)), self.forms.input(id), kind),
+            Type::Integer(kind) => {
+                Data::wrapped_integer(self.world.inputs.value(id).checked_add(offset), self.forms.input(id), kind)
+            }
             Type::Character(length) => Data::Text(self.world.inputs.text(id, length as usize).into()),
             _ => Data::Logical(self.world.inputs.value(id) > 0),
         };

@@ -3,11 +3,14 @@
 use std::rc::Rc;
 
 use camfort_source::limits::{Cutoff, Threshold};
+use camfort_source::other_setting;
 
 use super::Machine;
 use crate::execution::Hazard;
 use crate::forms::Form;
-use crate::hash::mix;
+use crate::hash::{hash_text, mix};
+use crate::inputs::Unknown;
+use crate::label::Label;
 use crate::machine::Event;
 use crate::machine::memory::SlotId;
 use crate::program::Entity;
@@ -62,11 +65,25 @@ impl Machine<'_> {
             Event::BitField(field) => inputs.observe_bit_field(self.forms.terms(field.form)),
             Event::Query(status) => inputs.observe_query(status),
             Event::WholeAssignment(slot) => self.learn_whole_assignment(slot),
-            Event::Order(operands, promoted) => self.learn_order(operands, promoted),
-            Event::Search(text, pattern) => self.learn_string(text, pattern),
+            Event::Order(operands, promoted) => {
+                self.record_deciding_reals(&operands);
+                self.learn_order(operands, promoted);
+            }
+            Event::Search(text, pattern) => self.learn_string(text, pattern, false),
             Event::RealTest(difference, operands) => self.record_comparison(difference, operands),
-            Event::Truncation(hash) => _ = self.world.execution.truncations.insert(hash),
+            Event::Truncation(real, hash) => {
+                self.record_deciding_reals(&[real]);
+                self.world.execution.truncations.insert(hash);
+            }
             Event::LostTerm(result, lost) => _ = self.world.execution.lost_terms.insert(result, lost),
+            Event::Operation(operands, result) if inputs.scenario.records_precision => {
+                self.world.execution.precision.add_operation(operands.iter().copied(), result)
+            }
+            Event::Conversion(given, converted) if inputs.scenario.records_precision => {
+                self.world.execution.precision.add_conversion(given, converted)
+            }
+            Event::Operation(..) | Event::Conversion(..) => {}
+            Event::Dereference(pointer) => self.watch_dereference(pointer),
             Event::SignTest => inputs.observe_threshold(Number::from_float(0.0)),
             Event::DivisionByZero(_) => self.record_hazard(|| "an integer is divided by zero".to_owned()),
             Event::SinglePrecision(integer) => {
@@ -81,6 +98,23 @@ impl Machine<'_> {
             }
             Event::Static(entity, slot) => self.learn_static(entity, slot),
         }
+    }
+
+    fn record_deciding_reals(&mut self, operands: &[&Value]) {
+        if self.world.inputs.scenario.records_precision {
+            operands.iter().for_each(|operand| self.world.execution.precision.add_decision(operand));
+        }
+    }
+
+    /// Records that the run invents a value for a subject of an open fact. Returns whether that is the other value.
+    pub(super) fn invent_fact(&mut self, unknown: Unknown, key: u64, name: &Label) -> bool {
+        self.world.execution.subjects.add(unknown, key, name);
+        self.world.inputs.scenario.varies_subject(unknown, key)
+    }
+
+    /// Like [`Machine::invent_fact`], for a subject that is only a name.
+    pub(super) fn invent_named_fact(&mut self, unknown: Unknown, name: &str) -> bool {
+        self.invent_fact(unknown, hash_text(name), &name.into())
     }
 
     pub(super) fn record_hazard(&mut self, message: impl FnOnce() -> String) {
@@ -113,8 +147,10 @@ impl Machine<'_> {
         let mut terms = dimensions.flat_map(|dimension| self.forms.terms(dimension.upper.form));
         if let Some(status) = slot.allocation.input
             && terms.any(|&(input, _)| self.world.inputs.is_bound(input))
+            && let Some((unknown, key)) = self.world.inputs.subject(status)
+            && let Some(name) = self.world.execution.subjects.names(unknown, key).first().cloned()
         {
-            self.world.inputs.observe_whole_assignment(status);
+            self.invent_fact(Unknown::FirstAssignment, key, &name);
         }
     }
 
@@ -139,18 +175,19 @@ impl Machine<'_> {
             }
             // Random letters would never pass `if (scheme == 'upwind')`. Either operand may be the input.
             ((Data::Text(first), Data::Text(second)), _) => {
-                self.learn_string(left.trace, second);
-                self.learn_string(right.trace, first);
+                self.learn_string(left.trace, second, true);
+                self.learn_string(right.trace, first, true);
             }
             _ => {}
         }
     }
 
-    /// Lets later runs give a string to the inputs from which a value comes.
-    fn learn_string(&mut self, value: Trace, string: &Rc<[u8]>) {
+    /// Lets later runs give a string to the inputs from which a value comes. The code has compared the two, or else has
+    /// searched the value for the string.
+    fn learn_string(&mut self, value: Trace, string: &Rc<[u8]>, is_compared: bool) {
         for input in self.traces.nearest_inputs(value, MAX_STRING_NODES) {
             if let Some(id) = self.world.execution.inputs[input as usize].id {
-                self.world.inputs.observe_string(id, string);
+                self.world.inputs.observe_string(id, string, is_compared);
             }
         }
     }
@@ -170,6 +207,12 @@ impl Machine<'_> {
         }
 
         let address = view.address(0);
+        if entity.is_chosen_by_header() && self.invent_named_fact(Unknown::HeaderConstant, entity.name()) {
+            if let Some(other) = self.memory.cell(address).map(|cell| other_constant(&cell.value.data)) {
+                self.initialise(address, other.into());
+            }
+            return;
+        }
         if let Some(&Data::Integer(Integer { value, form: Form::CONSTANT }, kind)) =
             self.memory.cell(address).map(|cell| &cell.value.data)
             && self.world.environment.may_shrink(entity, value)
@@ -179,5 +222,15 @@ impl Machine<'_> {
             self.world.execution.constants.push((entity.name().into(), id));
             self.initialise(address, Data::Integer(integer, kind).into());
         }
+    }
+}
+
+/// Returns a value that another set-up of a model may give a constant.
+fn other_constant(data: &Data) -> Data {
+    match *data {
+        Data::Integer(integer, kind) => Data::Integer(Integer::constant(other_setting(integer.value)), kind),
+        Data::Real(number, kind) => Data::Real(Number::from_float(1.5 * number.float + 0.25).rounded(kind), kind),
+        Data::Logical(holds) => Data::Logical(!holds),
+        _ => Data::Undefined(data.type_()),
     }
 }

@@ -6,7 +6,7 @@
 //! - `excerpt` starts a run in the middle of a procedure.
 //! - `source` names the inputs, and `counterparts` says which of them the other version has too.
 //! - `opaque`, `transfers` and `skipping` stand in for calls, input/output and statements that are not executed.
-//!   `call_log` pairs the calls of two runs.
+//!   `call_results` invents what they change, and `call_log` pairs the calls of two runs.
 //! - `observe` collects the values that others can see, and `probing` watches operands.
 //! - `parallel` executes directives.
 //! - `learning` passes the roles and constraints of the inputs on to later runs.
@@ -15,6 +15,7 @@
 mod arguments;
 mod assumptions;
 mod call_log;
+mod call_results;
 mod counterparts;
 mod excerpt;
 mod invent;
@@ -46,6 +47,7 @@ pub use self::counterparts::{Axis, DummyRole, Extent, KnownChanges, Layout, Marg
 use self::parallel::Monitor;
 pub use self::setting::{Environment, Excerpt, Trial};
 use self::state::{Invention, Machine};
+use self::targets::Targets;
 use self::tokens::Tokens;
 use crate::execution::Execution;
 use crate::machine::{Arguments, Frame, Result};
@@ -77,7 +79,8 @@ pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, t
         unknown_change: None,
         defining: Vec::new(),
         defined_arrays: FxHashMap::default(),
-        aiming_statements: FxHashMap::default(),
+        fallible_reads: Vec::new(),
+        targets: Targets::default(),
         calls: CallLog::new(earlier_calls),
         monitor: Monitor::new(standard),
         execution: Execution::default(),
@@ -87,6 +90,7 @@ pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, t
         Some(excerpt) => machine.run_excerpt(excerpt, call),
         None => machine.run_with_invented_arguments(procedure, call),
     });
+    machine.record_possible_aliases();
     let halt = result.err().map(|halt| *halt);
     Execution { halt, traces: machine.traces, steps: machine.steps, ..machine.world.execution }
 }

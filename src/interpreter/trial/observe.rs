@@ -35,7 +35,7 @@ impl Observation {
     fn add_association(&mut self, slot: &Slot<'_>, source: &Source) {
         let trace = slot.allocation.trace;
         let was_allocated = slot.input.is_some_and(|(_, was_allocated)| was_allocated);
-        let status = source.property(if slot.storage == Storage::Pointer { "associated" } else { "allocated" }, None);
+        let status = source.status(slot.storage);
         self.add(&status, Data::Logical(slot.allocation.holds), trace).initial = Some(Data::Logical(was_allocated));
         if let Some(callee) = &slot.procedure {
             self.add(source, Data::Text(callee.name.as_bytes().into()), trace);

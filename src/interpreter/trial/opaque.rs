@@ -11,23 +11,21 @@ use camfort_syntax::{Intent, dummy_index};
 use rustc_hash::FxHashSet;
 
 use super::call_log::{Pairing, digest_term};
+use super::call_results::CallResults;
 use super::observe::Observation;
 use super::source::Source;
+use super::targets::Aliasing;
 use super::{Layout, Machine, Result};
-use crate::execution::{Call, CallKind, Context, HaltKind, Origin, Output, SideEffects};
+use crate::execution::{Call, CallKind, Context, HaltKind, Output, SideEffects};
 use crate::hash::{hash_text, mix};
-use crate::inputs::Stress;
-use crate::label::{Label, LabelPart};
+use crate::inputs::Unknown;
 use crate::machine::actual::Actual;
 use crate::machine::callee::{Callee, Dummy};
-use crate::machine::memory::{Referent, Slot, SlotId, Status, Storage, View};
+use crate::machine::memory::{Referent, Slot, Storage, View};
 use crate::machine::references::whole_parts;
 use crate::program::{Entity, always_aborts};
 use crate::trace::{Step, Trace};
-use crate::value::{Data, Fingerprint, Integer, RecordId, Type};
-
-/// The intrinsic procedures whose results are at least 0 and less than 1.
-const RANDOM_INTRINSICS: [&str; 3] = ["ran", "rand", "random_number"];
+use crate::value::{Data, Integer, Type};
 
 /// An actual argument that a callee may change.
 struct Target<'p> {
@@ -46,6 +44,11 @@ impl<'p> Machine<'p> {
         actuals: &[Actual<'p>],
         result: Option<Slot<'p>>,
     ) -> Result<Option<Referent<'p>>> {
+        // Only a name from a missing module is taken to be pure without a declaration that says so.
+        if callee.is_pure && !callee.is_intrinsic && self.invent_named_fact(Unknown::SideEffect, &callee.name) {
+            return self.call_opaque(&Callee::unknown(&callee.name), actuals, result);
+        }
+
         let effects = self.callee_effects(callee);
         let mut observation = Observation::default();
         let targets = self.observe_actuals(callee, effects.as_deref(), actuals, result.is_some(), &mut observation)?;
@@ -98,6 +101,8 @@ impl<'p> Machine<'p> {
         let source = call.result(&Source::new("", u64::MAX));
         let bounds = vec![(None, None); slot.rank];
         let slot = self.invent_with_bounds(slot, bounds, source)?;
+        let aliasing = (slot.storage == Storage::Pointer).then_some(Aliasing::Any);
+        let slot = self.with_aliasing(slot, aliasing)?;
         self.add_slot(slot).map(|slot| Some(Referent::Whole(slot)))
     }
 
@@ -123,6 +128,10 @@ impl<'p> Machine<'p> {
     ) -> Result<Vec<Target<'p>>> {
         let dummies = callee.dummies(effects);
         let library = library_procedure(&callee.name);
+        let is_unrestrained = callee.takes_sequences
+            && !callee.is_pure()
+            && !callee.is_intrinsic
+            && self.world.inputs.scenario.has_unrestrained_callees();
         let mut targets = Vec::new();
         for (index, actual) in actuals.iter().enumerate() {
             let position = dummy_index(actual.keyword, index, dummies.iter().map(|dummy| dummy.name));
@@ -161,8 +170,8 @@ impl<'p> Machine<'p> {
             let may_change = match (dummy, library) {
                 (Some(dummy), _) => dummy.may_change,
                 (None, Some(LibraryProcedure::ChangesOnly(positions))) => positions.contains(&index),
-                // A missing function is taken to keep its arguments, unless it is one like `nf90_get_var(id, v, x)`.
-                (None, _) => !is_function || library.is_some(),
+                // A missing function usually keeps its arguments, unless it is one like `nf90_get_var(id, v, x)`.
+                (None, _) => !is_function || library.is_some() || is_unrestrained,
             };
             if !may_change {
                 continue;
@@ -190,36 +199,9 @@ impl<'p> Machine<'p> {
         Ok(layout.shared_part(&view).map_or_else(|| actual.clone(), |part| Referent::Part(Rc::new(part))))
     }
 
-    fn shared_storages(&self, storages: Option<&FxHashSet<names::Storage>>) -> FxHashSet<u64> {
+    pub(super) fn shared_storages(&self, storages: Option<&FxHashSet<names::Storage>>) -> FxHashSet<u64> {
         let globals = storages.into_iter().flatten().filter(|storage| storage.is_global());
         globals.map(|storage| self.world.changes.shared_storage(storage)).collect()
-    }
-
-    /// Changes the variables that a callee may change. Unless `is_known`, one kind of run changes all the others too.
-    pub(super) fn change_variables(
-        &mut self,
-        effects: Option<&EffectSummary>,
-        is_known: bool,
-        call: &CallResults,
-    ) -> Result<()> {
-        let changed = self.shared_storages(effects.map(|effects| &effects.changed));
-        self.world.salts.extend(changed.iter().map(|&storage| (storage, call.salt)));
-        let is_known = is_known && !effects.is_some_and(|effects| effects.may_change_others);
-        let changes_all = !is_known && self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls);
-        // A variable that is created later needs this change too.
-        if changes_all {
-            self.world.unknown_change = Some(call.salt);
-        }
-        for index in 0..self.world.roots.len() {
-            let root = &self.world.roots[index];
-            if root.storage.is_some_and(|storage| changed.contains(&storage) || changes_all && root.is_changed_by_calls)
-            {
-                let slot = root.slot;
-                let source = root.source.clone();
-                self.change_slot(slot, call.salt, &source, &mut FxHashSet::default())?;
-            }
-        }
-        Ok(())
     }
 
     /// Adds the values that a callee can read through an argument, and returns the cells that it can reach.
@@ -327,6 +309,12 @@ impl<'p> Machine<'p> {
         side_effects: SideEffects,
     ) -> CallResults {
         self.watch_call(name, kind, side_effects);
+        if kind != CallKind::Operation {
+            self.invent_named_fact(Unknown::ChangeByCall, name);
+        }
+        if matches!(kind, CallKind::Known(_) | CallKind::Missing) && library_procedure(name).is_none() {
+            self.invent_named_fact(Unknown::SizeAfterCall, name);
+        }
         let Pairing { counterpart, salt, label } = self.world.calls.pair(name, &arguments, side_effects);
 
         let origins = arguments.iter().map(|output| output.value.trace).filter(|&trace| trace != Trace::NONE);
@@ -350,140 +338,5 @@ impl<'p> Machine<'p> {
             label,
         });
         CallResults { name: name.into(), salt: (salt, trace), label }
-    }
-
-    /// Gives an argument the values that a callee may leave in it.
-    pub(super) fn change_argument(
-        &mut self,
-        referent: &Referent<'p>,
-        view: Option<Rc<View>>,
-        source: &Source,
-        dummy: Option<Dummy<'p>>,
-    ) -> Result<()> {
-        let Some(view) = view else {
-            // The callee may allocate an argument that is not allocated.
-            if let Referent::Whole(id) = *referent
-                && let slot = self.memory.slots[id].clone()
-                && slot.presence.holds
-                && slot.storage != Storage::Fixed
-                && slot.procedure.is_none()
-                && dummy.is_none_or(|dummy| dummy.may_be_allocated)
-            {
-                let bounds = vec![(None, None); slot.rank];
-                let slot = self.invent_with_bounds(slot, bounds, source.clone())?;
-                self.memory.slots[id] = Slot { allocation: Status::known(true), is_reassociated: false, ..slot };
-            }
-            return Ok(());
-        };
-        let is_replaced = dummy.is_some_and(|dummy| dummy.intent == Some(Intent::Out));
-        self.change_view(&view, source, is_replaced, &mut FxHashSet::default())
-    }
-
-    /// Returns whether a callee is taken to keep a value that it may change. A value that is not a real is usually a
-    /// size or a switch, so only one kind of run changes it.
-    fn is_kept_by_calls(&self, data: &Data) -> bool {
-        let is_stressed = self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls);
-        match data {
-            Data::Integer(integer, _) => {
-                !is_stressed || self.forms.terms(integer.form).iter().any(|term| self.world.inputs.is_size(term.0))
-            }
-            Data::Logical(_) | Data::Text(_) => !is_stressed,
-            Data::Undefined(_) | Data::Real(..) | Data::Complex(..) | Data::Record(..) | Data::Token(_) => false,
-        }
-    }
-
-    /// Fills a view with the results of a call. `is_replaced` says that the callee keeps no value.
-    pub(super) fn change_view(
-        &mut self,
-        view: &View,
-        source: &Source,
-        is_replaced: bool,
-        visited: &mut FxHashSet<RecordId>,
-    ) -> Result<()> {
-        self.spend(view.length())?;
-        for index in 0..view.length() {
-            // The versions may pass the same data with other bounds, so the key uses the position.
-            let mut element = source.element(view, index);
-            element.key = mix(source.key, index as u64);
-            match self.load(view, index)?.data {
-                Data::Record(record, _) => self.change_record(record, &source.object(&element), visited)?,
-                Data::Token(token) => {
-                    let value = self.changed_token(token, source.salt)?;
-                    self.store(view, index, value)?;
-                }
-                data if !is_replaced && self.is_kept_by_calls(&data) => {}
-                _ => {
-                    let value = self.invent_value(source, element, view.type_)?;
-                    self.store(view, index, value)?;
-                }
-            }
-        }
-        Ok(())
-    }
-
-    fn change_record(&mut self, record: RecordId, source: &Source, visited: &mut FxHashSet<RecordId>) -> Result<()> {
-        let Some(salt) = source.salt else { return Ok(()) };
-        // Pointers may form a cycle.
-        let is_new = visited.insert(record);
-        if !is_new {
-            return Ok(());
-        }
-
-        let type_ = Rc::clone(&self.memory.records[record].type_);
-        self.world.objects.entry(record).and_modify(|input| input.salt = Some(salt));
-        self.nested(|machine| {
-            for position in 0..type_.components.len() {
-                if let Some(slot) = machine.memory.records[record].slots[position] {
-                    let component = machine.component_source(source, &type_, position);
-                    machine.change_slot(slot, salt, &component, visited)?;
-                }
-            }
-            Ok(())
-        })
-    }
-
-    /// Changes a variable or component. An input gets a new salt, because the other version may not have used it yet.
-    pub(super) fn change_slot(
-        &mut self,
-        id: SlotId,
-        salt: (Fingerprint, Trace),
-        source: &Source,
-        visited: &mut FxHashSet<RecordId>,
-    ) -> Result<()> {
-        let slot = self.memory.slots[id].clone();
-        let source = Source { salt: Some(salt), ..source.clone() };
-        let Some(region) = slot.current_input() else {
-            let Some(view) = slot.allocated_view() else { return Ok(()) };
-            return self.change_view(view, &source, false, visited);
-        };
-        self.world.regions[region].source.salt = Some(salt);
-        for address in self.memory.filled_addresses(&self.world.regions[region].view) {
-            match self.memory.cell(address).map(|cell| &cell.value.data) {
-                Some(&Data::Record(record, _)) => self.change_record(record, &source, visited)?,
-                data if data.is_none_or(|data| self.is_kept_by_calls(data)) => {}
-                // The next use invents the value again, from the new salt.
-                _ => *self.memory.cell_mut(address) = None,
-            }
-        }
-        Ok(())
-    }
-}
-
-/// The hashes from which the results of one call are invented.
-pub(super) struct CallResults {
-    name: Rc<str>,
-    salt: (Fingerprint, Trace),
-    label: u64,
-}
-
-impl CallResults {
-    /// Names the value that the call leaves in an argument, or its result if the argument has no name.
-    pub(super) fn result(&self, argument: &Source) -> Source {
-        let result = LabelPart::Result(Rc::clone(&self.name));
-        let name =
-            if argument.name.as_name() == Some("") { Label::new(result) } else { argument.name.followed_by(result) };
-        let variable = mix(hash_text(&*self.name), argument.key);
-        let origin = if RANDOM_INTRINSICS.contains(&&*self.name) { Origin::Random } else { Origin::Result };
-        Source { variable, origin, salt: Some(self.salt), ..Source::new(name, mix(variable, self.label)) }
     }
 }

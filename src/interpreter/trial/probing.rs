@@ -15,7 +15,7 @@ use crate::machine::memory::Referent;
 use crate::probe::{INDEX_SPREAD, OperandRole, Probe};
 use crate::program::ExpressionId;
 use crate::trace::{Step, Trace};
-use crate::value::{Data, Integer, Operand, Type, Value};
+use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
 /// The number of nodes that are searched to show that no input changes a subscript.
 const MAX_CONSTANT_NODES: Hint = 50;
@@ -39,9 +39,9 @@ impl<'p> Machine<'p> {
     }
 
     /// Records that a run has tested the sign of a real, or whether it is zero.
-    pub(super) fn record_comparison(&mut self, difference: Exact, operands: [Trace; 2]) {
-        if self.world.probes.is_some() && difference != Exact::ZERO {
-            self.world.execution.comparisons.push((difference.residue(), operands));
+    pub(super) fn record_comparison(&mut self, difference: Number, operands: [Trace; 2]) {
+        if self.world.probes.is_some() && difference.exact != Exact::ZERO {
+            self.world.execution.comparisons.push((difference.fingerprint(), operands));
         }
     }
 

@@ -10,8 +10,8 @@ use camfort_source::Span;
 use camfort_syntax::visit::{Access, walk_references, walk_subexpressions};
 use camfort_syntax::*;
 
+use super::call_results::CallResults;
 use super::observe::Observation;
-use super::opaque::CallResults;
 use super::source::Source;
 use super::{Machine, Result};
 use crate::execution::{CallKind, Halt, HaltKind, SideEffects};

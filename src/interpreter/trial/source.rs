@@ -7,7 +7,7 @@ use super::{Axis, KnownChanges, Layout, Margins};
 use crate::execution::{Element, Origin};
 use crate::hash::{hash_text, mix};
 use crate::label::{Label, LabelPart};
-use crate::machine::memory::View;
+use crate::machine::memory::{Storage, View};
 use crate::trace::Trace;
 use crate::value::{Fingerprint, Type};
 
@@ -97,6 +97,11 @@ impl Source {
             salt: None,
             ..*self
         }
+    }
+
+    /// Returns the name of the property that says whether the variable is allocated or associated.
+    pub(super) fn status(&self, storage: Storage) -> Source {
+        self.property(if storage == Storage::Pointer { "associated" } else { "allocated" }, None)
     }
 
     /// Returns the axis of a dimension, with its position in the order that both versions share.

@@ -12,6 +12,7 @@ use super::counterparts::{KnownChanges, Layout};
 use super::parallel::Monitor;
 use super::setting::{Environment, Excerpt};
 use super::source::Source;
+use super::targets::Targets;
 use super::tokens::Tokens;
 use crate::execution::Execution;
 use crate::inputs::{Assumption, InputId, Inputs};
@@ -54,8 +55,9 @@ pub(super) struct Invention<'p> {
     pub(super) defining: Vec<Label>,
     /// The value of each assignment that defines a region, by the last call that may have changed that region.
     pub(super) defined_arrays: FxHashMap<(usize, Site, Option<Trace>), Rc<Operand>>,
-    /// The statements that aim each pointer near an edit.
-    pub(super) aiming_statements: FxHashMap<EntityId, Vec<Located<'p>>>,
+    /// The READ statements near an edit that ran, and that handle a failure.
+    pub(super) fallible_reads: Vec<Site>,
+    pub(super) targets: Targets,
     pub(super) calls: CallLog<'p>,
     pub(super) monitor: Monitor<'p>,
     pub(super) execution: Execution,

@@ -1,39 +1,107 @@
-//! Aims pointers as the program does, so that a run shows which of them share a target.
+//! Lets pointers share their targets, in the runs that vary them.
+//!
+//! If a pointer assignment in the program can be evaluated, it gives the pointer its target. A pointer whose target the
+//! program does not show is *open*. All open pointers of one type then start at the first element of one *pool*, and
+//! so does one of the other possible targets in each run. If the program copies objects, one pointer component of all
+//! of them has a pool too.
 
+use std::rc::Rc;
+
+use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::SymbolKind;
-use camfort_source::limits::Cutoff;
-use camfort_syntax::{ExpressionKind, Reference, StatementId, StatementKind};
+use camfort_syntax::forms::as_reference;
+use rustc_hash::FxHashMap;
 
 use super::source::Source;
-use super::state::{Located, Shared};
+use super::state::{Root, Shared};
 use super::{Machine, Result};
-use crate::inputs::Stress;
-use crate::machine::memory::{Slot, SlotId, Storage};
-use crate::program::{File, Program};
-use crate::value::Type;
+use crate::hash::{hash_entity, hash_text, mix};
+use crate::inputs::Unknown;
+use crate::label::Label;
+use crate::machine::memory::{Slot, SlotId, Storage, View};
+use crate::program::Site;
+use crate::value::{Integer, Type};
 
-const MAX_FILES: Cutoff = Cutoff::new(12, "files that are searched for the targets of one pointer");
+/// The key that all open pointers have as subjects of [`Unknown::SharedTarget`].
+const OPEN_POINTERS: u64 = 0;
+/// The number of elements in a pool. It costs only the cells that a run touches.
+const POOL_LENGTH: i64 = 1 << 20;
+
+/// The storage that an invented variable may share.
+pub(super) enum Aliasing {
+    /// It is an open pointer.
+    Any,
+    /// It has storage of its own, at which an open pointer may aim.
+    Target,
+    /// It is such a target, and this pointer component, whose target a copy of its object has too.
+    Component(EntityId),
+}
+
+/// The way in which a variable gets its storage.
+pub(super) enum Aim<'p> {
+    /// It is this pointer, with the target that the program gives it.
+    Shown(Slot<'p>),
+    Invented(Option<Aliasing>),
+}
+
+/// The variables of one type that may share a pool. With a component, they are that component of different objects.
+type Group = (Type, Option<EntityId>);
+
+/// The pointers and targets of one run.
+#[derive(Default)]
+pub(super) struct Targets {
+    /// The variables of each group, with their keys.
+    candidates: FxHashMap<Group, Vec<(u64, Label)>>,
+    /// The first address of each group's pool.
+    pools: FxHashMap<Group, i64>,
+}
 
 impl<'p> Machine<'p> {
-    /// Returns a pointer with the target that the program gives it, if this run is to have that.
-    pub(super) fn aimed_pointer(&mut self, slot: &Slot<'p>, shared: &Shared, source: &Source) -> Option<Slot<'p>> {
-        // Only a pointer near an edit calls for such a run, but any other may then share its target.
-        let is_stressed = matches!(self.world.inputs.scenario.stress, Some(Stress::AimedPointers(_)));
-        if slot.storage != Storage::Pointer
-            || slot.declared_type == Type::Unknown
-            || !is_stressed && !self.world.environment.is_near_edit(shared.variable.name())
-        {
-            return None;
+    /// Decides how a module variable or a component gets its storage.
+    pub(super) fn aim(&mut self, slot: &Slot<'p>, shared: Option<&Shared>, source: &Source) -> Aim<'p> {
+        if slot.storage != Storage::Pointer || !self.may_be_aliased(slot) {
+            return Aim::Invented(None);
         }
-        let statements = self.world.aiming_statements.entry(shared.variable.clone());
-        let statements = statements.or_insert_with(|| aiming_statements(self.program, shared));
-        let count = &mut self.world.execution.aiming_statements;
-        *count = statements.len().max(*count);
+        let Some(shared) = shared else { return Aim::Invented(Some(Aliasing::Any)) };
+        let assignments = self.program.pointer_assignments(&shared.variable);
 
-        let Stress::AimedPointers(number) = self.world.inputs.scenario.stress? else { return None };
-        let &(file, id) = statements.get(number).or(statements.last())?;
-        let (pointer, target) = association(file, id)?;
-        if self.world.defining.contains(&source.name) {
+        // The run with a number gives each pointer the target of its statement with that number, or of its last one.
+        let mut chosen = assignments.lasting.len().saturating_sub(1);
+        for number in 0..assignments.lasting.len() {
+            if self.invent_fact(Unknown::Target, number as u64, &source.name) {
+                chosen = number;
+            }
+        }
+
+        let scenario = &self.world.inputs.scenario;
+        let is_aimed = scenario.varies(Unknown::Target) || scenario.varies(Unknown::SharedTarget);
+        let statements = if is_aimed { &assignments.lasting[..] } else { &[] };
+        let pointers = statements.iter().map(|&site| self.aimed_pointer(slot, shared, source, site));
+        let pointers = pointers.collect::<Option<Vec<_>>>();
+        let is_open = assignments.is_incomplete || pointers.is_none();
+        // In a pool, the `next` of a linked list would be its own object.
+        let is_link = shared.object.is_some() && matches!(slot.declared_type, Type::Derived(_));
+        match pointers.and_then(|pointers| pointers.into_iter().nth(chosen)) {
+            Some(pointer) if !is_open => Aim::Shown(pointer),
+            _ if is_link => Aim::Invented(None),
+            _ if is_open => Aim::Invented(Some(Aliasing::Any)),
+            _ if shared.object.is_some() => Aim::Invented(Some(Aliasing::Component(shared.variable.clone()))),
+            _ => Aim::Invented(Some(Aliasing::Target)),
+        }
+    }
+
+    /// Returns whether it can matter which other variables have the storage of a variable.
+    fn may_be_aliased(&self, slot: &Slot<'p>) -> bool {
+        self.world.changes.may_reorder_accesses && slot.declared_type != Type::Unknown
+    }
+
+    /// Returns a pointer with the target that a statement gives it, unless that needs the statement's local variables.
+    fn aimed_pointer(&mut self, slot: &Slot<'p>, shared: &Shared, source: &Source, site: Site) -> Option<Slot<'p>> {
+        let (file, id) = (self.program.file(site.file)?, site.statement);
+        let (pointer, target) = file.pointer_assignment(id)?;
+        let target = as_reference(target)?;
+        let is_variable = matches!(file.entity_at(id, target)?.symbol().kind, SymbolKind::Variable);
+        if !is_variable || self.world.defining.contains(&source.name) {
             return None;
         }
         let aim = |machine: &mut Self| -> Result<SlotId> {
@@ -45,38 +113,68 @@ impl<'p> Machine<'p> {
         let aimed = self.as_definition(source, |machine| machine.in_set_up((file, id), aim))?;
         Some(Slot { is_reassociated: false, ..self.memory.slots[aimed].clone() })
     }
-}
 
-/// Returns the statements that aim a module variable or a component at a target, and leave it there.
-fn aiming_statements<'p>(program: &'p Program<'p>, shared: &Shared) -> Vec<Located<'p>> {
-    let name = shared.variable.name();
-    let mut statements = Vec::new();
-    for file in MAX_FILES.take(program.files_that_may_aim(name, shared.object.is_some())) {
-        for id in file.tree.statements.indices() {
-            let Some((pointer, target)) = association(file, id) else { continue };
-            let is_pointer = match (&pointer.parts[..], shared.object) {
-                ([_], None) => file.entity_at(id, pointer).is_some_and(|entity| entity.identity() == shared.variable),
-                ([_, component], Some(_)) => file.text(component.name.name) == name,
-                _ => false,
+    /// Moves an invented variable into the pool of its type, if this run is to do so. Its own cells are then unused.
+    pub(super) fn with_aliasing(&mut self, mut slot: Slot<'p>, aliasing: Option<Aliasing>) -> Result<Slot<'p>> {
+        let (Some(aliasing), Some((region, _)), true) = (aliasing, slot.input, self.may_be_aliased(&slot)) else {
+            return Ok(slot);
+        };
+        let region = &self.world.regions[region];
+        let view = Rc::clone(&region.view);
+        let general = (view.type_, None);
+        let memberships = match aliasing {
+            Aliasing::Any => vec![(general, OPEN_POINTERS)],
+            Aliasing::Target => vec![(general, region.source.variable)],
+            Aliasing::Component(component) => {
+                let key = hash_entity(component.clone());
+                vec![(general, region.source.variable), ((view.type_, Some(component)), key)]
+            }
+        };
+
+        let name = region.source.name.clone();
+        for (group, key) in memberships {
+            self.world.targets.candidates.entry(group.clone()).or_default().push((key, name.clone()));
+            let scenario = &self.world.inputs.scenario;
+            let is_pooled = scenario.varies_subject(Unknown::SharedTarget, key)
+                || key == OPEN_POINTERS && scenario.varies(Unknown::SharedTarget);
+            if is_pooled && view.length() as i64 <= POOL_LENGTH {
+                slot.view = Some(Rc::new(View { offset: self.pool(group)?, ..View::clone(&view) }));
+            }
+        }
+        Ok(slot)
+    }
+
+    /// Returns the first address of a group's pool.
+    fn pool(&mut self, group: Group) -> Result<i64> {
+        if let Some(&address) = self.world.targets.pools.get(&group) {
+            return Ok(address);
+        }
+        let type_ = group.0;
+        // The versions number their derived types differently.
+        let type_hash = match type_ {
+            Type::Derived(key) => hash_text(self.record_type(key)?.ancestry[0].name()),
+            intrinsic => hash_text(format!("{intrinsic:?}")),
+        };
+        let source = Source::new("a shared target", mix(type_hash, group.1.clone().map_or(0, hash_entity)));
+        let bounds = vec![(None, Some(Integer::constant(POOL_LENGTH)))];
+        let pool = self.invent_with_bounds(Slot::empty(type_, 1, Storage::Fixed), bounds, source.clone())?;
+        let address = pool.view.as_ref().map_or(0, |view| view.offset);
+        let slot = self.add_slot(pool)?;
+        self.add_global(Root { storage: Some(source.key), ..Root::new(source, slot) })?;
+        self.world.targets.pools.insert(group, address);
+        Ok(address)
+    }
+
+    /// Records the variables of this run that may share storage with another one.
+    pub(super) fn record_possible_aliases(&mut self) {
+        for ((_, component), variables) in std::mem::take(&mut self.world.targets.candidates) {
+            let may_share = || match &component {
+                Some(component) => self.program.copies_owner_of(component),
+                None => variables.iter().any(|&(key, _)| key == OPEN_POINTERS),
             };
-            // In an exchange of two pointers, `old => new` holds only until `new` gets another target.
-            let later = file.unit_of(id).into_iter().flat_map(|unit| unit.statements()).filter(|&&other| other > id);
-            let mut later_pointers = later.filter_map(|&other| association(file, other)).map(|(pointer, _)| pointer);
-            if is_pointer && !later_pointers.any(|pointer| pointer.names() == target.names()) {
-                statements.push((file, id));
+            if variables.len() > 1 && may_share() {
+                variables.iter().for_each(|(key, name)| _ = self.invent_fact(Unknown::SharedTarget, *key, name));
             }
         }
     }
-    statements
-}
-
-/// Returns the pointer and the target of a pointer assignment, unless the target is the result of a function.
-fn association(file: &File, id: StatementId) -> Option<(&Reference, &Reference)> {
-    let StatementKind::PointerAssignment { target: pointer, value } =
-        file.tree.statements[id].kind.executed_statement()
-    else {
-        return None;
-    };
-    let ExpressionKind::Reference(target) = &value.kind else { return None };
-    matches!(file.entity_at(id, target)?.symbol().kind, SymbolKind::Variable).then_some((pointer, target))
 }

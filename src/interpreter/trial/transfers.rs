@@ -7,7 +7,7 @@ use super::observe::Observation;
 use super::source::Source;
 use super::{Machine, Result};
 use crate::execution::{CallKind, Context, SideEffects};
-use crate::inputs::Stress;
+use crate::inputs::Unknown;
 use crate::machine::Use;
 use crate::machine::loops::IndexScope;
 use crate::machine::memory::Referent;
@@ -16,6 +16,8 @@ use crate::value::{Data, Value};
 
 /// The specifiers that a statement other than INQUIRE assigns.
 const RESULT_SPECIFIERS: &[&str] = &["iostat", "iomsg", "size", "newunit", "id"];
+
+const END_OF_FILE: i64 = -1;
 
 impl<'p> Machine<'p> {
     pub(super) fn record_stop(&mut self, code: Option<&Value>) {
@@ -119,16 +121,22 @@ impl<'p> Machine<'p> {
         file.walk_entities(site.statement, |entity, _, _| {
             is_near_edit |= self.world.environment.is_near_edit(entity.name())
         });
-        let reads = &mut self.world.execution.fallible_reads;
+        let reads = &mut self.world.fallible_reads;
         if !is_near_edit || reads.contains(&site) {
             return None;
         }
         reads.push(site);
 
-        let Stress::FailedRead(number, status) = self.world.inputs.scenario.stress? else { return None };
-        let jump = specifier(if status < 0 { "end" } else { "err" });
-        let is_handled = jump.or(specifier("iostat")).is_some();
-        (number + 1 == reads.len() && is_handled).then(|| (status, jump.and_then(forms::as_label)))
+        // The versions agree on the order of their first executions, and not on the statements.
+        let number = reads.len() as u64;
+        let mut failure = None;
+        for (key, (status, keyword)) in (2 * number..).zip([(END_OF_FILE, "end"), (1, "err")]) {
+            let jump = specifier(keyword);
+            if self.invent_fact(Unknown::ReadFailure, key, &"read".into()) && jump.or(specifier("iostat")).is_some() {
+                failure = Some((status, jump.and_then(forms::as_label)));
+            }
+        }
+        failure
     }
 
     fn transfer_namelist(

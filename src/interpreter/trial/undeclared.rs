@@ -1,9 +1,9 @@
 //! Values whose declarations are missing, because a library's modules or a generated file are not in the project.
 //!
 //! Such a value is a token, which is keyed by the designator that it stands for: `g%dx(2,3)` is the same token wherever
-//! and whenever it is read. It becomes an input of a definite type where its use leaves no choice: in a condition, a
-//! subscript, an assignment, or beside a real. A sum, difference or product of tokens waits for that type. Any other
-//! operation is a call that is not inlined, and so agrees only with the same operation in the other version.
+//! it is read, until a call changes it. It becomes an input of a definite type where its use leaves no choice: in a
+//! condition, a subscript, an assignment, or beside a real. A sum, difference or product of tokens waits for that type.
+//! Any other operation is a call that is not inlined, and so agrees only with the same operation in the other version.
 
 use camfort_source::Span;
 use camfort_syntax::{BinaryOperator, DoControl, StatementKind};
@@ -14,6 +14,7 @@ use super::tokens::Token;
 use super::{Machine, Result};
 use crate::execution::{Element, Origin};
 use crate::hash::{hash_text, mix};
+use crate::inputs::Unknown;
 use crate::machine::actual::Actual;
 use crate::machine::callee::undeclared_type;
 use crate::machine::memory::{Referent, Slot, SlotId, Storage};
@@ -29,15 +30,13 @@ impl<'p> Machine<'p> {
         let source = Source { origin: Origin::Undeclared, ..Source::new(entity.name(), hash_text(entity.name())) };
         let slot = self.invent_with_bounds(Slot::empty(type_, 0, Storage::Fixed), Vec::new(), source.clone())?;
         let slot = self.add_slot(slot)?;
-        // The counter may belong to the missing module, so its last value is an output.
-        if is_counter {
-            self.world.roots.push(Root {
-                storage: Some(source.key),
-                is_changed_by_calls: true,
-                ..Root::new(source, slot)
-            });
-        }
-        Ok(slot)
+        self.add_global(Root {
+            storage: Some(source.key),
+            is_changed_by_calls: is_counter || type_ == Type::Unknown,
+            // The counter may belong to the missing module, so its last value is an output.
+            is_result: is_counter,
+            ..Root::new(source, slot)
+        })
     }
 
     /// Like [`Machine::typed`], given the type of a dummy argument. After `call split(p%cells)` has shown an integer,
@@ -106,6 +105,12 @@ impl<'p> Machine<'p> {
         let (whole, element) = self.world.tokens.designator(token);
         let whole = whole.object(&element);
         let source = component.map_or_else(|| whole.clone(), |name| whole.component(name, true, None));
+        let is_plain_component = component.is_some() && subscripts.is_empty();
+        let is_function = !is_plain_component && self.invent_fact(Unknown::SideEffect, source.variable, &source.name);
+        if is_function && !self.are_loop_indices(subscripts) {
+            return Ok(None);
+        }
+
         let mut element = source.scalar();
         for actual in subscripts {
             let subscript = self.value_of(actual.referent.clone())?.element(0);
@@ -115,8 +120,28 @@ impl<'p> Machine<'p> {
             element.position = element.position.wrapping_add(index as i32);
             trace = self.join(trace, subscript.trace);
         }
+        // Such a function has a state for each list of arguments, so that loops around `dz(k)` may be interchanged.
+        if is_function {
+            element.key = mix(element.key, self.world.calls.next_count(element.key));
+        }
         let part = self.input_for(mix(token, element.key), &source, element, Type::Unknown)?;
         Ok(Some(Value { trace: self.join(part.trace, trace), ..part }))
+    }
+
+    /// Returns whether some integer arguments look like subscripts: one is not constant, and a callee can change none.
+    fn are_loop_indices(&self, actuals: &[Actual<'p>]) -> bool {
+        let tree = &*self.file.tree;
+        let is_counter = |name: &str| {
+            let headers = tree.constructs_around(self.statement).map(|construct| construct.headers[0]);
+            let mut controls = headers.flat_map(|id| tree.statements[id].kind.loop_controls());
+            controls.any(|(counter, ..)| self.file.text(counter.name) == name)
+        };
+        let is_constant = |actual: &Actual<'p>| match &actual.referent {
+            Referent::Value(Operand::Scalar(value)) => self.traces.is_constant(value.trace),
+            _ => false,
+        };
+        !actuals.iter().all(is_constant)
+            && actuals.iter().all(|actual| !actual.is_definable || actual.name.is_some_and(is_counter))
     }
 
     /// Returns the token for a sum, difference or product of tokens and integers.

@@ -11,8 +11,7 @@ use super::source::Source;
 use super::state::Invention;
 use super::{Machine, Result};
 use crate::execution::{Fault, Halt, Violation};
-use crate::hash::{hash_text, mix};
-use crate::inputs::{Comparisons, Reals};
+use crate::inputs::{Comparisons, Unknown};
 use crate::machine::actual::Actual;
 use crate::machine::callee::Callee;
 use crate::machine::flow::{Flow, Iteration};
@@ -175,12 +174,8 @@ impl<'p> World<'p> for Invention<'p> {
         Ok(Type::Unknown)
     }
 
-    /// The build chooses such a kind. It is single precision in some runs, so that two such kinds can differ.
     fn missing_kind(machine: &mut Machine<'p>, name: &str) -> Result<i64> {
-        machine.world.execution.missing_kinds.insert(name.to_ascii_lowercase());
-        let scenario = &machine.world.inputs.scenario;
-        let is_single = scenario.reals == Reals::Signed && mix(scenario.real_seed, hash_text(name)).is_multiple_of(2);
-        Ok(if is_single { 4 } else { 8 })
+        Ok(if machine.invent_named_fact(Unknown::Kind, &name.to_ascii_lowercase()) { 4 } else { 8 })
     }
 
     fn missing_part(

@@ -243,6 +243,11 @@ impl Project {
         self.words().sources(name, Mention::Defined)
     }
 
+    /// Returns the source files that contain a lower-case word.
+    pub fn files_with_word<'p>(&'p self, word: &str) -> impl Iterator<Item = &'p Path> + use<'p> {
+        self.words().sources(word, Mention::Any)
+    }
+
     /// Returns the source files that may allocate a variable or a component with a lower-case name, or aim it.
     pub fn files_that_may_reshape<'p>(
         &'p self,

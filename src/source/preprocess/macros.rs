@@ -8,6 +8,7 @@ use rustc_hash::FxHashMap;
 use super::identifier::{is_word_byte, split_word};
 use crate::c_comments;
 use crate::classes::{first_nonblank, trim_end};
+use crate::other_setting;
 
 /// The rules by which macros are expanded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -49,6 +50,15 @@ pub(super) struct Macro {
 impl Macro {
     pub(super) fn object_like(name: &[u8], body: &[u8]) -> Macro {
         Macro::new(name, None, false, body)
+    }
+
+    /// Parses the text after `#define`, with another value for the digits that start its first number, if it has one.
+    pub(super) fn with_other_number(text: &[u8]) -> Option<Macro> {
+        let start =
+            text.array_windows().position(|&[before, byte]| !is_word_byte(before) && byte.is_ascii_digit())? + 1;
+        let end = start + text[start..].iter().take_while(|byte| byte.is_ascii_digit()).count();
+        let number = other_setting(str::from_utf8(&text[start..end]).ok()?.parse().ok()?);
+        Macro::parse(&[&text[..start], number.to_string().as_bytes(), &text[end..]].concat()).ok()
     }
 
     fn new(name: &[u8], parameters: Option<&[&[u8]]>, variadic: bool, body: &[u8]) -> Macro {

@@ -117,9 +117,15 @@ impl Prescanner<'_> {
                 Ok(definition) if configuration.keeps_name(&definition.name) => {
                     self.preprocessor.macros.define_example(&definition.name, 1);
                 }
-                Ok(definition) => {
+                Ok(mut definition) => {
                     if self.is_default_definition(&definition) {
                         self.output.defaulted_macros.push(definition.name.clone());
+                        if configuration.replaced_defaults().any(|name| name.as_bytes() == definition.name) {
+                            let Some(other) = Macro::with_other_number(rest) else {
+                                return self.preprocessor.macros.define_example(&definition.name, 1);
+                            };
+                            definition = other;
+                        }
                     }
                     self.output.defined_macros.push((definition.name.clone(), Span::new(span.start, next_line)));
                     self.preprocessor.macros.define(match configuration.switch_value(&definition.name) {

@@ -56,7 +56,7 @@ impl Preprocessor {
                     self.macros.define(Macro::object_like(name, value.to_string().as_bytes()))
                 }
                 MacroSetting::Example(value) => self.macros.define_example(name, value),
-                MacroSetting::Switched(_) => {}
+                MacroSetting::Switched(_) | MacroSetting::OtherDefault => {}
             }
         }
         if options.configuration.has_openmp {

@@ -9,6 +9,7 @@ use crate::common::Folder;
 use crate::common::fixtures::{fixture, folders_in, read_files};
 use crate::common::guarded::{
     OPENING, checked_output, compiled_output, guard, is_error_or_review, output_of_build, program_versions, status_of,
+    version,
 };
 use crate::{has_long_runs, trial, trial_for_each, trial_name};
 
@@ -32,6 +33,7 @@ pub fn trials() -> Vec<Trial> {
         table("strides.txt", has_the_expected_errors),
         oracle_table("sections.txt", passes_only_if_finished),
         table("overruns.txt", has_the_expected_errors),
+        table("unknowns.txt", has_its_verdict_in_both_modes),
         oracle_table("declarations.txt", passes_only_the_right_version),
     ];
     let mut trials = trial_for_each(folders_in("guard/changes"), has_the_expected_output);
@@ -208,4 +210,29 @@ fn passes_only_the_right_version(case: &str) {
         assert!(statuses.contains(&gate.status), "{version}\n{}{}", gate.output, gate.notes);
         assert_eq!(output_of_build(&folder, version, &build) == expected, gate.status == 0, "the output of {version}");
     }
+}
+
+/// Runs the gate with and without `=algebraic`.
+fn has_its_verdict_in_both_modes(case: &str) {
+    let (expected, code) = case.strip_prefix("> ").unwrap().split_once('\n').unwrap();
+    let (verdict, words) = expected.split_once(": ").unwrap_or((expected, ""));
+    let code = if code.starts_with("! file ") { code.to_owned() } else { format!("! file a.F90\n{code}") };
+    let mut files = vec![("new/camfort.toml".to_owned(), String::new())];
+    for (name, text) in code.split("! file ").skip(1).map(|file| file.split_once('\n').unwrap()) {
+        files.extend([(format!("old/{name}"), version(text, 0)), (format!("new/{name}"), version(text, 1))]);
+    }
+    let folder = Folder::with(&Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))));
+
+    let [exact, algebraic] = ["--same-results", "--same-results=algebraic"].map(|mode| guard(&folder, &[mode]));
+    let statuses = match verdict {
+        "pass" => [0, 0],
+        "review" => [3, 3],
+        "error" => [1, 1],
+        "rounding" => [1, 0],
+        "rounding and review" => [1, 3],
+        other => panic!("'{other}' is not a verdict"),
+    };
+    let report = format!("{}{}{}", exact.output, algebraic.output, algebraic.notes);
+    assert_eq!([exact.status, algebraic.status], statuses, "{report}");
+    assert!(algebraic.output.contains(words), "{report}");
 }

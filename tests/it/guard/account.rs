@@ -3,13 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::common::Folder;
-use crate::common::guarded::{guard, is_error_or_review, status_of};
-
-/// Returns the old or the new version of a text with choices `{old|new}`.
-fn version(text: &str, side: usize) -> String {
-    let parts = text.split(['{', '}']).enumerate();
-    parts.map(|(index, part)| if index % 2 == 0 { part } else { part.split('|').nth(side).unwrap() }).collect()
-}
+use crate::common::guarded::{guard, is_error_or_review, status_of, version};
 
 #[test]
 fn the_marked_lines_are_reported() {

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use crate::common::Folder;
+use crate::common::guarded::version;
 
 /// In these sources, `{before|now}` marks a difference between the two versions.
 const GRID: &str = "\
@@ -56,13 +57,6 @@ SUBROUTINE ZzOcean(ZzOut)
   CALL ZzUnknown(ZzFlux)
 END SUBROUTINE
 ";
-
-/// Returns the first or the second version of a source.
-fn version(text: &str, side: usize) -> String {
-    let choose =
-        |(position, part): (usize, &str)| part.split('|').nth(position % 2 * side).expect("there are two").to_owned();
-    text.split(['{', '}']).enumerate().map(choose).collect()
-}
 
 /// Creates the folders `before` and `now`.
 fn versions(files: &[(&str, &str)]) -> Folder {

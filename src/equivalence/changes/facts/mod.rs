@@ -25,7 +25,6 @@ use camfort_syntax::StatementId;
 use rustc_hash::FxBuildHasher;
 
 use self::collect::Collector;
-use super::structure::units;
 use super::versions::ProgramPair;
 use crate::wording::location;
 
@@ -144,7 +143,8 @@ pub(crate) fn changed_facts<'p>(
     let mut unpaired = [Vec::new(), Vec::new()];
     for &(index, versions) in files {
         for (side, file) in Side::enumerate(versions) {
-            let whole_units = file.into_iter().flat_map(units).filter(|unit| !unit.file.tree.is_fragment(unit.id));
+            let whole_units =
+                file.into_iter().flat_map(File::units).filter(|unit| !unit.file.tree.is_fragment(unit.id));
             let facts = whole_units.flat_map(|unit| Collector::facts(pair, side, unit));
             unpaired[side].extend(facts.map(|fact| (index, fact)));
         }

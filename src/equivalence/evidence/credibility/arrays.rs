@@ -6,10 +6,10 @@ use camfort_interpreter::execution::{Call, CallKind};
 use camfort_interpreter::program::ProgramUnit;
 use camfort_project::workspace::Side::{self, New, Old};
 
-use super::{Critic, guessed_bounds};
+use super::Critic;
 use crate::cause::Cause;
 use crate::changes::structure::statement_words;
-use crate::obstacle::Obstacle;
+use crate::obstacle::{Obstacle, guessed_bounds};
 use crate::runs::differences::{Difference, changed_argument};
 
 impl Critic<'_> {

@@ -64,18 +64,6 @@ fn missing_source(reason: String, help: String) -> Obstacle {
     Obstacle::new(Cause::MissingSource, reason).with_help(help)
 }
 
-/// Returns the objection to a difference that depends on the bounds of an array.
-pub(crate) fn guessed_bounds(array: &Label) -> Obstacle {
-    let reason = format!(
-        "the runs had to guess the bounds of arrays such as '{array}', and the versions differ only for some guesses"
-    );
-    let help = format!(
-        "state the bounds under `[guard] assume` in camfort.toml, as in \"lbound({array}, 1) == 0\" and \
-         \"ubound({array}, 1) == nx\""
-    );
-    Obstacle::new(Cause::GuessedBounds, reason).with_help(help)
-}
-
 impl<'c> Critic<'c> {
     pub(crate) fn new(runner: &'c Runner<'c>, runs: &'c [Execution; 2]) -> Self {
         let paired = runs[New].calls.iter().filter_map(|call| call.counterpart).collect();
@@ -95,10 +83,10 @@ impl<'c> Critic<'c> {
     /// Returns the first reason to doubt a difference. Any one is enough, so their order only selects the message.
     fn objection(&self, difference: Difference<'c>, sources: &[Sources<'c>; 2]) -> Option<Obstacle> {
         self.renamed_macro()
-            // The runs invented a value, a kind or a type.
+            // The runs invented a value or a type.
+            .or_else(|| self.replaced_default())
             .or_else(|| self.invented_source(New, difference, &sources[New]))
             .or_else(|| self.invented_source(Old, difference, &sources[Old]))
-            .or_else(|| self.missing_kind())
             .or_else(|| self.untyped_values(difference))
             .or_else(|| self.unmatched_type(difference))
             // The runs guessed the bounds or the layout of an array.
@@ -348,13 +336,12 @@ impl<'c> Critic<'c> {
         Some(Obstacle::new(Cause::RenamedMacro, reason).with_help(help))
     }
 
-    /// Objects to kinds that the runs had to guess, unless both versions have the same.
-    fn missing_kind(&self) -> Option<Obstacle> {
-        let kind = self.runs[Old].missing_kinds.symmetric_difference(&self.runs[New].missing_kinds).next()?;
-        // Only the runs with signed reals may take a missing kind, as in `real(wp)`, for single precision.
-        let is_single = self.runner.inputs.scenario().reals == Reals::Signed;
-        let reason = format!("only one version uses the kind '{kind}', whose declaration is missing");
-        is_single.then(|| missing_source(reason, format!("add the module that declares '{kind}' to the paths")))
+    /// Objects to a configuration in which a macro does not have its default, which the build may never override.
+    fn replaced_default(&self) -> Option<Obstacle> {
+        let name = self.runner.program(New).configuration().replaced_defaults().next()?;
+        let reason = format!("the versions differ if {name} does not have its default value");
+        let help = format!("correct the edit; or, if {name} always has one value, define it with -D");
+        Some(Obstacle::new(Cause::UnusualInputs, reason).with_help(help))
     }
 
     /// Objects to values of missing types that come from the same variables, and so differ only by operations.

@@ -10,7 +10,6 @@ use rustc_hash::FxHashSet;
 use super::Critic;
 use super::sources::Sources;
 use crate::cause::Cause;
-use crate::changes::structure::units;
 use crate::changes::variant::Variant;
 use crate::obstacle::Obstacle;
 use crate::runs::differences::Difference;
@@ -32,7 +31,7 @@ fn is_local(unit: ProgramUnit<'_>, element: &Element) -> bool {
 fn passed_constants(variant: &Variant<'_>, dummy: &str) -> Option<Vec<i64>> {
     let procedure = variant.units[New];
     let (file, name) = (procedure.file, procedure.name());
-    let module = units(file).find(|unit| unit.is_module() && unit.path().encloses(&procedure.path()))?;
+    let module = file.units().find(|unit| unit.is_module() && unit.path().encloses(&procedure.path()))?;
     if module.exports(name) {
         return None;
     }

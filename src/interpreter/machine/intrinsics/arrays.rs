@@ -222,9 +222,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let Data::Real(sum, kind) = squares.data else { return squares };
         let elements = positions.iter().filter_map(|&position| array.element(position).data.to_float());
         let norm = Number { float: euclidean_norm(elements, kind), exact: function_value("sqrt", &[sum]) };
-        let data = Algorithm::Norm.result::<W>(Data::Real(norm, kind));
+        let operands = [squares.trace, Trace::NONE];
+        let data = self.by_algorithm(Algorithm::Norm, Data::Real(norm, kind), operands);
         let slope = proportional_slope(&data, &squares.data);
-        self.computed(data, [squares.trace, Trace::NONE], [slope, 0.0], self.operation_span)
+        self.computed(data, operands, [slope, 0.0], self.operation_span)
     }
 
     /// Evaluates MAXLOC, MINLOC, or FINDLOC of the `wanted` value.
@@ -325,7 +326,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             elements.push(match algorithm {
                 Some(algorithm) => {
-                    self.computed(algorithm.result::<W>(sum.data), [sum.trace, Trace::NONE], [1.0, 0.0], span)
+                    let operands = [sum.trace, Trace::NONE];
+                    self.computed(self.by_algorithm(algorithm, sum.data, operands), operands, [1.0, 0.0], span)
                 }
                 None => sum,
             });

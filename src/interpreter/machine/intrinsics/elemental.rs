@@ -57,12 +57,15 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 Data::Logical(value) => (name == "logical").then_some(Data::Logical(*value)),
                 _ => machine.numeric_function(name, &arguments, kind)?,
             };
-            let Some(data) = data else {
+            let Some(mut data) = data else {
                 return machine.not_modelled(format!("{} of these arguments", name.to_uppercase()));
             };
 
             let others = machine.join_all(values[1..].iter().map(|value| value.trace));
             let mut operands = [values[0].trace, others];
+            if let Some(algorithm) = Algorithm::of_function(name, values[0].data.type_()) {
+                data = machine.by_algorithm(algorithm, data, operands);
+            }
             if matches!(name, "aint" | "anint" | "mod" | "modulo") || matches!(data, Data::Integer(..)) {
                 machine.observe_truncation(values.iter());
             }
@@ -83,11 +86,15 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 _ => {
                     // `sign(a, b)` uses `b` only in a comparison with zero.
                     if let ("sign", Data::Real(sign, _)) = (name, &values[values.len() - 1].data) {
-                        W::observe(machine, Event::RealTest(-sign.exact, [operands[1], Trace::NONE]));
+                        let tested = Number { float: sign.float.abs(), exact: -sign.exact };
+                        W::observe(machine, Event::RealTest(tested, [operands[1], Trace::NONE]));
                         operands[1] = machine.comparison([&values[1], &Data::integer(0).into()], false);
                     }
                     let slopes = [proportional_slope(&data, &values[0].data), 1.0];
-                    machine.computed(data, operands, slopes, machine.operation_span)
+                    let result = machine.computed(data, operands, slopes, machine.operation_span);
+                    let arguments = smallvec::SmallVec::<_, 3>::from_iter(values);
+                    W::observe(machine, Event::Operation(&arguments, &result));
+                    result
                 }
             })
         })
@@ -215,13 +222,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     }
                     Data::Integer(_, argument_kind) => self.integer_function(name, arguments, argument_kind),
                     Data::Real(_, argument_kind) => self.real_intrinsic(name, arguments, argument_kind, kind),
-                    Data::Complex(parts, argument_kind) => {
-                        complex_function(name, parts, argument_kind).map(|result| match name {
-                            "aimag" | "conjg" => result,
-                            "abs" => Algorithm::Hypotenuse.result::<W>(result),
-                            _ => Algorithm::ComplexFunction.result::<W>(result),
-                        })
-                    }
+                    Data::Complex(parts, argument_kind) => complex_function(name, parts, argument_kind),
                     _ => None,
                 });
             }
@@ -309,7 +310,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let quotient = Number::from_float(((x.float - float) / y.float).round());
                 Number { float, exact: x.exact - quotient.exact * y.exact }
             }
-            ("hypot", _) => Algorithm::Hypotenuse.rounded::<W>(self.mathematical_function(name, &numbers, kind)?, kind),
             _ => self.mathematical_function(name, &numbers, kind)?,
         };
         Some(Data::Real(number, kind))

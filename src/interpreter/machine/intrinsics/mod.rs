@@ -5,6 +5,7 @@ mod elemental;
 mod representation;
 
 use camfort_source::Span;
+use camfort_syntax::Expression;
 use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass, ResultType, largest_integer};
 
 use super::actual::Actual;
@@ -42,13 +43,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 actual.referent = self.without_result_bounds(expression, actual.referent.clone());
             }
         }
+        let kind_position = row.position("kind");
+        let is_kind = |&(index, actual): &(usize, &Actual<'p>)| {
+            actual.keyword.map_or(Some(index) == kind_position, |keyword| keyword == "kind")
+        };
+        let kind_expression = actuals.iter().enumerate().find(is_kind).and_then(|(_, actual)| actual.expression);
         let mut arguments = self.intrinsic_arguments(row, actuals);
         if row.arguments.iter().zip(&arguments).any(|(dummy, argument)| !dummy.is_optional && argument.is_none()) {
             return self.fault(format!("an argument of {} is missing", name.to_uppercase()));
         }
-        let kind_argument = row.position("kind").and_then(|position| arguments[position].take());
+        let kind_argument = kind_position.and_then(|position| arguments[position].take());
         let kind = match kind_argument {
-            Some(argument) => Some(self.requested_kind(argument)?),
+            Some(argument) => Some(self.requested_kind(argument, kind_expression)?),
             None if name == "dcmplx" => Some(self.real_kind(self.dialect().double_kind())?),
             None if row.result == ResultType::Integer => Some(self.dialect().integer_kind()).filter(|&kind| kind != 4),
             None => None,
@@ -131,15 +137,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         arguments
     }
 
-    /// Evaluates a KIND argument. An invented one, such as an undeclared `wp` in `real(i, wp)`, counts as 8.
-    fn requested_kind(&mut self, argument: Referent<'p>) -> Result<u8> {
+    /// Evaluates a KIND argument, which may be the undeclared `wp` in `real(i, wp)`.
+    fn requested_kind(&mut self, argument: Referent<'p>, expression: Option<&Expression>) -> Result<u8> {
         let value = self.value_of(argument)?.element(0);
         let kind = self.as_integer(&value)?;
-        if kind.form.has_terms() {
-            return Ok(8);
-        }
-        match kind.value {
-            1 | 2 | 4 | 8 => Ok(kind.value as u8),
+        let bytes = if kind.form.has_terms() {
+            let context = self.file.context(self.statement);
+            W::missing_kind(self, &expression.map_or_default(|expression| context.text(expression.span)))?
+        } else {
+            kind.value
+        };
+        match bytes {
+            1 | 2 | 4 | 8 => Ok(bytes as u8),
             other => self.not_modelled(format!("the kind {other}")),
         }
     }

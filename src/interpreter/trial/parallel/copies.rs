@@ -31,6 +31,12 @@ impl<'p> Monitor<'p> {
         })
     }
 
+    /// Returns an access to a private variable, with the worker whose copy it reaches.
+    pub(super) fn in_copy(&self, (region, position): CopyId, touch: Touch) -> Touch {
+        let level = self.regions[region].copies[position].depth.checked_sub(1);
+        Touch { worker: level.and_then(|level| self.teams.get(level)?.worker).unwrap_or(touch.worker), ..touch }
+    }
+
     fn copies_of(&self, slot: SlotId) -> impl Iterator<Item = &PrivateCopy<'p>> {
         self.regions.iter().flat_map(|region| &region.copies).filter(move |copy| copy.slot == slot)
     }
@@ -72,6 +78,7 @@ impl<'p> Machine<'p> {
                 place: (region.file.id, variable.span),
                 parts,
                 unset_pointers,
+                aims: FxHashMap::default(),
                 depth: if is_shared { region.outer_depth } else { region.depth },
                 writes: FxHashMap::default(),
                 is_reused: false,
@@ -112,10 +119,9 @@ impl<'p> Machine<'p> {
     pub(super) fn use_copy(&mut self, (region, position): CopyId, cells: CopiedCells, address: usize, touch: Touch) {
         let CopiedCells { is_scalar, has_default, .. } = cells;
         let monitor = &mut self.world.monitor;
+        let own @ Touch { worker, .. } = monitor.in_copy((region, position), touch);
         let copy = &mut monitor.regions[region].copies[position];
         let PrivateCopy { variable, place, depth, is_initialised, .. } = *copy;
-        let worker = depth.checked_sub(1).and_then(|level| monitor.teams.get(level)?.worker).unwrap_or(touch.worker);
-        let own = Touch { worker, ..touch };
         let write =
             if touch.is_write() { copy.writes.insert(address, own) } else { copy.writes.get(&address).copied() };
         if touch.is_write() {
@@ -228,6 +234,11 @@ impl<'p> Machine<'p> {
 
     /// Records that the values of a copy do not reach the original.
     fn lose_writes(&mut self, copy: &PrivateCopy<'p>) {
+        for (&address, &write) in &copy.aims {
+            let remedy = "add 'NAME' to a LASTPRIVATE clause, or aim it again after the region";
+            let loss = Loss { write, directive: copy.place, remedy, doubt: None, use_by_caller: UseByCaller::Never };
+            self.world.monitor.losses.insert(address, loss);
+        }
         for (&address, &write) in &copy.writes {
             let Some(CopiedPart::Cells(cells)) = copy.part_at(address) else { continue };
             let (remedy, use_by_caller) = match copy.variable.sharing {

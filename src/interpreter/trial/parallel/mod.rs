@@ -28,6 +28,7 @@ pub(super) use self::monitor::Monitor;
 use self::touch::{Touch, Worker};
 use super::Machine;
 use crate::machine::Use;
+use crate::machine::memory::{SlotId, association_address};
 use crate::parallel::{DirectivePlace, Flaw, FlawKind};
 use crate::trace::Trace;
 
@@ -55,6 +56,20 @@ impl Machine<'_> {
         self.watch_touch(address, touch);
     }
 
+    /// Checks a use of the association of a pointer.
+    #[inline]
+    pub(super) fn watch_dereference(&mut self, pointer: SlotId) {
+        let monitor = &self.world.monitor;
+        if monitor.standard.is_none() || monitor.is_suspended || !self.world.defining.is_empty() {
+            return;
+        }
+        let address = association_address(pointer);
+        match monitor.copy_at(address) {
+            Some((copy, _)) => self.use_private_pointer(copy, address),
+            None => self.check_loss(address, self.touch(Use::Read)),
+        }
+    }
+
     fn touch(&self, kind: Use) -> Touch {
         let monitor = &self.world.monitor;
         let worker = if monitor.kernel().is_some() { Worker::Device } else { Worker::Host };
@@ -72,7 +87,7 @@ impl Machine<'_> {
     fn watch_touch(&mut self, address: usize, touch: Touch) {
         match self.world.monitor.copy_at(address) {
             Some((copy, CopiedPart::Cells(cells))) => self.use_copy(copy, cells, address, touch),
-            Some((copy, CopiedPart::Association(slot))) => self.follow_association(copy, slot),
+            Some((copy, CopiedPart::Association(slot))) => self.follow_association(copy, slot, touch),
             None => {
                 self.check_loss(address, touch);
                 self.use_in_teams(0, address, touch, false);

@@ -89,6 +89,8 @@ pub(super) struct PrivateCopy<'p> {
     pub(super) parts: BTreeMap<usize, CopiedPart>,
     /// The pointer components that the original has associated, and that the region has not.
     pub(super) unset_pointers: Vec<SlotId>,
+    /// The latest statement that has given each part a target, by the address of its association.
+    pub(super) aims: FxHashMap<usize, Touch>,
     /// The number of teams whose workers each have a copy.
     pub(super) depth: usize,
     /// The latest write of each element.

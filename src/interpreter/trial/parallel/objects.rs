@@ -2,11 +2,17 @@
 
 use std::rc::Rc;
 
-use super::Machine;
+use camfort_syntax::directives::DirectiveApi;
+
 use super::copies::CopyId;
 use super::monitor::{CopiedCells, CopiedPart};
+use super::touch::{Touch, Worker};
+use super::{Machine, Suspicion};
+use crate::machine::Use;
 use crate::machine::memory::{Referent, SlotId, Storage, View, association_address};
+use crate::parallel::FlawKind;
 use crate::program::Declaration;
+use crate::program::directives::plan::Sharing;
 use crate::value::{Data, Type};
 
 impl<'p> Machine<'p> {
@@ -64,10 +70,38 @@ impl<'p> Machine<'p> {
     }
 
     /// Reacts to a new association of a private variable or of one of its components.
-    pub(super) fn follow_association(&mut self, (region, position): CopyId, slot: SlotId) {
+    pub(super) fn follow_association(&mut self, id @ (region, position): CopyId, slot: SlotId, touch: Touch) {
         let parts = self.copied_parts(slot, self.world.monitor.regions[region].copies[position].slot, true);
+        let own = self.world.monitor.in_copy(id, touch);
+        self.check_loss(association_address(slot), touch);
         let copy = &mut self.world.monitor.regions[region].copies[position];
         copy.parts.extend(parts);
         copy.unset_pointers.retain(|&pointer| pointer != slot);
+        copy.aims.insert(association_address(slot), own);
+    }
+
+    /// Checks that the present worker has given a private pointer the target that it uses.
+    pub(super) fn use_private_pointer(&mut self, id @ (region, position): CopyId, address: usize) {
+        let monitor = &self.world.monitor;
+        let own = monitor.in_copy(id, self.touch(Use::Read));
+        let copy = &monitor.regions[region].copies[position];
+        let Sharing::Listed { is_first, .. } = copy.variable.sharing else { return };
+        let (touches, doubt) = match copy.aims.get(&address) {
+            None if is_first => return,
+            None if monitor.standard == Some(DirectiveApi::OpenAcc) => {
+                (vec![own], Some("a compiler may give each copy a target of its own"))
+            }
+            None => (vec![own], None),
+            Some(aim) if aim.worker == own.worker || aim.worker == Worker::Everyone => return,
+            Some(&aim) => (vec![aim, own], Some("each thread may be meant to keep its own target")),
+        };
+        self.suspect(Suspicion {
+            kind: FlawKind::UnsetCopy,
+            address,
+            touches: &touches,
+            directive: Some(copy.place),
+            remedy: "make 'NAME' shared or FIRSTPRIVATE, or give it a target in each iteration",
+            doubt,
+        });
     }
 }

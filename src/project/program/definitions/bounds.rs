@@ -242,6 +242,20 @@ impl Search<'_> {
         })
     }
 
+    pub(super) fn is_only_allocated(self, pointer: &EntityId) -> bool {
+        let history = self.bounds_history(pointer);
+        !history.allocations.is_empty() && history.others.is_empty()
+    }
+
+    pub(super) fn is_always_allocated(self, variable: &EntityId) -> bool {
+        self.bounds_history(variable).allocations.iter().any(|Allocated { change, .. }| {
+            let callers = || self.callers(change.node().into_iter());
+            change.conditional_position.is_none()
+                && change.position.is_unconditional()
+                && callers().is_some_and(|callers| callers.have_no_condition())
+        })
+    }
+
     fn bounds_history(self, array: &EntityId) -> BoundsHistory {
         let mut history = BoundsHistory::default();
         for change in self.changes(array, Mention::Whole) {

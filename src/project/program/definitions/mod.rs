@@ -104,6 +104,8 @@ pub struct Definitions {
     orders: Memo<(EntityId, UnitPath), Traced<Result<(), Refusal>>>,
     /// The bounds in the ALLOCATE statements of each array.
     allocations: Memo<EntityId, Traced<Answer<Allocation>>>,
+    /// Whether each pointer is only allocated.
+    allocated_pointers: Memo<EntityId, Traced<bool>>,
     /// Whether a main program calls a procedure.
     called_procedures: Memo<UnitPath, Traced<bool>>,
     /// The shared variables that the procedures with each name assign, directly or through their callees.
@@ -185,6 +187,16 @@ impl Definitions {
     /// If none of them is known. See [`Answer`].
     pub fn bounds(&self, project: &Project, array: &EntityId) -> Answer<Allocation> {
         Search::new(self, project).allocation(array)
+    }
+
+    /// Returns whether a pointer gets its targets from ALLOCATE statements, and in no other way.
+    pub fn is_only_allocated(&self, project: &Project, pointer: &EntityId) -> bool {
+        self.allocated_pointers.get_or_trace(pointer, || Search::new(self, project).is_only_allocated(pointer))
+    }
+
+    /// Returns whether an ALLOCATE statement of a variable is under no condition, in its procedure and in the callers.
+    pub fn is_always_allocated(&self, project: &Project, variable: &EntityId) -> bool {
+        Search::new(self, project).is_always_allocated(variable)
     }
 
     /// Returns whether a scalar may change while a procedure is running.

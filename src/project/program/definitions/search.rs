@@ -382,6 +382,11 @@ impl Callers {
         !self.untimed.is_empty() || self.nodes.iter().any(|node| path.encloses(&node.path))
     }
 
+    /// Returns whether all calls between these procedures are outside branches and loops.
+    pub(super) fn have_no_condition(&self) -> bool {
+        self.callees.keys().all(|&(caller, call)| self.nodes[caller].calls[call].1.is_unconditional())
+    }
+
     /// Returns the order of the calls between these procedures.
     pub(super) fn order(&self) -> CallOrder<'_> {
         let procedures = self.nodes.iter().enumerate().map(|(caller, node)| {

@@ -243,6 +243,8 @@ impl<'u> MacroStates<'u> {
                     self.inputs.push((input, MacroOverride { name, setting, skipped_options: Vec::new() }));
                     continue;
                 }
+                // No branch needs this setting.
+                MacroSetting::OtherDefault => continue,
             };
             state.is_defined = is_defined;
             if options.is_some() {
@@ -325,7 +327,7 @@ fn candidate_settings<'u>(
 fn with_neighbours(settings: &[MacroSetting]) -> Vec<MacroSetting> {
     let number = |setting: &MacroSetting| match *setting {
         MacroSetting::Exact(number) | MacroSetting::Example(number) | MacroSetting::Switched(number) => number,
-        MacroSetting::Undefined => 0,
+        MacroSetting::Undefined | MacroSetting::OtherDefault => 0,
     };
     let neighbours = settings.iter().map(number).flat_map(|number| [number.saturating_add(1), number - 1]);
     let examples = [1, 0].into_iter().chain(neighbours).map(MacroSetting::Example);

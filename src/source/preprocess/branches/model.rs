@@ -81,7 +81,7 @@ impl BranchModel {
     pub fn equivalent_configuration(&self, other: &Configuration) -> Configuration {
         let mut configuration = other.clone();
         for MacroOverride { name, setting, skipped_options } in &mut configuration.overrides {
-            if let MacroSetting::Switched(_) = setting {
+            if let MacroSetting::Switched(_) | MacroSetting::OtherDefault = setting {
                 continue;
             }
             // The options of a macro that this file does not know may still concern the modules that it uses.
