@@ -99,6 +99,8 @@ default-double = 16
 default-integer = 4
 preprocessed = true
 openmp = true
+saved-locals = true
+d-lines = true
 openacc = false
 include-paths = ["include"]
 defines = ["MPI", "N=3"]
