@@ -228,6 +228,9 @@ impl<'p> Machine<'p> {
         let Some(allocation) =
             self.answered(shared, answer).filter(|allocation| allocation.known_bounds().len() == bounds.len())
         else {
+            if self.program.definitions.is_from_one(self.program.project, &shared.variable) {
+                bounds.iter_mut().for_each(|(lower, _)| *lower = Some(Integer::constant(1)));
+            }
             return;
         };
         let Some((site, statement)) =

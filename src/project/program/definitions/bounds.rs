@@ -83,6 +83,14 @@ struct Allocated {
     bounds: Vec<[Option<DefiningExpression>; 2]>,
 }
 
+impl Allocated {
+    fn is_from_one(&self) -> bool {
+        self.bounds.iter().all(|[lower, _]| {
+            lower.as_ref().and_then(|lower| lower.sum.as_ref()).and_then(SizeSum::as_constant) == Some(1)
+        })
+    }
+}
+
 /// The statements that may give an array other bounds.
 #[derive(Default)]
 struct BoundsHistory {
@@ -116,7 +124,7 @@ impl Search<'_> {
         let earlier_count = search.assumed.len();
         search.assumed.push(array.clone());
         for assignment in &allocation.assignments {
-            let BoundsChange::Like(operands) = &assignment.bounds else { continue };
+            let BoundsChange::Like { operands, .. } = &assignment.bounds else { continue };
             if !operands.iter().any(|extents| self.has_extents(array, &allocation, extents, search)) {
                 search.assumed.truncate(earlier_count);
                 search.refuted.insert(array.clone());
@@ -157,10 +165,7 @@ impl Search<'_> {
         }
 
         // After `deallocate (a)`, the assignment `a = b + c` gives `a` lower bounds of 1.
-        let is_from_one = first.bounds.iter().all(|[lower, _]| {
-            lower.as_ref().and_then(|lower| lower.sum.as_ref()).and_then(SizeSum::as_constant) == Some(1)
-        });
-        if !is_from_one
+        if !first.is_from_one()
             && !releases.is_empty()
             && let Some(late) = assignments.iter().find(|assignment| !self.precedes_releases(assignment, &releases))
         {
@@ -247,6 +252,14 @@ impl Search<'_> {
         !history.allocations.is_empty() && history.others.is_empty()
     }
 
+    pub(super) fn is_from_one(self, array: &EntityId) -> bool {
+        let BoundsHistory { allocations, assignments, others, .. } = self.bounds_history(array);
+        !allocations.is_empty()
+            && others.is_empty()
+            && allocations.iter().all(Allocated::is_from_one)
+            && assignments.iter().all(|change| matches!(change.bounds, BoundsChange::Like { is_from_one: true, .. }))
+    }
+
     pub(super) fn is_always_allocated(self, variable: &EntityId) -> bool {
         self.bounds_history(variable).allocations.iter().any(|Allocated { change, .. }| {
             let callers = || self.callers(change.node().into_iter());
@@ -272,8 +285,8 @@ impl Search<'_> {
                     history.allocations.push(Allocated { change, site, bounds });
                 }
                 BoundsChange::Passed(actuals) => self.add_call(&change, is_direct.then_some(actuals), &mut history),
-                BoundsChange::Like(_) if is_direct => history.assignments.push(change),
-                BoundsChange::Allocated(..) | BoundsChange::Like(_) | BoundsChange::Unknown => {
+                BoundsChange::Like { .. } if is_direct => history.assignments.push(change),
+                BoundsChange::Allocated(..) | BoundsChange::Like { .. } | BoundsChange::Unknown => {
                     history.others.push(change)
                 }
             }

@@ -1,7 +1,7 @@
 //! Describes the values and the bounds that assignments, ALLOCATE statements and calls give.
 
 use camfort_semantics::names::TypeCategory;
-use camfort_syntax::forms::{ShiftedExpression, as_name};
+use camfort_syntax::forms::{ShiftedExpression, as_name, as_reference};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
@@ -140,7 +140,9 @@ impl<'t> Collector<'_, 't> {
                 BoundsChange::Passed(self.actual_arguments(write, statement))
             }
             (WriteKind::Assigned(value), None, _) if self.may_reshape(write) && !tree.is_masked(id) => {
-                self.sizes.operand_extents(id, reference, value).map_or(BoundsChange::Kept, BoundsChange::Like)
+                let is_from_one = as_reference(value).is_none();
+                let operands = self.sizes.operand_extents(id, reference, value);
+                operands.map_or(BoundsChange::Kept, |operands| BoundsChange::Like { operands, is_from_one })
             }
             (WriteKind::Assigned(_) | WriteKind::Passed(..) | WriteKind::Defined | WriteKind::Aliased, ..) => {
                 BoundsChange::Kept

@@ -106,6 +106,8 @@ pub struct Definitions {
     allocations: Memo<EntityId, Traced<Answer<Allocation>>>,
     /// Whether each pointer is only allocated.
     allocated_pointers: Memo<EntityId, Traced<bool>>,
+    /// Whether all lower bounds of each array are 1.
+    arrays_from_one: Memo<EntityId, Traced<bool>>,
     /// Whether a main program calls a procedure.
     called_procedures: Memo<UnitPath, Traced<bool>>,
     /// The shared variables that the procedures with each name assign, directly or through their callees.
@@ -187,6 +189,11 @@ impl Definitions {
     /// If none of them is known. See [`Answer`].
     pub fn bounds(&self, project: &Project, array: &EntityId) -> Answer<Allocation> {
         Search::new(self, project).allocation(array)
+    }
+
+    /// Returns whether an array always has lower bounds of 1, even if an assignment may give it another shape.
+    pub fn is_from_one(&self, project: &Project, array: &EntityId) -> bool {
+        self.arrays_from_one.get_or_trace(array, || Search::new(self, project).is_from_one(array))
     }
 
     /// Returns whether a pointer gets its targets from ALLOCATE statements, and in no other way.

@@ -256,8 +256,13 @@ pub(super) enum BoundsChange {
     /// The array is the object at this position in an ALLOCATE statement, and gets these lower and upper bounds.
     Allocated(usize, Vec<[DefiningExpression; 2]>),
     Released,
-    /// An assignment gives the array the extents that all its array operands have. These are the known ones.
-    Like(Vec<KnownExtents>),
+    /// An assignment gives the array the shape that all its array operands have.
+    Like {
+        /// The extents of the operands, as far as they are known.
+        operands: Vec<KnownExtents>,
+        /// Whether the value is not a reference, and so has lower bounds of 1.
+        is_from_one: bool,
+    },
     /// The array is an argument of a call with these actual arguments, each with its keyword.
     Passed(Vec<(Option<String>, DefiningExpression)>),
     Unknown,
