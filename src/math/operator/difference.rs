@@ -34,6 +34,8 @@ pub struct Operator {
     pub points: Option<(i64, i64)>,
     /// Whether the elements are averages over cells, and not values at points.
     pub has_cells: bool,
+    /// Whether the formula is nonlinear, and has these weights only where the elements lie on a slope.
+    pub is_limited: bool,
     /// The grid, unless its spacing is 1.
     pub grid: Option<Grid>,
 }
@@ -59,6 +61,8 @@ pub enum OperatorError {
     RepeatedDimension(usize),
     #[error("Dimension {0} follows different loop variables in different terms")]
     SeveralDirections(usize),
+    #[error("'limited' needs a single 'interp' on an even grid, at a position between two of its points")]
+    NotLimitable,
     #[error("A term has the factor 0")]
     ZeroFactor,
     #[error("The sum has more than {0} terms")]
@@ -70,8 +74,8 @@ pub enum OperatorError {
 impl Operator {
     /// Creates an operator with the default order and points, in a dimension counted from 1.
     pub fn new(derivative: u32, dimension: usize, at: Rational) -> Self {
-        let (order, points, has_cells, grid) = Default::default();
-        Operator { derivative, dimension, direction: Direction::Usual, at, order, points, has_cells, grid }
+        let (order, points, has_cells, is_limited, grid) = Default::default();
+        Operator { derivative, dimension, direction: Direction::Usual, at, order, points, has_cells, is_limited, grid }
     }
 
     /// Creates `value(dim=…, at=…)`, which selects the element at an offset, in a dimension counted from 1.
@@ -82,7 +86,7 @@ impl Operator {
     /// Returns whether the operator only selects one element, and so is written as `value(…)`.
     pub fn is_shift(&self) -> bool {
         let has_attributes = self.order.is_some() || self.points.is_some() || self.has_cells || self.grid.is_some();
-        self.derivative == 0 && self.at.is_integer() && !has_attributes
+        self.derivative == 0 && self.at.is_integer() && !has_attributes && !self.is_limited
     }
 
     /// Returns the keyword: `value`, `interp`, `diff`, `diff2` and so on.
@@ -276,6 +280,7 @@ impl Display for Operator {
             Some(Grid { array, kind: GridKind::Widths }) => write!(f, ", widths={array}")?,
             None => {}
         }
-        f.write_str(if self.has_cells { ", cells)" } else { ")" })
+        f.write_str(if self.has_cells { ", cells" } else { "" })?;
+        f.write_str(if self.is_limited { ", limited)" } else { ")" })
     }
 }

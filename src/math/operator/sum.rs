@@ -91,6 +91,11 @@ impl OperatorSum {
         self.terms.iter().flat_map(|term| &term.operators)
     }
 
+    /// Returns the operator that is `limited`, if there is one.
+    pub fn limited(&self) -> Option<&Operator> {
+        self.operators().find(|operator| operator.is_limited)
+    }
+
     /// Returns the distinct names of the factors of all terms.
     pub fn names(&self) -> Vec<&str> {
         let mut names: Vec<&str> = Vec::new();
@@ -146,7 +151,17 @@ impl OperatorSum {
                 return Err(OperatorError::ZeroFactor);
             }
         }
-        Ok(())
+        self.limited().map_or(Ok(()), |limited| self.check_limited(limited))
+    }
+
+    /// Checks that an operator is the only interpolation of the sum, and has an element on each side.
+    fn check_limited(&self, limited: &Operator) -> Result<(), OperatorError> {
+        let (first, last) = limited.extent()?;
+        let is_alone = self.terms.len() == 1 && self.operators().filter(|operator| !operator.is_shift()).count() == 1;
+        let is_between =
+            !limited.at.is_integer() && (first.into()..last.into()).contains(&limited.at.floor().to_integer());
+        let is_valid = is_alone && is_between && limited.derivative == 0 && limited.grid.is_none();
+        is_valid.ok_or(OperatorError::NotLimitable)
     }
 
     /// Returns the shift with which every term ends, if there are several terms.

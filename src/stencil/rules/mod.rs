@@ -39,6 +39,7 @@ pub const ALL: &[&Rule] = &[
     &FIXED_INDEX_DIFFERS,
     &BOUND_NOT_TIGHT,
     &WEIGHTS_DIFFER,
+    &LIMITER_FAILS,
 ];
 
 /// A Fortran loop with a valid specification. Several rules use it as their example of correct code.

@@ -65,6 +65,7 @@ pub const WORDS: [Word; 28] = [
     word(OperatorAttribute, "order", "order=", "The order of accuracy of an operator; the default is 2. If `points=` allows a higher one, any weights of this order hold."),
     word(OperatorAttribute, "points", "points=", "The offsets that an operator uses, such as `0..2`. The default is the fewest that are symmetric about `at` and reach the order."),
     word(OperatorAttribute, "cells", "cells", "The elements are averages over cells, and not values at points."),
+    word(OperatorAttribute, "limited", "limited", "The interpolation is nonlinear, as WENO and MUSCL are. It has its order on a slope, moves with the level of the array, and does not overshoot at a jump."),
     word(OperatorAttribute, "grid", "grid=", "The array that holds the positions of the elements. The weights must be right on every stretched grid, with the division by lengths."),
     word(OperatorAttribute, "widths", "widths=", "Like `grid=`, for an array that holds the widths of cells. The elements are at their centres, and half-integer offsets at their faces."),
 ];

@@ -20,7 +20,8 @@ use super::parse::{
 use super::tree::shifted_name;
 
 /// The attributes of an operator, as they are written.
-const ATTRIBUTES: [&str; 9] = ["dim=", "at=", "order=", "points=", "cells", "grid=", "widths=", "along=", "free"];
+const ATTRIBUTES: [&str; 10] =
+    ["dim=", "at=", "order=", "points=", "cells", "limited", "grid=", "widths=", "along=", "free"];
 /// The attributes of `value`.
 const SHIFT_ATTRIBUTES: [&str; 4] = ["dim=", "at=", "along=", "free"];
 /// The attributes that refer to the left side, which an `access` lacks.
@@ -317,6 +318,7 @@ fn set_attribute<'a>(operator: &mut Operator, attribute: &str, input: Remaining<
             (rest, operator.grid) = (after_name, Some(Grid { array: (*array).into(), kind }));
         }
         "cells" => (rest, operator.has_cells) = (input, true),
+        "limited" => (rest, operator.is_limited) = (input, true),
         _ => (rest, operator.direction) = (input, Direction::Free),
     }
     Ok((rest, ()))
