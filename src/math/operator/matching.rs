@@ -3,7 +3,9 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{CheckedArithmetic, NamedFactors, Operator, OperatorError, OperatorSum, Point, Rational, Term, Weights};
+use super::{
+    CheckedArithmetic, NamedFactors, Operator, OperatorError, OperatorSum, Point, Rational, Rounding, Term, Weights,
+};
 use crate::{Budget, BudgetExhausted};
 
 /// The weights of an array that share one symbolic factor.
@@ -15,8 +17,7 @@ pub struct WeightGroup {
     /// Whether the group only extends the symbolic factor of another one, as `-θ*L` does in `(1 - θ)*L`. Such a group
     /// needs no term of its own.
     pub is_optional: bool,
-    /// The amount by which the rounding of literals may have changed each weight.
-    pub rounding: f64,
+    pub rounding: Rounding,
 }
 
 /// The terms and the groups that have no counterpart.
@@ -181,8 +182,9 @@ impl<'o> PartialSums<'o> {
                 continue;
             }
             let Some(difference) = sum.as_ref().and_then(|sum| group.weights.minus(sum)) else { continue };
-            budget.spend(basis.len() * basis.iter().map(|weights| weights.len()).sum::<usize>())?;
-            sets.extend(difference.is_combination_of(&basis, group.rounding).then_some(set));
+            let vector_count = basis.len() + group.rounding.effects().len();
+            budget.spend(vector_count * basis.iter().map(|weights| weights.len()).sum::<usize>())?;
+            sets.extend(difference.is_rounded_combination_of(&basis, &group.rounding).then_some(set));
         }
         Ok(sets)
     }

@@ -16,6 +16,7 @@ mod naming;
 mod order;
 mod polynomial;
 mod rational;
+mod rounding;
 mod sum;
 #[cfg(test)]
 mod tests;
@@ -30,5 +31,6 @@ pub use polynomial::{Monomial, Polynomial, Variable};
 pub use rational::{
     CheckedArithmetic, Rational, as_float, decimal_text, last_place, number_text, rounded_fraction, simple_rational,
 };
+pub use rounding::{LiteralEffect, Rounding};
 pub use sum::{MAX_TERMS, OperatorSum, Term};
 pub use weights::{Point, Weights};

@@ -10,7 +10,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_source::limits::Threshold;
 use num_traits::Signed;
 
-use super::{CheckedArithmetic, MAX_TERMS, Operator, OperatorSum, Point, Rational, Term, WeightGroup, Weights};
+use super::{
+    CheckedArithmetic, MAX_TERMS, Operator, OperatorSum, Point, Rational, Rounding, Term, WeightGroup, Weights,
+};
 
 /// The most dimensions in which weights are split into products of lines.
 const MAX_SPLIT_DIMENSIONS: Threshold = 3;
@@ -36,7 +38,7 @@ impl OperatorSum {
     /// term is which.
     pub fn from_groups(groups: &[&WeightGroup], names: &[&str], vocabulary: Vocabulary) -> Option<Self> {
         let required_groups = groups.iter().filter(|group| !group.is_optional);
-        let parts = required_groups.map(|group| ((&group.weights, group.factor.restricted_to(names)), group.rounding));
+        let parts = required_groups.map(|group| ((&group.weights, group.factor.restricted_to(names)), &group.rounding));
         let parts = BTreeMap::from_iter(parts);
         // Each group needs a term of its own.
         if parts.len() > MAX_TERMS {
@@ -82,22 +84,22 @@ impl OperatorSum {
         })
     }
 
-    /// Returns the operator of the highest order that some weights on one line reach, if each may be wrong by
-    /// `rounding`.
-    fn from_order(weights: &Weights, rounding: f64) -> Option<Self> {
+    /// Returns the operator of the highest order that some weights on one line reach, apart from their rounding.
+    fn from_order(weights: &Weights, rounding: &Rounding) -> Option<Self> {
         Self::at_common_offsets(weights, |line, dimensions| {
             let &[dimension] = dimensions else { return None };
             // Two exact weights are better named one by one.
-            if line.len() < 3 && rounding == 0.0 {
+            if line.len() < 3 && rounding.is_exact() {
                 return None;
             }
-            Some(vec![Term::of_highest_order(line, dimension, rounding)?])
+            let shift = common_offsets(weights)?;
+            Some(vec![Term::of_highest_order(line, dimension, &rounding.moved(|point| relative_to(point, &shift)))?])
         })
     }
 
     /// Returns the name of some weights if they have one, and else the shortest sum of products of lines.
     pub(super) fn shortest(weights: &Weights) -> Self {
-        if let Some(name) = Self::from_weights(weights).or_else(|| Self::from_order(weights, 0.0)) {
+        if let Some(name) = Self::from_weights(weights).or_else(|| Self::from_order(weights, &Rounding::default())) {
             return name;
         }
         let dimensions = weights.shifted_dimensions();
@@ -118,8 +120,7 @@ impl OperatorSum {
         if weights.len() == 1 && !shifts.is_empty() {
             return None;
         }
-        let unshifted = |point: Point| point.iter().zip(&shift).map(|(offset, common)| offset - common).collect();
-        let weights = Weights::sum(weights.entries().map(|(point, weight)| (unshifted(point), weight)))?;
+        let weights = Weights::sum(weights.entries().map(|(point, weight)| (relative_to(&point, &shift), weight)))?;
         let mut terms = name(&weights, &weights.shifted_dimensions())?;
         for term in &mut terms {
             term.operators.extend_from_slice(&shifts);
@@ -176,6 +177,10 @@ fn common_offsets(weights: &Weights) -> Option<Point> {
     let rank = weights.entries().next()?.0.len();
     let extents = (0..rank).map(|dimension| weights.extent(dimension));
     extents.map(|extent| extent.map(|(first, last)| if first == last { first } else { 0 })).collect()
+}
+
+fn relative_to(point: &Point, origin: &Point) -> Point {
+    point.iter().zip(origin).map(|(offset, start)| offset - start).collect()
 }
 
 /// Returns the operators that select the element at a point.

@@ -4,25 +4,25 @@
 use num_traits::Signed;
 
 use super::naming::is_within_reach;
-use super::{MAX_POINTS, Operator, Rational, Term, Weights, as_float};
+use super::{MAX_POINTS, Operator, Rational, Rounding, Term, Weights, as_float};
 
 /// The denominators that the factor of an operator may have, the simplest first.
 const DENOMINATORS: [i128; 13] =
     [1, 2, 4, 12, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000, 1_000_000_000];
 
-/// Weights on one line through the origin, each of which may be wrong by `rounding`.
+/// Weights on one line through the origin, with the rounding of their literals.
 struct RoundedLine<'w> {
     weights: &'w Weights,
     /// The dimension of the line, from 0.
     dimension: usize,
     points: (i64, i64),
-    rounding: f64,
+    rounding: &'w Rounding,
 }
 
 impl Term {
-    /// Returns the operator of the highest order that the weights of a line along a dimension (from 0) reach, if each
-    /// may be wrong by `rounding`. At least one of its weights is free.
-    pub(super) fn of_highest_order(weights: &Weights, dimension: usize, rounding: f64) -> Option<Term> {
+    /// Returns the operator of the highest order that the weights of a line along a dimension (from 0) reach, apart
+    /// from their rounding. At least one of its weights is free.
+    pub(super) fn of_highest_order(weights: &Weights, dimension: usize, rounding: &Rounding) -> Option<Term> {
         let points @ (first, last) = weights.extent(dimension)?;
         let steps = u32::try_from(last.checked_sub(first)?).ok().filter(|steps| (1..MAX_POINTS).contains(steps))?;
         let line = RoundedLine { weights, dimension, points, rounding };
@@ -41,7 +41,7 @@ impl Term {
         let centre = Rational::new(i128::from(first) + i128::from(last), 2);
         let factor = factors.find(|&factor| factor != Rational::ZERO && line.has(&term(factor, centre, 1)))?;
         // Exact weights that form no mean are better named one by one.
-        let is_exact_value = derivative == 0 && rounding == 0.0;
+        let is_exact_value = derivative == 0 && rounding.is_exact();
         if is_exact_value && factor.abs() != Rational::ONE {
             return None;
         }
@@ -84,7 +84,7 @@ impl RoundedLine<'_> {
         let term = Term::new(Rational::ONE, vec![operator.clone()]);
         let lines = operator.free_weights().into_iter();
         let basis = Vec::from_iter(lines.filter_map(|line| term.product(self.rank(), |_| Ok(line.clone())).ok()));
-        weights.is_combination_of(&Vec::from_iter(&basis), self.rounding)
+        weights.is_rounded_combination_of(&Vec::from_iter(&basis), self.rounding)
     }
 
     fn rank(&self) -> usize {

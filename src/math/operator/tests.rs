@@ -101,12 +101,19 @@ fn weights_on_a_stretched_grid_are_exact_for_polynomials() {
 fn a_lower_order_allows_all_weights_of_that_order() {
     let operator = Operator { order: Some(2), points: Some((-2, 2)), ..Operator::new(1, 1, Rational::ZERO) };
     let sum = OperatorSum { terms: vec![Term::new(Rational::ONE, vec![operator])] };
-    let holds = |row, rounding| {
-        agree(&sum, &[WeightGroup { weights: grid([-2, 0], &[row]), rounding, ..WeightGroup::default() }], true)
+    let holds = |row, effects: &[(i64, f64)]| {
+        let weights = grid([-2, 0], &[row]);
+        let effect = |&(offset, change): &(i64, f64)| LiteralEffect::from([(Point::from(&[offset, 0][..]), change)]);
+        let rounding = Rounding::new(&weights, effects.iter().map(effect).collect());
+        agree(&sum, &[WeightGroup { weights, rounding, ..WeightGroup::default() }], true)
     };
-    assert!(["0 -1/2 0 1/2 0", "-1/4 0 0 0 1/4", "0 0 -3/2 2 -1/2"].into_iter().all(|row| holds(row, 0.0)));
-    assert!(["0 0 -1 1 0", "0 -1 0 1 0", "0 -1/2 0 1/2 1/1000"].into_iter().all(|row| !holds(row, 0.0)));
-    assert!(holds("0 -1/2 0 1/2 1/1000", 1e-3) && !holds("0 -1/2 0 1/2 1/1000", 1e-5));
+    assert!(["0 -1/2 0 1/2 0", "-1/4 0 0 0 1/4", "0 0 -3/2 2 -1/2"].into_iter().all(|row| holds(row, &[])));
+    assert!(["0 0 -1 1 0", "0 -1 0 1 0", "0 -1/2 0 1/2 1/1000"].into_iter().all(|row| !holds(row, &[])));
+
+    // A literal excuses only its own weight, and only by a unit.
+    let rounded = "0 -1/2 0 501/1000 0";
+    assert!(holds(rounded, &[(1, 1.1e-3)]));
+    assert!(!holds(rounded, &[(1, 0.9e-3)]) && !holds(rounded, &[(-1, 1e-2)]));
 }
 
 #[test]

@@ -1,11 +1,12 @@
 //! The weights of a stencil, and their moments.
 
 use std::collections::BTreeSet;
+use std::iter::repeat_n;
 
 use smallvec::SmallVec;
 
 use super::rational::combine_like_terms;
-use super::{CheckedArithmetic, MAX_POINTS, Rational, as_float};
+use super::{CheckedArithmetic, MAX_POINTS, Rational, Rounding, as_float};
 use crate::steps;
 
 /// The relative error of floating-point arithmetic on weights that counts as 0.
@@ -34,7 +35,7 @@ impl Weights {
         self.0.iter().cloned()
     }
 
-    fn points(&self) -> impl Iterator<Item = &Point> + Clone {
+    pub(super) fn points(&self) -> impl Iterator<Item = &Point> + Clone {
         self.0.iter().map(|(point, _)| point)
     }
 
@@ -66,27 +67,40 @@ impl Weights {
         (self.len() == other.len() && other.0.iter().all(is_scaled)).then_some(ratio)
     }
 
-    /// Returns whether some linear combination of `basis` has these weights, if each may be wrong by `rounding`. The
-    /// test is in floating-point arithmetic, by Gram–Schmidt orthogonalisation.
-    pub fn is_combination_of(&self, basis: &[&Weights], rounding: f64) -> bool {
-        let all = || basis.iter().copied().chain([self]);
-        let points: BTreeSet<&Point> = all().flat_map(|weights| weights.points()).collect();
-        let product = |left: &[f64], right: &[f64]| left.iter().zip(right).map(|(x, y)| x * y).sum::<f64>();
-        let (mut units, mut is_dependent): (Vec<Vec<f64>>, _) = (Vec::new(), false);
-        for (index, weights) in all().enumerate() {
-            let mut vector: Vec<f64> = points.iter().map(|point| as_float(weights.get(point))).collect();
-            let uncertainty = if index == basis.len() { rounding * (points.len() as f64).sqrt() } else { 0.0 };
-            let tolerance = uncertainty + FLOAT_TOLERANCE * product(&vector, &vector).sqrt();
-            // A second round removes the rounding errors of the first.
-            for unit in units.iter().chain(&units) {
-                let length = product(&vector, unit);
-                vector.iter_mut().zip(unit).for_each(|(component, direction)| *component -= length * direction);
-            }
-            let length = product(&vector, &vector).sqrt();
-            is_dependent = length <= tolerance;
-            units.extend((!is_dependent).then(|| vector.iter().map(|component| component / length).collect()));
+    /// Returns whether some linear combination of `basis` has these weights. The test is in floating-point arithmetic.
+    pub fn is_combination_of(&self, basis: &[&Weights]) -> bool {
+        self.is_rounded_combination_of(basis, &Rounding::default())
+    }
+
+    /// Like [`Self::is_combination_of`], if the rounded literals may change by one unit in the root mean square.
+    ///
+    /// The effect of each literal joins the basis, with a further coordinate of its own in which a unit costs as much as
+    /// the floating-point tolerance. The distance from that basis then measures the residual and the units together.
+    pub(super) fn is_rounded_combination_of(&self, basis: &[&Weights], rounding: &Rounding) -> bool {
+        let effects = rounding.effects();
+        let mut points = BTreeSet::from_iter(basis.iter().chain([&self]).flat_map(|weights| weights.points()));
+        points.extend(effects.iter().flat_map(|effect| effect.keys()));
+        let vector = |component: &dyn Fn(&Point) -> f64| {
+            Vec::from_iter(points.iter().map(|point| component(point)).chain(repeat_n(0.0, effects.len())))
+        };
+
+        let mut span = Span::default();
+        for weights in basis {
+            span.add(vector(&|point| as_float(weights.get(point))));
         }
-        is_dependent
+
+        let mut target = vector(&|point| as_float(self.get(point)));
+        let directions =
+            Vec::from_iter(effects.iter().map(|effect| vector(&|point| *effect.get(point).unwrap_or(&0.0))));
+        // No direction may be so long that its own coordinate counts as 0.
+        let longest = directions.iter().map(|direction| 2.0 * length(direction)).fold(length(&target), f64::max);
+        let tolerance = FLOAT_TOLERANCE * longest;
+        for (index, mut direction) in directions.into_iter().enumerate() {
+            direction[points.len() + index] = tolerance;
+            span.add(direction);
+        }
+        span.remove_from(&mut target);
+        length(&target) <= tolerance * (effects.len().max(1) as f64).sqrt()
     }
 
     /// Returns whether the weights are integers without a common divisor, and so need no numeric factor.
@@ -130,4 +144,37 @@ impl Weights {
         let factor = coefficient(derivative)?;
         Some((derivative, factor, coefficient(derivative + 1)?.over(factor)?))
     }
+}
+
+/// The linear combinations of some vectors, as an orthonormal basis from Gram–Schmidt orthogonalisation.
+#[derive(Default)]
+struct Span(Vec<Vec<f64>>);
+
+impl Span {
+    /// Extends the basis by a vector, unless that is a combination of the earlier ones.
+    fn add(&mut self, mut vector: Vec<f64>) {
+        let tolerance = FLOAT_TOLERANCE * length(&vector);
+        self.remove_from(&mut vector);
+        let rest = length(&vector);
+        if rest > tolerance {
+            self.0.push(vector.iter().map(|component| component / rest).collect());
+        }
+    }
+
+    /// Subtracts its projection onto the span from a vector.
+    fn remove_from(&self, vector: &mut [f64]) {
+        // A second round removes the rounding errors of the first.
+        for unit in self.0.iter().chain(&self.0) {
+            let projection = inner_product(vector, unit);
+            vector.iter_mut().zip(unit).for_each(|(component, direction)| *component -= projection * direction);
+        }
+    }
+}
+
+fn inner_product(left: &[f64], right: &[f64]) -> f64 {
+    left.iter().zip(right).map(|(x, y)| x * y).sum()
+}
+
+fn length(vector: &[f64]) -> f64 {
+    inner_product(vector, vector).sqrt()
 }

@@ -49,5 +49,5 @@ impl Evidence {
 fn fails_for_all_factors(claim: &Claim<'_>, Disagreement { mismatch, .. }: &Disagreement) -> bool {
     let basis = Vec::from_iter(mismatch.groups.iter().map(|group| &group.weights));
     claim.operator().is_some_and(|sum| sum.terms.len() == mismatch.terms.len())
-        && !mismatch.specified.is_combination_of(&basis, 0.0)
+        && !mismatch.specified.is_combination_of(&basis)
 }

@@ -26,7 +26,7 @@ pub enum ConstantKind {
 impl ConstantKind {
     /// Classifies a constant by its lower-case name and its value.
     pub fn new(name: &str, value: Rational) -> Self {
-        if value.numer().abs() > MAX_FRACTION_TERM || *value.denom() > MAX_FRACTION_TERM {
+        if !is_simple_fraction(value) {
             ConstantKind::Quantity
         } else if is_number_word(name) || has_digits_of(name, value) {
             ConstantKind::Numeral
@@ -34,6 +34,10 @@ impl ConstantKind {
             ConstantKind::Fraction
         }
     }
+}
+
+pub(super) fn is_simple_fraction(value: Rational) -> bool {
+    value.numer().abs() <= MAX_FRACTION_TERM && *value.denom() <= MAX_FRACTION_TERM
 }
 
 fn is_number_word(name: &str) -> bool {

@@ -5,18 +5,20 @@
 //! coefficients. Where a sum has none, as `x(i+1) - x(i)` has not, its slopes become ordinary symbols, so the field is
 //! taken as linear.
 
+use std::collections::BTreeMap;
+
 use camfort_math::Budget;
 use camfort_math::operator::{
-    CheckedArithmetic, Monomial, Polynomial, Rational, Variable, as_float, last_place, rounded_fraction,
-    simple_rational,
+    CheckedArithmetic, LiteralEffect, Monomial, Polynomial, Rational, Rounding, Variable, Weights, as_float,
 };
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use super::fingerprint::opaque_value;
 use super::names::NamedElement;
+use super::precision::{Precision, literal_value};
 use super::structure::magnitude_in;
-use super::weights::ArrayWeights;
+use super::weights::{ArrayWeights, GridRead};
 use super::{ElementId, Function, Node, NodeId, Obstacle, Operation, Reading, Symbol};
 
 /// The meaning of a variable in a derivative.
@@ -64,8 +66,9 @@ pub(super) struct Derivatives<'f> {
     pub by_element: FxHashMap<ElementId, Vec<(Monomial, Rational)>>,
     /// The meaning of each variable.
     pub factors: Vec<Factor<'f>>,
-    /// The largest change of a term that a unit in the last digits of its literals causes.
-    pub rounding: f64,
+    /// For the terms with one element and monomial, the bits of each rounded literal, and the change that a unit in its
+    /// last digit causes.
+    changes: FxHashMap<(ElementId, Monomial), Vec<(u64, f64)>>,
 }
 
 /// Evaluates the nodes of a formula on demand.
@@ -73,6 +76,8 @@ struct Evaluation<'a, 'f> {
     array: &'a ArrayWeights<'f>,
     reading: Reading,
     setting: &'a Setting,
+    /// The precision of the literals, if they count as rounded.
+    precision: Option<Precision>,
     values: IndexVec<NodeId, Option<Polynomial>>,
     variables: FxHashMap<Factor<'f>, Variable>,
     result: Derivatives<'f>,
@@ -94,10 +99,12 @@ impl<'f> Derivatives<'f> {
     ) -> Result<Self, Obstacle> {
         let count = array.formula.nodes.len();
         budget.spend(count).map_err(|_| Obstacle::TooLarge)?;
-        let result = Derivatives { by_element: FxHashMap::default(), factors: Vec::new(), rounding: 0.0 };
+        let result =
+            Derivatives { by_element: FxHashMap::default(), factors: Vec::new(), changes: FxHashMap::default() };
         let no_values = || IndexVec::from_iter(std::iter::repeat_with(|| None).take(count));
         let (values, variables) = (no_values(), FxHashMap::default());
-        let mut evaluation = Evaluation { array, reading, setting, values, variables, result, budget };
+        let precision = setting.uses_all_literals.then(|| Precision::new(array.formula));
+        let mut evaluation = Evaluation { array, reading, setting, precision, values, variables, result, budget };
 
         // Each node comes after its operands, so its derivative is complete when the backward pass reaches it.
         let mut derivatives = no_values();
@@ -120,8 +127,8 @@ impl<'f> Derivatives<'f> {
         }
 
         let mut result = evaluation.result;
-        if setting.uses_all_literals {
-            result.insert_literals().ok_or(Obstacle::TooLarge)?;
+        if let Some(precision) = precision {
+            result.insert_literals(precision).ok_or(Obstacle::TooLarge)?;
         }
         Ok(result)
     }
@@ -139,33 +146,50 @@ impl<'f> Derivatives<'f> {
         powers.next().is_some_and(|first| powers.all(|power| power == first))
     }
 
-    /// Replaces the rounded literals by their values. Returns `None` if a number gets too large.
-    fn insert_literals(&mut self) -> Option<()> {
-        let mut errors: FxHashMap<(ElementId, Monomial), f64> = FxHashMap::default();
+    /// Replaces the rounded literals by their values, and records their effects. Returns `None` if a number gets too
+    /// large.
+    fn insert_literals(&mut self, precision: Precision) -> Option<()> {
         let variables = 0..self.factors.len() as Variable;
         let literals = Vec::from_iter(variables.map(|variable| self.literal_to_insert(variable)));
         for (&element, terms) in &mut self.by_element {
             for (monomial, weight) in terms {
-                let mut relative_error = 0.0;
-                for variable in monomial.variables() {
-                    let Some(literal) = literals[variable as usize] else { continue };
-                    let exponent = monomial.exponent(variable);
+                let literal_power = |variable| Some((literals[variable as usize]?, monomial.exponent(variable)));
+                let powers = Vec::from_iter(monomial.variables().filter_map(literal_power));
+                for &(literal, exponent) in &powers {
                     *weight = weight.times(literal_value(literal)?.power(exponent)?)?;
-                    // `0.333` is accurate only to its last digit, and the relative errors of factors add up.
-                    relative_error += f64::from(exponent.abs()) * last_place(literal) / literal;
                 }
 
                 let infinitesimal = monomial.infinitesimal;
                 *monomial = monomial.without(|variable, _| literals[variable as usize].is_some());
                 monomial.infinitesimal = infinitesimal;
 
-                let magnitude = as_float(*weight).abs();
-                *errors.entry((element, monomial.clone())).or_default() += relative_error * magnitude;
+                for (literal, exponent) in powers {
+                    let change = as_float(*weight) * f64::from(exponent) * precision.uncertainty(literal)? / literal;
+                    self.changes.entry((element, monomial.clone())).or_default().push((literal.to_bits(), change));
+                }
             }
         }
-
-        self.rounding = errors.into_values().fold(0.0, f64::max);
         Some(())
+    }
+
+    /// Returns the rounding of the weights that some reads have with one symbolic factor.
+    pub(super) fn rounding<'r>(
+        &self,
+        weights: &Weights,
+        monomial: &Monomial,
+        reads: impl Iterator<Item = &'r GridRead>,
+    ) -> Rounding {
+        if self.changes.is_empty() {
+            return Rounding::default();
+        }
+
+        let mut effects: BTreeMap<u64, LiteralEffect> = BTreeMap::new();
+        for read in reads {
+            for &(literal, change) in self.changes.get(&(read.element, monomial.clone())).into_iter().flatten() {
+                *effects.entry(literal).or_default().entry(read.offsets.clone()).or_default() += change;
+            }
+        }
+        Rounding::new(weights, effects.into_values().collect())
     }
 }
 
@@ -287,7 +311,7 @@ impl<'f> Evaluation<'_, 'f> {
     fn evaluate(&mut self, id: NodeId) -> Option<Polynomial> {
         let array = self.array;
         let node = &self.array.formula.nodes[id];
-        let is_rounded = self.setting.uses_all_literals && last_place(node.literal) > 0.0;
+        let is_rounded = self.precision.is_some_and(|precision| precision.uncertainty(node.literal).is_some());
         let value = match &node.operation {
             _ if !self.is_on_grid(node)
                 && let Some(element) = array.names.named_element(node, array.samples) =>
@@ -300,7 +324,7 @@ impl<'f> Evaluation<'_, 'f> {
             Operation::Number => Polynomial::constant(Rational::ONE),
             Operation::Symbol(symbol) if node.is_argument => self.symbol(Factor::Argument(symbol, node.identity)),
             Operation::Symbol(symbol) if node.literal == 0.0 => self.symbol(Factor::Symbol(symbol, node.identity)),
-            Operation::Symbol(symbol) if is_rounded && literal_value(node.literal).is_some() => {
+            Operation::Symbol(symbol) if is_rounded => {
                 self.symbol(Factor::Rounded(Some(symbol), node.literal.to_bits()))
             }
             Operation::Symbol(symbol) => self.symbol(Factor::Literal(symbol)),
@@ -392,9 +416,4 @@ impl<'f> Evaluation<'_, 'f> {
         let scale = if is_negative { -size } else { size };
         self.symbol(Factor::Sum(sum.scaled(scale.recip())?)).scaled(scale)
     }
-}
-
-/// Returns the fraction that a literal stands for, unless it is very small or very large.
-fn literal_value(literal: f64) -> Option<Rational> {
-    simple_rational(literal).or_else(|| rounded_fraction(literal))
 }

@@ -27,6 +27,7 @@ mod fingerprint;
 mod masks;
 mod names;
 mod naming;
+mod precision;
 mod quotient;
 mod readings;
 mod sample;

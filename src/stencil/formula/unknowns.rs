@@ -253,12 +253,12 @@ fn combining_variables(
     // An independent group that the result does not need is a further term, unless it is one entry of a table.
     let is_needed = |index: usize| {
         let others = [&basis[..index], &basis[index + 1..]].concat();
-        !rest.is_combination_of(&others, 0.0) || basis[index].is_combination_of(&others, 0.0)
+        !rest.is_combination_of(&others) || basis[index].is_combination_of(&others)
     };
     let needed_names =
         BTreeSet::from_iter((0..basis.len()).filter(|&index| is_needed(index)).map(|index| &names[index]));
     let has_further_term = names.iter().any(|texts| !needed_names.contains(texts));
-    if basis.is_empty() || !rest.is_combination_of(&basis, 0.0) || has_further_term {
+    if basis.is_empty() || !rest.is_combination_of(&basis) || has_further_term {
         return None;
     }
     Some(parts.iter().flat_map(distinguishing_variables).collect())

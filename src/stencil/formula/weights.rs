@@ -152,7 +152,8 @@ impl<'f> ArrayWeights<'f> {
         setting: &Setting,
         budget: &mut Budget,
     ) -> Result<Groups<'f>, Obstacle> {
-        let Derivatives { by_element, factors, rounding } = Derivatives::new(self, reading, setting, budget)?;
+        let derivatives = Derivatives::new(self, reading, setting, budget)?;
+        let Derivatives { by_element, factors, .. } = &derivatives;
 
         // The fixed indices are part of the key, so that the components in `q(i,1) - q(i,2)` do not cancel.
         let mut terms: Vec<((&Point, &Monomial), &GridRead, Rational)> = Vec::new();
@@ -187,10 +188,12 @@ impl<'f> ArrayWeights<'f> {
 
         let fixed_indices = Vec::from_iter(sums.iter().map(|&((indices, _), _)| indices));
         let mut groups: Vec<FactoredGroup> = Vec::with_capacity(sums.len());
-        for ((_, monomial), weights) in sums {
+        for ((indices, monomial), weights) in sums {
+            let reads = self.reads.iter().filter(|read| read.fixed_indices == *indices);
+            let rounding = derivatives.rounding(&weights, monomial, reads);
             let merged =
-                WeightGroup { weights, factor: named_factors(monomial, &factors), is_optional: false, rounding };
-            groups.push(self.factored_group(monomial, &factors, merged)?);
+                WeightGroup { weights, factor: named_factors(monomial, factors), is_optional: false, rounding };
+            groups.push(self.factored_group(monomial, factors, merged)?);
         }
 
         // An operator need not state a group that only extends the factor of another.
@@ -206,7 +209,7 @@ impl<'f> ArrayWeights<'f> {
         }
 
         let uses_all_reads = weighted_elements.count_ones(..) == by_element.len();
-        Ok(Groups { groups, factors, uses_all_reads })
+        Ok(Groups { groups, factors: derivatives.factors, uses_all_reads })
     }
 
     fn factored_group(

@@ -10,5 +10,6 @@ mod long;
 mod operators;
 mod paper_experiment;
 mod replacements;
+mod rounding;
 mod schemes;
 mod step_limits;
