@@ -13,7 +13,7 @@ use clap_complete::Shell;
 use super::choices::Choice;
 
 /// The arguments that select the input files.
-#[derive(Args, Debug)]
+#[derive(Args, Debug, Default)]
 pub(super) struct PathArguments {
     /// Files, or directories to search for Fortran files; `-` reads standard input
     #[arg(default_value = ".", value_name = "PATH")]
@@ -221,8 +221,8 @@ pub(super) enum Phase {
 /// Arguments of `explain`.
 #[derive(Args, Debug)]
 pub(super) struct ExplainArguments {
-    /// The code or name of a rule (S010), a term (pointwise), a specification in quotes ('diff(dim=1) :: q'), or a
-    /// statement (heat.f90:12); omit it to list all rules
+    /// The code or name of a rule (S010), a term (pointwise), a specification in quotes ('diff(dim=1) :: q'), a
+    /// statement (heat.f90:12), a file (heat.f90) or a procedure (step, or module::step); omit it to list all rules
     #[arg(value_name = "TOPIC")]
     pub topic: Vec<String>,
     /// Explain every rule (the output is the same as docs/reference/rules.md)

@@ -101,7 +101,7 @@ pub(super) enum Command {
     /// inferred specifications. It also checks and completes namelist files. Your editor starts it: see editors/ and
     /// docs/how-to/editors.md.
     Server(ServerArguments),
-    /// Explain a rule, a term or a specification, or draw the stencil of a statement
+    /// Explain a rule, a term, a specification or a statement, or list the schemes of a procedure or a file
     Explain(ExplainArguments),
     /// Empty the cache
     ///

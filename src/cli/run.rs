@@ -171,6 +171,7 @@ impl OutputSettings {
             palette: Palette::new(in_colour),
             root,
             causes: Causes::default(),
+            leading_rule: None,
         };
         let syntax = match settings.format {
             _ if destination == Destination::StandardOutput => None,

@@ -5,7 +5,7 @@ use std::path::Path;
 use camfort_source::{SourceForm, SourceTexts, Span};
 use serde::Serialize;
 
-use super::{Finding, Palette};
+use super::{Finding, Palette, Scheme};
 
 /// An item that an analysis lists in addition to findings: a statement and the analysis results for that statement.
 pub trait Entry {
@@ -22,6 +22,11 @@ pub trait Entry {
 
     /// Returns the results for the statement as self-contained sentences, each with its span.
     fn sentences(&self) -> Vec<(Span, String)>;
+
+    /// Returns the schemes of the statement, which the HTML page tabulates.
+    fn schemes(&self) -> &[Scheme] {
+        &[]
+    }
 
     /// Returns the complete entry for JSON output.
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e;

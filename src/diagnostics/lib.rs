@@ -43,6 +43,7 @@ mod registry;
 pub mod render;
 mod rule;
 pub mod rules;
+mod scheme;
 mod subject;
 mod suppression;
 
@@ -60,5 +61,6 @@ pub use render::output::{Causes, Document, EmittedFile, Format, Output, Rendered
 pub use render::piece::Contents;
 pub use render::style::Palette;
 pub use rule::{Example, Harm, Level, Rule, Severity};
+pub use scheme::{Scheme, SchemeTerm, WeightGrid};
 pub use subject::Subject;
 pub use suppression::Suppressions;

@@ -18,9 +18,18 @@ use camfort_source::limits::Hint;
 /// The maximum number of rows, or of columns, that are drawn without gaps. Of more, only those with a point are drawn.
 const MAX_EXTENT: Hint<u64> = 13;
 
+/// The text of a point whose weight is not shown.
+pub(crate) const POINT_MARK: &str = "●";
+
 /// Returns the lines of a drawing of some weights.
 pub(crate) fn weight_grid(weights: &Weights) -> Vec<String> {
     Canvas::new(weights.entries().map(|(point, _)| point)).weights(weights)
+}
+
+/// Returns the rows of a drawing that has a text at each of some points. Each row is a label and its cells, or else
+/// only a heading.
+pub(crate) fn cell_table(cells: Vec<(Point, String)>) -> Vec<Vec<String>> {
+    Canvas::new(cells.iter().map(|(point, _)| point.clone())).table(cells.into_iter())
 }
 
 /// Returns the lines of several labelled drawings of weights, which have the same rows and columns.
@@ -35,7 +44,7 @@ pub(crate) fn point_grid(points: &BTreeSet<Point>) -> Vec<String> {
     if canvas.dimensions.is_empty() {
         return Vec::new();
     }
-    canvas.draw(points.iter().map(|point| (point.clone(), "●".to_owned())))
+    aligned(&canvas.table(points.iter().map(|point| (point.clone(), POINT_MARK.to_owned()))))
 }
 
 /// The rows and columns of a drawing. Several drawings share one, so that they can be compared.
@@ -65,7 +74,7 @@ impl Canvas {
 
     /// Returns the lines of a drawing of some weights, whose points the canvas must have.
     fn weights(&self, weights: &Weights) -> Vec<String> {
-        self.draw(weights.entries().map(|(point, weight)| (point, weight.to_string())))
+        aligned(&self.table(weights.entries().map(|(point, weight)| (point, weight.to_string()))))
     }
 
     /// Returns the lines of several labelled drawings. Those of one dimension share their scale.
@@ -86,7 +95,7 @@ impl Canvas {
         aligned(&Vec::from_iter(drawings.iter().map(row).chain([self.scale()])))
     }
 
-    fn draw(&self, cells: impl Iterator<Item = (Point, String)>) -> Vec<String> {
+    fn table(&self, cells: impl Iterator<Item = (Point, String)>) -> Vec<Vec<String>> {
         let mut planes: BTreeMap<Vec<i64>, BTreeMap<i64, BTreeMap<i64, String>>> = BTreeMap::new();
         for (point, text) in cells {
             let plane = self.dimensions.iter().skip(2).map(|&dimension| point[dimension]).collect();
@@ -113,7 +122,7 @@ impl Canvas {
             }
         }
         table.push(self.scale());
-        aligned(&table)
+        table
     }
 
     /// Returns the offset of a point along the first (0) or second (1) drawn dimension.

@@ -1,8 +1,9 @@
 //! `camfort-rs explain TOPIC`.
 
+mod schemes;
 mod terms;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
 use camfort_diagnostics::{Location, explanation};
@@ -30,7 +31,7 @@ pub(super) fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyh
         [topic] if let Some((path, line)) = place(topic) => {
             explanation::plain_text(&statement_page(path, line, arguments, terminal)?)
         }
-        words => explanation::plain_text(&topic_page(words.join(" ").trim())?),
+        words => topic_page(words.join(" ").trim(), arguments, terminal)?,
     };
     terminal.print(text.as_bytes())?;
     Ok(Exit::Clean)
@@ -43,6 +44,19 @@ fn place(topic: &str) -> Option<(&Path, u32)> {
     Some(place(path).unwrap_or((Path::new(path), number)))
 }
 
+/// Loads the settings for some paths, and opens their cache.
+fn open_settings(
+    named_paths: &[PathBuf],
+    arguments: &ExplainArguments,
+    terminal: &mut Terminal,
+) -> anyhow::Result<(Settings, RunCache)> {
+    let mut settings = Settings::load(named_paths, Flags { source: arguments.source.clone(), ..Flags::default() })?;
+    settings.report_warnings(terminal);
+    let cache = if arguments.no_cache { RunCache::default() } else { RunCache::open(&settings) };
+    settings.source.store = cache.store();
+    Ok((settings, cache))
+}
+
 /// Returns the page on the statement in a line of a file, or below the specification in that line.
 fn statement_page(
     path: &Path,
@@ -51,11 +65,8 @@ fn statement_page(
     terminal: &mut Terminal,
 ) -> anyhow::Result<String> {
     let named_paths = [path.to_path_buf()];
-    let mut settings = Settings::load(&named_paths, Flags { source: arguments.source.clone(), ..Flags::default() })?;
+    let (settings, cache) = open_settings(&named_paths, arguments, terminal)?;
     let bytes = files::read(path).with_context(|| format!("cannot read '{}'", path.display()))?;
-    settings.report_warnings(terminal);
-    let cache = if arguments.no_cache { RunCache::default() } else { RunCache::open(&settings) };
-    settings.source.store = cache.store();
     let driver = Driver::new(None)?;
     let exclusions = settings.exclusions(None)?;
     let rest = || discovery::other_project_files(&named_paths, &exclusions);
@@ -76,25 +87,37 @@ fn statement_page(
     Ok(explanation::wrapped_page(page.trim_end()))
 }
 
-/// Returns the page on a rule, a word of the specification language, a term or a specification.
-fn topic_page(topic: &str) -> anyhow::Result<String> {
+/// Returns the text on a rule, a word of the specification language, a term, a file, a procedure or a specification.
+/// The first of these that fits the topic wins.
+fn topic_page(topic: &str, arguments: &ExplainArguments, terminal: &mut Terminal) -> anyhow::Result<String> {
     if let Some(rule) = RULES.find(topic) {
-        return Ok(explanation::rule_page(rule));
+        return Ok(explanation::plain_text(&explanation::rule_page(rule)));
     }
+    let plain_text = |page: &str| explanation::plain_text(&explanation::wrapped_page(page));
     if let Some(page) = word_page(topic.trim_end_matches(['=', ','])).or_else(|| term_page(topic)) {
-        return Ok(explanation::wrapped_page(&page));
+        return Ok(plain_text(&page));
     }
+
+    // A compiled program often has the name of its main program, so a bare name is never a file.
+    let path = Path::new(topic);
+    if schemes::is_unit_name(topic) {
+        if let Some(page) = schemes::procedure_page(topic, arguments, terminal)? {
+            return Ok(page);
+        }
+    } else if path.is_file() || discovery::is_fortran(path) {
+        return schemes::file_page(path, arguments, terminal);
+    }
+
     // A specification of more than one word has one of these signs, and no term does.
     if topic.contains(['(', ':', ',', '*', '/', '+']) {
-        let page = specification_page(topic).with_context(|| format!("cannot explain '{topic}'"))?;
-        return Ok(explanation::wrapped_page(&page));
+        return Ok(plain_text(&specification_page(topic).with_context(|| format!("cannot explain '{topic}'"))?));
     }
 
     let topics =
         [RULES.codes_and_names(), WORDS.map(|entry| entry.word).to_vec(), vec!["operator"], term_names()].concat();
     match nearest_word(topic, &topics) {
-        Some(suggestion) => bail!("unknown rule or term '{topic}'; did you mean '{suggestion}'?"),
-        None => bail!("unknown rule or term '{topic}'; `camfort-rs explain` lists the rules"),
+        Some(suggestion) => bail!("unknown rule, term or procedure '{topic}'; did you mean '{suggestion}'?"),
+        None => bail!("unknown rule, term or procedure '{topic}'; `camfort-rs explain` lists the rules"),
     }
 }
 

@@ -10,6 +10,9 @@ const TERMS: &[(&[&str], &str)] = &[
         `infer` writes it, and `check` verifies it. Pass one to `explain`, in single quotes, to see its meaning."),
     (&["weight"],
         "The number that multiplies an element in a formula: 1, -2 and 1 in `t(i-1) - 2*t(i) + t(i+1)`."),
+    (&["scheme"],
+        "An operator that combines several elements, such as a first derivative. `explain PROCEDURE` and \
+        `explain FILE` list the schemes, each with its order of accuracy and its reach: the offsets that it reads."),
     (&["offset"],
         "The distance of a read from the assigned element, in each dimension: (-1, 0) for `a(i-1,j)` under \
         `b(i,j)`."),

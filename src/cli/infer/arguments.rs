@@ -15,6 +15,7 @@ Examples:
   camfort-rs infer src/laplace.f90         insert the comments
   camfort-rs infer --update src/           make the comments true again after deliberate edits
   camfort-rs infer --report src/           count the specifications of each file (--list shows them)
+  camfort-rs infer --report --format html  write a page with every scheme, its order and its weights
   camfort-rs infer --why src/              list the unprotected stencils, each with the reason
 
 Exit status: 0 no error found, 1 an error in the code or its specifications, 2 the run itself failed.";

@@ -2,6 +2,7 @@
 
 mod arguments;
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
@@ -20,6 +21,7 @@ use camfort_stencil::edits::{EditChecker, EditKind};
 use camfort_stencil::infer::{
     IncludedInsertions, ListedComputation, ReportSelection, unprotected_lines, without_covered,
 };
+use camfort_stencil::rules::LIMITER_FAILS;
 use camfort_stencil::upkeep::{ChangedClaim, ClaimChange, CommentedText};
 use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
 
@@ -98,12 +100,18 @@ impl InferTask {
         let mut output_settings = OutputSettings::new(options, settings, contents, destination)
             .map_err(|error| anyhow!("{error}; add --report"))?;
         output_settings.summarise_reading_problems(options);
+        output_settings.output.leading_rule = Some(&LIMITER_FAILS);
         if !options.quiet {
             output_settings.output.lowest_severity = Severity::Note;
         }
         let mut infer_options = InferOptions { filter: inference_filter(arguments)?, ..settings.infer_options() };
         infer_options.omits_pointwise =
             !is_report && arguments.array.is_none() && !(options.statistics || settings.format.includes_all_findings());
+        if is_report && settings.format == Format::Html {
+            // A project that writes only regions has schemes too.
+            infer_options.stencils.regions = arguments.regions;
+            infer_options.lists_schemes = !infer_options.stencils.annotates_all;
+        }
         Ok(InferTask {
             options: infer_options,
             output_settings,
@@ -265,18 +273,22 @@ impl Task for InferTask {
         let mut result = session.outcome(view);
         let mut findings = std::mem::take(&mut result.findings);
         let shows_all_notes = self.output_settings.output.gaps.is_listed;
-        findings.retain(|finding| shows_all_notes || finding.severity > Severity::Note);
+        findings
+            .retain(|finding| shows_all_notes || finding.severity > Severity::Note || finding.rule == &LIMITER_FAILS);
         findings.retain(|finding| view.reports_on(&finding.location.path));
         let texts = view.all_texts();
         result
             .inference
             .computations
             .retain(|computation| view.reports_on(&texts.text_at(computation.span.start).path));
+        let is_page = self.output_settings.output.format == Format::Html;
+        let schemes = if is_page { result.inference.schemes() } else { BTreeMap::new() };
         let computations = result.inference.computations.iter();
         let entries = computations.map(|computation| ListedComputation {
             computation,
             selection: self.selection,
             covered: result.covered.get(&computation.id()),
+            schemes: schemes.get(&computation.id()).map_or(&[], Vec::as_slice),
         });
         let listing = Some((view.outline().summary(), entries.collect()));
         let report = Report { path: view.path(), texts: Some(view.all_texts()), findings, listing };

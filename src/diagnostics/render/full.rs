@@ -206,7 +206,7 @@ pub(super) fn render_entry<E: Entry>(texts: &SourceTexts, entry: &E, palette: &P
 
 /// Returns the numbered lines of a statement without their common indentation. The middle of a long statement is
 /// omitted.
-fn source_lines(texts: &SourceTexts, location: &Location) -> Vec<(String, String)> {
+pub(super) fn source_lines(texts: &SourceTexts, location: &Location) -> Vec<(String, String)> {
     let Some(source) = texts.find_by_path(&location.path) else { return Vec::new() };
     let last = location.end.line.min(source.line_count());
     let shown_last = last.min(location.start.line + MAX_EXCERPT_LINES - 1);

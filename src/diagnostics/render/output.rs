@@ -22,6 +22,7 @@ use quick_junit::{TestCase, TestSuite};
 use super::json::{self, Records, Tags};
 use super::piece::{Contents, Piece};
 use super::quotation::printable;
+use super::spool::Spool;
 use super::style::Palette;
 use super::{concise, full, github, gitlab, html, jsonl, junit, sarif};
 use crate::fingerprint::{Fingerprints, fnv1a};
@@ -82,6 +83,8 @@ pub struct Output {
     pub root: PathBuf,
     /// The external causes of findings, such as missing modules, that were reported so far.
     pub causes: Causes,
+    /// The rule whose findings come first on the HTML page.
+    pub leading_rule: Option<&'static Rule>,
 }
 
 /// The external cause of a finding: its rule, and the name of the missing item.
@@ -252,6 +255,9 @@ pub struct Document {
     registry: Registry,
     records: json::JsonDocument,
     suites: Vec<TestSuite>,
+    leading_rule: Option<&'static Rule>,
+    /// The part of the HTML page that follows the findings of the leading rule.
+    deferred: Spool,
     has_pieces: bool,
     /// The hashes of the findings emitted so far, which are used to drop duplicates.
     emitted: HashSet<u128>,
@@ -278,6 +284,8 @@ impl Document {
             registry: output.registry,
             records: json::JsonDocument::new(contents),
             suites: Vec::new(),
+            leading_rule: output.leading_rule.filter(|_| output.format == Format::Html),
+            deferred: Spool::default(),
             has_pieces: false,
             emitted: HashSet::new(),
             causes: output.causes.clone(),
@@ -324,6 +332,11 @@ impl Document {
         match content {
             DocumentContent::Pieces(pieces) => {
                 for piece in pieces.into_iter().filter(accepts) {
+                    let rule = piece.finding.map(|number| findings[number].rule);
+                    if self.leading_rule.is_some() && rule != self.leading_rule {
+                        self.deferred.push(&piece.text)?;
+                        continue;
+                    }
                     if std::mem::replace(&mut self.has_pieces, true) {
                         text.push_str(separator);
                     }
@@ -360,7 +373,10 @@ impl Document {
             Format::Sarif => print(sarif::TAIL),
             Format::Gitlab => print(gitlab::TAIL),
             Format::Junit => print(&junit::render(self.suites)),
-            Format::Html => print(&html::tail(&self.rules, &self.closing_text)),
+            Format::Html => {
+                self.deferred.replay(&mut print)?;
+                print(&html::tail(&self.rules, self.leading_rule, &self.closing_text))
+            }
             Format::Full => print(&self.causes.render()),
             Format::Concise | Format::Jsonl | Format::Github => Ok(()),
         }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::iter::repeat_n;
 
+use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::rational::combine_like_terms;
@@ -16,7 +17,7 @@ const FLOAT_TOLERANCE: f64 = 1e-12;
 pub type Point = SmallVec<i64, 4>;
 
 /// A weight for each of finitely many points of one rank. All other points have the weight 0.
-#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Weights(
     /// The distinct points in ascending order, each with a weight other than 0.
     Vec<(Point, Rational)>,
@@ -74,8 +75,8 @@ impl Weights {
 
     /// Like [`Self::is_combination_of`], if the rounded literals may change by one unit in the root mean square.
     ///
-    /// The effect of each literal joins the basis, with a further coordinate of its own in which a unit costs as much as
-    /// the floating-point tolerance. The distance from that basis then measures the residual and the units together.
+    /// The effect of each literal joins the basis, with a further coordinate of its own in which a unit costs as much
+    /// as the floating-point tolerance. The distance from that basis then measures the residual and the units together.
     pub(super) fn is_rounded_combination_of(&self, basis: &[&Weights], rounding: &Rounding) -> bool {
         let effects = rounding.effects();
         let mut points = BTreeSet::from_iter(basis.iter().chain([&self]).flat_map(|weights| weights.points()));

@@ -243,6 +243,11 @@ impl Project {
         self.words().sources(name, Mention::Defined)
     }
 
+    /// Like [`Project::files_with_procedure`], but also returns the source files that include such a text.
+    pub fn files_defining<'p>(&'p self, name: &str) -> impl Iterator<Item = &'p Path> + use<'p> {
+        self.words().defining_files(name)
+    }
+
     /// Returns the source files that contain a lower-case word.
     pub fn files_with_word<'p>(&'p self, word: &str) -> impl Iterator<Item = &'p Path> + use<'p> {
         self.words().sources(word, Mention::Any)

@@ -28,6 +28,8 @@ pub struct NamedWeights {
     pub sum: OperatorSum,
     /// The operator with only the factors that it needs, which are its named constants.
     pub plain: OperatorSum,
+    /// The weights themselves, if the operator is one term that leaves them free.
+    pub tuned_weights: Option<Weights>,
 }
 
 /// Returns a key by which the better of two true operators sorts first. It has fewer terms, or else more derivatives
@@ -57,6 +59,13 @@ pub(super) struct Candidate<'f> {
     vocabulary: Vocabulary,
     reading: Reading,
     pub weights: Rc<Groups<'f>>,
+}
+
+impl Candidate<'_> {
+    fn tuned_weights(&self) -> Option<Weights> {
+        let ([term], [group]) = (&self.sum.terms[..], &self.weights.groups[..]) else { return None };
+        term.has_free_weights().then(|| group.merged.weights.clone())
+    }
 }
 
 /// The weights of an array in one reading, if it has any, with the steps that they took.
@@ -159,7 +168,11 @@ impl<'f> ArrayWeights<'f> {
             && self.structure.symbolic_constants(0).next().is_none();
         let plain = if is_first_reading { candidate.sum.clone() } else { self.verified(&candidate.sum, budget)? };
         let named = self.with_names(&candidate, budget).and_then(|sum| self.verified(&sum, budget));
-        Some(NamedWeights { sum: named.unwrap_or_else(|| plain.clone()), plain })
+        Some(NamedWeights {
+            sum: named.unwrap_or_else(|| plain.clone()),
+            plain,
+            tuned_weights: candidate.tuned_weights(),
+        })
     }
 
     /// Returns the setting in which the weights get a name. Only an operator of a lower order holds for rounded ones.

@@ -17,7 +17,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::candidates::Candidates;
 use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions, is_shared};
 use super::outcome::InferOutcome;
-use super::{CommentStyle, DraftCache, Inference, InferenceFilter, OpenComments, branches, infer};
+use super::{CommentStyle, Coverage, DraftCache, Inference, InferenceFilter, OpenComments, branches, infer};
 use crate::builds::{Combinations, OpenLines, is_among, summarise_for_any_build};
 use crate::check::{CheckedFile, Verdict};
 use crate::computations::FileReadSummaries;
@@ -33,6 +33,8 @@ pub struct InferOptions {
     /// Whether the arrays that get no comment may be missing from the result, as those of pointwise statements are.
     /// This saves time if the result is not listed.
     pub omits_pointwise: bool,
+    /// Whether the result is for a list of the schemes, which must not depend on the comments that a file has.
+    pub lists_schemes: bool,
     /// In an update, the arrays to annotate even if their statements show no neighbour. An update also reports the
     /// specifications that are not checked, because it has left these as they were.
     pub update: Option<RequestedArrays>,
@@ -103,12 +105,16 @@ impl CachedAnalysis for Infer {
     }
 
     fn cache(&self, project: &Project) -> Option<ResultCache> {
-        let InferOptions { stencils, filter, omits_pointwise, update } = &self.options;
+        let InferOptions { stencils, filter, omits_pointwise, lists_schemes, update } = &self.options;
         // A stored outcome has no list of reads.
         let cache = project.cache().filter(|_| !stencils.lists_reads)?;
         let mut requests = FactDigests::default();
         update.iter().flatten().for_each(|(path, arrays)| requests.add(request_key(path), arrays));
-        Some(cache.with_variant(&(stencils, filter, omits_pointwise, update.is_some())).with_facts(Arc::new(requests)))
+        Some(
+            cache
+                .with_variant(&(stencils, filter, omits_pointwise, lists_schemes, update.is_some()))
+                .with_facts(Arc::new(requests)),
+        )
     }
 }
 
@@ -228,7 +234,7 @@ impl Infer {
             let arrays = requests.get(texts.index_at(span.start)).copied().flatten();
             arrays.and_then(|arrays| arrays.get(&texts.locate(span).1.line)).cloned().unwrap_or_default()
         };
-        let coverage = (&self.options.stencils).into();
+        let coverage = if self.options.lists_schemes { Coverage::Schemes } else { (&self.options.stencils).into() };
         (file.inference.selected(coverage, &checked_file.covered, requested_arrays), checked_file)
     }
 

@@ -291,6 +291,7 @@ fn relocated(
     let InferredComputation { statement, insertion_statement, span, .. } = &mut computation;
     (*statement, *insertion_statement, *span) =
         (renumber(*statement), renumber(*insertion_statement), translate(*span));
+    computation.parts.iter_mut().for_each(|part| *part = renumber(*part));
     computation.unspecified.iter_mut().for_each(|array| array.span = translate(array.span));
     computation.hidden_neighbours.iter_mut().for_each(|read| read.span = translate(read.span));
     computation.boundary_subscripts.iter_mut().for_each(|subscript| subscript.span = translate(subscript.span));

@@ -156,6 +156,7 @@ impl ReadPattern {
             other_regions: BTreeMap::new(),
             constant_names,
             operator: None,
+            tuned_weights: None,
         })
     }
 }
@@ -259,7 +260,7 @@ impl ArrayWriter<'_> {
             && !(language.paper || language.regions || language.fixed && region.has_fixed_index())
             && let Some(operator) = self.operator()
         {
-            let ArrayOperator { kind, sum, plain, needs_region, allows_region } = operator;
+            let ArrayOperator { kind, sum, plain, tuned_weights, needs_region, allows_region } = operator;
             let mut alternatives = Vec::new();
             if has_builds {
                 alternatives.push(with_operator(region, kind, plain));
@@ -273,7 +274,8 @@ impl ArrayWriter<'_> {
             };
             let needs_region = needs_region || shows_neighbour && access.constant_names.keys().any(is_named_row);
             let row = (needs_region && allows_region).then(|| region.clone());
-            return ([with_operator(region, kind, sum)].into_iter().chain(row).collect(), alternatives);
+            let line = InferredSpecification { tuned_weights, ..with_operator(region, kind, sum) };
+            return ([line].into_iter().chain(row).collect(), alternatives);
         }
         (regions, Vec::new())
     }

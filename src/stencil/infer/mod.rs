@@ -20,10 +20,12 @@ mod place;
 mod placement;
 mod protection;
 mod report;
+mod schemes;
 mod short_form;
 mod specification;
 #[cfg(test)]
 mod tests;
+mod unit_schemes;
 mod unprotected;
 
 pub use analysis::{Infer, InferOptions, RequestedArrays};
@@ -42,6 +44,7 @@ pub(crate) use placement::Coverage;
 pub use protection::{CoveredArrays, Omission, OmittedArray, Protection, StatedArrays};
 pub use report::{ComputationRecord, ListedComputation, ReportSelection, unprotected_lines};
 pub use specification::InferredSpecification;
+pub use unit_schemes::{UnitSchemes, unit_schemes};
 
 pub use super::computations::Reason;
 pub use super::spec::{Approximation, ComputationKind};

@@ -8,7 +8,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use camfort_math::Budget;
-use camfort_math::operator::{Operator, OperatorSum, Term};
+use camfort_math::operator::{Operator, OperatorSum, Term, Weights};
 use camfort_math::region::DecodedIndex;
 use camfort_project::workspace::OnceMap;
 use camfort_source::dependencies::Traced;
@@ -35,6 +35,8 @@ pub struct ArrayOperator {
     pub sum: OperatorSum,
     /// The operator without its optional factors.
     pub plain: OperatorSum,
+    /// See [`NamedWeights::tuned_weights`].
+    pub(super) tuned_weights: Option<Weights>,
     /// Whether the operator would miss a slip in a subscript that the region catches.
     pub(super) needs_region: bool,
     /// Whether the region holds beside the operator.
@@ -165,7 +167,7 @@ fn operator_with_coefficients(weights: &ArrayWeights<'_>, site: NeighbourSite) -
     }
     let is_brief = |sum: &OperatorSum| sum.to_string().len() <= named.sum.to_string().len() + SHORT_LENGTH / 2;
     let sum = weights.with_coefficients(&named.sum).filter(is_brief)?;
-    Some(NamedWeights { plain: sum.clone(), sum })
+    Some(NamedWeights { plain: sum.clone(), sum, ..named })
 }
 
 /// Returns the operator that has the weights of a formula, if it also says what the statement does.
@@ -207,7 +209,7 @@ fn derived_operator(
     if measured.kind != access.kind && computation.contested_arrays.contains(&index) {
         return None;
     }
-    let NamedWeights { mut sum, mut plain } = name(formula, measured)?;
+    let NamedWeights { mut sum, mut plain, tuned_weights } = name(formula, measured)?;
 
     // The region may take the numbers in a dimension for components. `v(i,2) - v(i,1)` is then not a derivative.
     let combines_components = |operator: &Operator| {
@@ -239,7 +241,7 @@ fn derived_operator(
         has_offset(measured) && !has_offset(access) && !access.interpretation.dimension(dimension).uses_fixed
     };
     let allows_region = !(0..access.default_dimensions.len()).any(is_left_open);
-    is_usable.then_some(ArrayOperator { kind: measured.kind, sum, plain, needs_region, allows_region })
+    is_usable.then_some(ArrayOperator { kind: measured.kind, sum, plain, tuned_weights, needs_region, allows_region })
 }
 
 /// Returns the reads of an array as `check` will measure them for its operator.

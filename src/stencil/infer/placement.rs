@@ -31,6 +31,8 @@ pub(crate) enum Coverage {
     Neighbours,
     /// Also those to which scalars bring a difference or an interpolation.
     Formulas,
+    /// Also those for which a comment on a later statement of their formula speaks.
+    Schemes,
     /// Also the pointwise ones.
     All,
 }
@@ -140,6 +142,9 @@ impl<'c> Placement<'c> {
                 covered_later.extend(computation.parts.iter().map(|&part| (part, name.as_str())));
             }
             weighed_later.record(computation);
+        }
+        if coverage == Coverage::Schemes {
+            covered_later.clear();
         }
         covered_later.retain(|&(statement, name)| {
             let id = ComputationId { statement, is_assignment: true };

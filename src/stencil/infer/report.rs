@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use camfort_diagnostics::render::json::{SpanRecord, path_text};
 use camfort_diagnostics::render::quotation::{position_text, quoted};
-use camfort_diagnostics::{Entry, Location, Palette};
+use camfort_diagnostics::{Entry, Location, Palette, Scheme};
 use camfort_math::operator::{OperatorSum, Term};
 use camfort_math::region::{Interval, UnionNormalForm};
 use camfort_source::{SourceTexts, Span};
@@ -35,6 +35,7 @@ pub struct ListedComputation<'i> {
     /// The lower-case names of the arrays that already have a specification. These arrays are omitted, so that only new
     /// specifications are shown.
     pub covered: Option<&'i StatedArrays>,
+    pub schemes: &'i [Scheme],
 }
 
 impl ListedComputation<'_> {
@@ -83,6 +84,10 @@ impl Entry for ListedComputation<'_> {
     fn sentences(&self) -> Vec<(Span, String)> {
         let texts = self.shown_specifications().iter().filter_map(|line| without_covered(line, self.covered));
         texts.map(|text| (self.computation.span, text)).collect()
+    }
+
+    fn schemes(&self) -> &[Scheme] {
+        self.schemes
     }
 
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e {

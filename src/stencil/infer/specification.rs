@@ -34,6 +34,8 @@ pub struct InferredSpecification {
     pub constant_names: ConstantNames,
     /// The operator that the text states in place of the region.
     pub operator: Option<OperatorSum>,
+    /// The weights that all the arrays have, if the operator is one term that leaves them free.
+    pub(super) tuned_weights: Option<Weights>,
 }
 
 impl InferredSpecification {
@@ -111,6 +113,9 @@ pub(super) fn merged_lines(mut lines: Vec<InferredSpecification>) -> Vec<Inferre
 /// Moves the arrays of a specification to another one that has the same text.
 fn move_arrays(source: &mut InferredSpecification, target: &mut InferredSpecification) {
     target.read_once &= source.read_once;
+    if target.tuned_weights != source.tuned_weights {
+        target.tuned_weights = None;
+    }
     for name in source.variables.drain(..) {
         // `pointed` means another region for `dx(i)` than for `h(i,j)`.
         let region = source.other_regions.get(&name).unwrap_or(&source.region);

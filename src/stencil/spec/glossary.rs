@@ -38,7 +38,7 @@ use WordKind::{Attribute, Keyword, Modifier, Operator, OperatorAttribute, Region
 
 /// All words of the language.
 #[rustfmt::skip]
-pub const WORDS: [Word; 28] = [
+pub const WORDS: [Word; 29] = [
     word(Keyword, "stencil", "stencil", "Describes the arrays that the next statement reads, relative to the element that it assigns. A scalar counts as the element that it feeds."),
     word(Keyword, "access", "access", "Like `stencil`, where no subscript on the left side gives the offsets an origin. Most such statements assign a scalar that feeds no array, such as a sum or a function's result, or an element such as `b(idx(i))` or `b(2*i)`. The others are conditions, masks, loop headers and calls. The offsets count from the loop variables, or from the common part of the subscripts. It does not say which loop variable indexes which dimension. An operator may have either word."),
     word(Keyword, "region", "region :: name =", "Gives a region a name, for the rest of the program unit and for the users of a module."),

@@ -120,6 +120,7 @@ fn document(format: Format, lowest_severity: Severity, cases: &[Case]) -> String
         palette: Palette::new(false),
         root: PathBuf::from("/home/me"),
         causes: Causes::default(),
+        leading_rule: Some(&REGION_DIFFERS),
     };
     let mut document = Document::new(&output, Contents::Findings);
     let mut text = document.head();
@@ -292,4 +293,11 @@ fn a_fault_in_an_included_file_is_reported_once() {
     }
     let defined = folder.run(&["check", ".", "-D", "_OPENMP"]).output;
     assert!(!defined.contains("F001"), "{defined}");
+}
+
+#[test]
+fn the_page_begins_with_the_findings_of_its_leading_rule() {
+    let page = document(Format::Html, Severity::Note, &ordinary());
+    let articles = Vec::from_iter(page.split("<article").skip(1));
+    assert!(articles.len() == 4 && articles[0].contains("data-rule=\"S010"), "{page}");
 }

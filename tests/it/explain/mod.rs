@@ -1,5 +1,6 @@
 //! The tests of `explain`.
 
 mod rules;
+mod schemes;
 mod stencils;
 mod terms;

@@ -1,12 +1,13 @@
-//! One self-contained page for a browser: the findings with their source, searchable and grouped by file or rule.
+//! One self-contained page for a browser: the findings with their source, and the schemes. Both can be searched.
 //!
 //! The page is printed as the run proceeds: `head.html`, then `finding.html` for each finding and `listing.html` for
-//! each file with entries, then `tail.html`. The script in the tail builds the lists of rules and files from the
-//! findings. The page can be read without the script.
+//! each file with entries, then `tail.html`. The script in the tail builds the filters from the findings and the
+//! schemes. The page can be read without the script.
 //!
 //! The templates escape all text that comes from the source, and the page's security policy forbids any network access.
 
 mod excerpt;
+mod listing;
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -15,11 +16,11 @@ use camfort_source::SourceTexts;
 use minijinja::value::Serde;
 use minijinja::{Environment, Value, context};
 
-use super::full;
+pub(super) use self::listing::render_listing;
 use super::piece::Piece;
 use super::quotation::printable;
 use crate::picture::Picture;
-use crate::{ComparisonSide, Entry, Finding, Note, Palette, Report, Rule, StatementComparison, paths};
+use crate::{ComparisonSide, Finding, Note, Rule, StatementComparison, paths};
 
 /// The text before the first finding.
 pub(super) const HEAD: &str = include_str!("head.html");
@@ -36,26 +37,15 @@ pub(super) fn render_findings(
     selection.iter().zip(fragments).map(|(&index, text)| Piece::for_finding(index, text)).collect()
 }
 
-/// Renders the entries of one file, such as its specifications, as a terminal shows them, if it has any.
-pub(super) fn render_listing<E: Entry>(root: &Path, report: &Report<'_, E>) -> Option<Piece> {
-    let (texts, (_, entries)) = report.texts.zip(report.listing.as_ref())?;
-    let text = String::from_iter(entries.iter().map(|entry| full::render_entry(texts, entry, &Palette::default())));
-    if text.is_empty() {
-        return None;
-    }
-    let path = printable(&paths::relative_text(root, report.path)).into_owned();
-    let context = context! { path => path, text => text.trim_end() };
-    Some(Piece::for_listing(render(include_str!("listing.html"), std::iter::once(context)).concat()))
-}
-
 /// Returns the text after the last finding: the explanations of the `rules`, the run's `closing_text` and the script.
-pub(super) fn tail(rules: &BTreeSet<&'static Rule>, closing_text: &str) -> String {
+pub(super) fn tail(rules: &BTreeSet<&'static Rule>, leading_rule: Option<&Rule>, closing_text: &str) -> String {
     let rule = |rule: &&Rule| {
         let paragraphs: Vec<Vec<Value>> = rule.explanation.split("\n\n").map(styled_parts).collect();
         context! { code => rule.code, name => rule.name, paragraphs => paragraphs }
     };
     let context = context! {
         rules => rules.iter().map(rule).collect::<Vec<_>>(),
+        leading_rule => leading_rule.map_or("", |rule| rule.code),
         closing => closing_text.lines().map(str::to_owned).collect::<Vec<_>>(),
         version => env!("CARGO_PKG_VERSION"),
     };

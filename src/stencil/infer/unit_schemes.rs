@@ -1,0 +1,76 @@
+//! The schemes of each unit of a file, as `explain` prints them.
+
+use std::fmt::{self, Display, Formatter};
+use std::path::PathBuf;
+
+use camfort_diagnostics::render::quotation::{self, printable};
+use camfort_diagnostics::{Finding, Location, Scheme};
+use camfort_project::workspace::FileView;
+
+use super::InferOutcome;
+use crate::rules::LIMITER_FAILS;
+
+/// The stencils that one unit has in one file.
+#[derive(Debug, Default)]
+pub struct UnitSchemes {
+    /// The unit, as `module::procedure`.
+    pub name: String,
+    path: PathBuf,
+    /// The findings on limited schemes that fail a test.
+    notes: Vec<Finding>,
+    /// Each scheme with its line.
+    schemes: Vec<(u32, Scheme)>,
+    /// The lines of the stencils that have no operator.
+    other_lines: Vec<u32>,
+}
+
+/// Returns the units of a file that have a stencil, in source order.
+pub fn unit_schemes(view: &FileView<'_>, outcome: InferOutcome) -> Vec<UnitSchemes> {
+    let InferOutcome { inference, mut findings, .. } = outcome;
+    findings.retain(|finding| finding.rule == &LIMITER_FAILS);
+    let mut schemes = inference.schemes();
+
+    let mut units: Vec<UnitSchemes> = Vec::new();
+    for computation in &inference.computations {
+        let Location { path, start, end } = Location::from_span(view.all_texts(), computation.span);
+        if !view.reports_on(&path) {
+            continue;
+        }
+        let index = units.iter().rposition(|unit| unit.name == computation.unit && unit.path == path);
+        let unit = match index {
+            Some(index) => &mut units[index],
+            None => units.push_mut(UnitSchemes { name: computation.unit.clone(), path, ..UnitSchemes::default() }),
+        };
+
+        // An assignment to a scalar may be missing from the computations, but the root of its formula follows it.
+        let is_reached = |finding: &mut Finding| finding.location.path == unit.path && finding.location.start <= end;
+        unit.notes.extend(findings.extract_if(.., is_reached));
+        let own_schemes = schemes.remove(&computation.id()).unwrap_or_default();
+        unit.schemes.extend(own_schemes.into_iter().map(|scheme| (start.line, scheme)));
+        if computation.is_unnamed_stencil() && unit.other_lines.last() != Some(&start.line) {
+            unit.other_lines.push(start.line);
+        }
+    }
+    units.retain(|unit| !(unit.notes.is_empty() && unit.schemes.is_empty() && unit.other_lines.is_empty()));
+    units
+}
+
+impl Display for UnitSchemes {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{} in {}", printable(&self.name), quotation::path(&self.path))?;
+        for Finding { rule, location, message, .. } in &self.notes {
+            writeln!(f, "  line {}: note[{}]: {}", location.start.line, rule.code, printable(message))?;
+        }
+        for (line, scheme) in &self.schemes {
+            writeln!(f, "  line {line}: {}", scheme.summary())?;
+            writeln!(f, "      {}", printable(&scheme.specification))?;
+        }
+
+        let other_lines = Vec::from_iter(self.other_lines.iter().map(u32::to_string));
+        match &other_lines[..] {
+            [] => Ok(()),
+            [line] => writeln!(f, "  line {line}: a stencil without a known scheme"),
+            lines => writeln!(f, "  lines {}: stencils without a known scheme", lines.join(", ")),
+        }
+    }
+}
