@@ -1,7 +1,7 @@
 //! A file as the stencil analyses see it, and the caches that they share over a run.
 
 use std::cell::RefCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -21,13 +21,14 @@ use super::check::{
     specified_totals,
 };
 use super::computations::{
-    self, ArrayAccess, Computation, FileReadSummaries, IndexReading, ReadSummaries, Request, Selection,
-    detailed_computations, requested_computations,
+    self, ArrayAccess, Computation, FileReadSummaries, FormulaKind, IndexReading, ReadSummaries, Request, Selection,
+    detailed_computations, followed_computations, requested_computations,
 };
-use super::formula::is_element_factor;
+use super::formula::{ProfileCache, is_element_factor};
 use super::infer::{self, Demand, DraftCache, Inference, InferenceRequest, OpenComments, WrittenComments};
 use super::library::{ForeignValues, ProgramLibrary};
 use super::options::StencilOptions;
+use super::spec::SpelledName;
 
 /// How much of a file to analyse for array computations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -55,6 +56,10 @@ impl AnalysisDepth {
         !matches!(self, AnalysisDepth::Lines | AnalysisDepth::Specified)
     }
 
+    fn infers(self) -> bool {
+        matches!(self, AnalysisDepth::MissingStencils | AnalysisDepth::StencilInference | AnalysisDepth::Inference)
+    }
+
     /// Returns whether single lines are analysed, which can confirm a specification but not explain a failure.
     fn is_by_lines(self) -> bool {
         matches!(self, AnalysisDepth::Lines | AnalysisDepth::MissingStencils)
@@ -76,6 +81,7 @@ pub struct Stencils {
 #[derive(Debug)]
 struct CodeFacts {
     drafts: DraftCache,
+    profiles: Arc<ProfileCache>,
     definitions: Definitions,
     foreign_values: ForeignValues,
 }
@@ -87,9 +93,9 @@ pub fn summarise(view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSumm
 
 impl Stencils {
     pub fn new(options: StencilOptions) -> Self {
-        let (solver_cache, drafts, regions, foreign_values, compiled_comments) = Default::default();
+        let (solver_cache, drafts, profiles, regions, foreign_values, compiled_comments) = Default::default();
         let definitions = Definitions::new(ExpressionClass::Any);
-        let facts = Arc::new(CodeFacts { drafts, definitions, foreign_values });
+        let facts = Arc::new(CodeFacts { drafts, profiles, definitions, foreign_values });
         Stencils { options, solver_cache, regions, facts, compiled_comments }
     }
 
@@ -162,7 +168,7 @@ impl Stencils {
             modules,
             specifications: attach::find_specifications(analysed_view.tree(), analysed_view.names(), modules),
             computations: Vec::new(),
-            detail: DetailedClaims::default(),
+            detail: DetailedClaims { profiles: Arc::clone(&self.facts.profiles), ..DetailedClaims::default() },
             cutoffs: ReachedCutoffs::new(),
             inference: Inference::default(),
             language: self.options.region_language(),
@@ -248,12 +254,38 @@ impl Stencils {
             detailed_statements = file.statements_needing_detail(open);
             file.detail.computations = file.detailed_computations(&detailed_statements, summaries, &builds.variations);
         }
+        if let Some(builds) = &builds {
+            self.add_followed(file, summaries, &builds.variations, open);
+        }
         file.inference = self.checked_inference(file, open);
-        let descriptions = describe_as_specified(file.check_input(&file.scopes()), false);
+        let descriptions = describe_as_specified(file.check_input(&file.scopes()), FormulaKind::Plain);
         apply_descriptions(&mut file.computations, descriptions, &withdraw);
         if let Some(builds) = &builds {
             self.add_detail(file, &detailed_statements, summaries, library, &builds.variations);
         }
+    }
+
+    /// Adds the followed computations of the statements that have a `limited` operator, or may get one.
+    fn add_followed(
+        &self,
+        file: &mut StencilFile<'_>,
+        summaries: &ReadSummaries<'_>,
+        variations: &Variations<'_>,
+        open: OpenComments<'_>,
+    ) {
+        let (tree, resolved) = (file.view.tree(), file.view.names());
+        let mut specified = BTreeMap::<_, BTreeSet<_>>::new();
+        for comment in file.specifications.attached.iter().filter(|comment| comment.specification.is_limited()) {
+            let symbol = |name: &SpelledName| resolved.symbol_at(comment.statement, tree.names.get(&name.key())?);
+            specified
+                .entry(comment.statement)
+                .or_default()
+                .extend(comment.specification.variables.iter().filter_map(symbol));
+        }
+        let is_wanted = (file.depth.infers() && !self.options.regions).then_some(open.allows_comment);
+        let mut followed = followed_computations(summaries, &specified, is_wanted);
+        followed.iter_mut().for_each(|computation| variations.withdraw_dependent(computation));
+        file.detail.followed = followed;
     }
 
     /// Describes a statement with its indices [as they are written](IndexReading), if its comments do so.
@@ -293,6 +325,8 @@ impl Stencils {
             options: &self.options,
             cache: &self.facts.drafts,
             detailed: &file.detail.computations,
+            followed: if self.options.regions { &[] } else { &file.detail.followed },
+            profiles: &self.facts.profiles,
             holds: &|statement, texts| check::would_hold(file.check_input(&scopes), statement, texts),
         };
         infer::infer_demanded(file.view.tree(), &file.computations, request)
@@ -327,11 +361,16 @@ impl Stencils {
         // A statement to which the detail adds nothing keeps its first description.
         open_claims.retain(|&(_, statement)| computations.iter().any(|computation| computation.statement == statement));
         let claims = open_claims.into_iter().map(|(claim, _)| claim).collect();
-        file.detail = DetailedClaims { claims, confirmed, computations, obstacles: library.obstacles.take() };
+        let obstacles = library.obstacles.take();
+        file.detail = DetailedClaims { claims, confirmed, computations, obstacles, ..std::mem::take(&mut file.detail) };
+        let withdraw = |computation: &mut Computation| variations.withdraw_dependent(computation);
         if !file.detail.claims.is_empty() {
-            let descriptions = describe_as_specified(file.check_input(&file.scopes()), true);
-            let withdraw = |computation: &mut Computation| variations.withdraw_dependent(computation);
+            let descriptions = describe_as_specified(file.check_input(&file.scopes()), FormulaKind::Detailed);
             apply_descriptions(&mut file.detail.computations, descriptions, &withdraw);
+        }
+        if !file.detail.followed.is_empty() {
+            let descriptions = describe_as_specified(file.check_input(&file.scopes()), FormulaKind::Followed);
+            apply_descriptions(&mut file.detail.followed, descriptions, &withdraw);
         }
     }
 

@@ -10,9 +10,12 @@ use camfort_project::workspace::{FileView, Memo, Project, SummaryLookup};
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::ImportOrigin;
 use camfort_source::dependencies::Traced;
-use camfort_source::limits::{self, ReachedCutoffs};
+use camfort_source::limits::{self, Cutoff, ReachedCutoffs};
 
-use crate::computations::{FileReadSummaries, SummaryLibrary, array_in_file, constant_in_module, value_in_file};
+use crate::builds::follow_for_any_build;
+use crate::computations::{
+    FileReadSummaries, FollowedSummary, ProcedureName, SummaryLibrary, array_in_file, constant_in_module, value_in_file,
+};
 use crate::formula::{ArrayDefinition, Formula};
 
 /// Supplies the read summaries of the procedures in other files.
@@ -21,6 +24,9 @@ impl SummaryLibrary for SummaryLookup<'_, FileReadSummaries> {
         self.file_summary(file)
     }
 }
+
+/// The maximum number of files through which a followed formula leads.
+const MAX_FOREIGN_CALLS: Cutoff = Cutoff::new(4, "nested calls between files in one formula");
 
 /// The statements of a relation, which identify it.
 type RelationKey = Vec<Vec<(Place, usize)>>;
@@ -34,6 +40,8 @@ pub(crate) struct ForeignValues {
     constants: Memo<ConstantKey, Traced<Option<Formula>>>,
     elements: Memo<(RelationKey, EntityId, Vec<i64>), Traced<Option<Formula>>>,
     arrays: Memo<RelationKey, Traced<Option<ArrayDefinition>>>,
+    /// The followed summaries, each by its file, its name and the [depth](ForeignLibrary::depth) of its caller.
+    procedures: Memo<(PathBuf, ProcedureName, usize), Traced<Option<FollowedSummary>>>,
 }
 
 /// Supplies the values of shared variables too, for which it may have to parse every file that mentions them.
@@ -60,12 +68,12 @@ impl SummaryLibrary for ProgramLibrary<'_> {
         self.definitions.is_assigned_by(self.project, variable, procedure)
     }
 
+    fn followed_summary(&self, file: &Path, procedure: &ProcedureName) -> Option<FollowedSummary> {
+        self.foreign().followed_summary(file, procedure)
+    }
+
     fn constant_value(&self, origin: &ImportOrigin<'_>, indices: &[i64]) -> Option<Formula> {
-        let key = (origin.file.to_path_buf(), origin.module.to_owned(), origin.name.to_owned(), indices.to_vec());
-        self.values.constants.get_or_trace(&key, || {
-            let view = self.project.read(origin.file).ok()?.in_any_build();
-            constant_in_module(view.tree(), view.names(), origin, indices)
-        })
+        self.foreign().constant_value(origin, indices)
     }
 
     fn relation(&self, variable: &EntityId, indices: &[i64], reader: &UnitPath) -> Option<Arc<Relation>> {
@@ -94,9 +102,45 @@ impl SummaryLibrary for ProgramLibrary<'_> {
 }
 
 impl<'p> ProgramLibrary<'p> {
+    fn foreign(&self) -> ForeignLibrary<'p> {
+        ForeignLibrary { project: self.project, values: self.values, depth: 0 }
+    }
+
     /// Returns the file of a relation's first statement, in the configuration that has it.
     fn file_of(&self, relation: &Relation) -> Option<FileView<'p>> {
         let (place, _) = relation.sequences.first()?.first()?;
         Some(self.project.read(&place.file).ok()?.configurations().get(place.configuration)?.in_any_build())
+    }
+}
+
+/// Supplies the facts that are the same for every file that asks.
+struct ForeignLibrary<'p> {
+    project: &'p Project,
+    values: &'p ForeignValues,
+    /// The number of calls between files that have led here.
+    depth: usize,
+}
+
+impl SummaryLibrary for ForeignLibrary<'_> {
+    fn file_summaries(&self, _: &Path) -> Option<Arc<FileReadSummaries>> {
+        None
+    }
+
+    fn followed_summary(&self, file: &Path, procedure: &ProcedureName) -> Option<FollowedSummary> {
+        if MAX_FOREIGN_CALLS.is_exceeded_by(self.depth + 1) {
+            return None;
+        }
+        let library = &ForeignLibrary { depth: self.depth + 1, ..*self };
+        self.values.procedures.get_or_trace(&(file.to_path_buf(), procedure.clone(), self.depth), || {
+            follow_for_any_build(&self.project.read(file).ok()?, library, procedure)
+        })
+    }
+
+    fn constant_value(&self, origin: &ImportOrigin<'_>, indices: &[i64]) -> Option<Formula> {
+        let key = (origin.file.to_path_buf(), origin.module.to_owned(), origin.name.to_owned(), indices.to_vec());
+        self.values.constants.get_or_trace(&key, || {
+            let view = self.project.read(origin.file).ok()?.in_any_build();
+            constant_in_module(view.tree(), view.names(), origin, indices)
+        })
     }
 }

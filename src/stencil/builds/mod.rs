@@ -19,7 +19,7 @@ mod variation;
 
 pub(crate) use combinations::{Combinations, is_among};
 pub(crate) use openmp::OpenMpBuild;
-pub(crate) use summaries::summarise_for_any_build;
+pub(crate) use summaries::{follow_for_any_build, summarise_for_any_build};
 pub(crate) use variation::Variations;
 
 use std::ops::Range;

@@ -9,7 +9,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Variations;
 use super::combinations::skipped_names;
-use crate::computations::{FileReadSummaries, FunctionReads, OutputArgument, SummaryLibrary, file_summaries};
+use crate::computations::{
+    FileReadSummaries, FollowedSummary, FunctionReads, OutputArgument, ProcedureName, SummaryLibrary, file_summaries,
+    followed_summary_in,
+};
 
 /// Returns the summary of each procedure on which all configurations that compile it agree.
 pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn SummaryLibrary) -> FileReadSummaries {
@@ -26,6 +29,24 @@ pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn Summary
         add_builds(&mut merged, &mut varying_names, &view.function_configurations(), library);
     }
     merged
+}
+
+/// Returns the followed summary of a procedure, if all configurations that compile it agree on it.
+pub(crate) fn follow_for_any_build(
+    view: &FileView<'_>,
+    library: &dyn SummaryLibrary,
+    procedure: &ProcedureName,
+) -> Option<FollowedSummary> {
+    let mut agreed = None;
+    for view in view.configurations().iter().map(FileView::in_any_build) {
+        let Some(summary) = followed_summary_in(view.tree(), view.names(), library, procedure) else { continue };
+        let summary = summary?;
+        let has_macro_value = Variations::new(&view).has_procedure(view.tree().names.get(&procedure.1)?);
+        if has_macro_value || *agreed.get_or_insert_with(|| summary.clone()) != summary {
+            return None;
+        }
+    }
+    agreed
 }
 
 /// Keeps the summaries on which some further builds agree too. `varying_names` collects the other procedures.

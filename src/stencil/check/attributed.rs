@@ -64,6 +64,8 @@ pub(super) struct AttributedFinding {
     pub evidence: Evidence,
     /// Whether the finding only says that an operator is not checked.
     pub is_unchecked_operator: bool,
+    /// Whether the finding refutes a claim that an update must neither delete nor weaken.
+    pub is_left_to_author: bool,
 }
 
 impl AttributedFinding {
@@ -85,6 +87,7 @@ impl AttributedFinding {
             cause: None,
             evidence: Evidence::default(),
             is_unchecked_operator: false,
+            is_left_to_author: false,
         }
     }
 

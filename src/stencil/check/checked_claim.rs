@@ -12,7 +12,7 @@ use super::input::CheckInput;
 use super::locate::{described_computation, locate_claim};
 use crate::attach::AttachedSpecification;
 use crate::computations::{ArrayAccess, Computation, UndescribedArray};
-use crate::spec::MAX_EXPANSION_STEPS;
+use crate::spec::{MAX_EXPANSION_STEPS, Specification};
 
 /// A claim of one specification about one array, with its verdict.
 #[derive(Clone, Copy, Debug)]
@@ -33,12 +33,13 @@ pub(crate) struct OperatorClaims {
     pub open: Vec<((usize, usize), StatementId)>,
 }
 
-/// Checks the claims of all operators in a file.
+/// Checks the claims of all linear operators in a file.
 pub(crate) fn check_operator_claims(input: CheckInput<'_>, solver: &mut dyn Solver) -> OperatorClaims {
     let mut result = OperatorClaims::default();
     let mut budget = Budget::new(MAX_EXPANSION_STEPS);
     let attachments = input.specifications.attached.iter().enumerate();
-    for (number, attachment) in attachments.filter(|(_, attachment)| attachment.specification.operator().is_some()) {
+    let is_linear = |specification: &Specification| specification.operator().is_some() && !specification.is_limited();
+    for (number, attachment) in attachments.filter(|(_, attachment)| is_linear(&attachment.specification)) {
         let claims = check_specification_claims(input, number, attachment, solver, &mut budget);
         for (claim, variable) in claims.iter().zip(&attachment.specification.variables) {
             let key = (number, variable.offset);

@@ -19,8 +19,8 @@ use super::{
     locate,
 };
 use crate::attach::{AttachedSpecification, finding as finding_at, whole_span};
-use crate::computations::{ArrayAccess, Computation, ComputationId};
-use crate::infer::{Approximation, Language, regions_of, specifications_of};
+use crate::computations::{ArrayAccess, Computation, ComputationId, FormulaKind};
+use crate::infer::{Approximation, Language, limited_replacement, regions_of, specifications_of};
 use crate::rules;
 use crate::spec::{MAX_EXPANSION_STEPS, SpelledName};
 
@@ -32,8 +32,8 @@ pub(super) struct Checker<'s, 'c> {
     language: Language,
     expansion_budget: Budget,
     pub findings: Vec<AttributedFinding>,
-    /// The claims that have been checked so far, keyed by their computation and by whether it is detailed.
-    pub checked_statements: BTreeMap<(ComputationId, bool), CheckedStatement<'s>>,
+    /// The claims that have been checked so far, keyed by their computation and by the kind of its formula.
+    pub checked_statements: BTreeMap<(ComputationId, FormulaKind), CheckedStatement<'s>>,
     /// The specifications that were already reported as overlong (S021).
     reported_overlong: BTreeSet<usize>,
 }
@@ -114,7 +114,7 @@ impl<'s, 'c> Checker<'s, 'c> {
 
     /// Excludes the claims on an array from the search for repair hints.
     pub(super) fn forget_checked(&mut self, Claim { computation, array, .. }: Claim<'_>) {
-        if let Some(statement) = self.checked_statements.get_mut(&(computation.id(), computation.is_detailed)) {
+        if let Some(statement) = self.checked_statements.get_mut(&(computation.id(), computation.formula_kind)) {
             statement.groups.retain(|group| group.array != Some(array.index));
         }
     }
@@ -122,7 +122,7 @@ impl<'s, 'c> Checker<'s, 'c> {
     fn record_group(&mut self, computation: &'s Computation, group: CheckedGroup<'s>) {
         let empty_record = CheckedStatement { computation, groups: Vec::new() };
         self.checked_statements
-            .entry((computation.id(), computation.is_detailed))
+            .entry((computation.id(), computation.formula_kind))
             .or_insert(empty_record)
             .groups
             .push(group);
@@ -314,7 +314,12 @@ impl<'s, 'c> Checker<'s, 'c> {
         let input = self.input_for(claim);
         let holds = &|statement, texts: &[String]| would_hold(input, statement, texts);
         let infer = |language| {
-            limits::ignore(|| specifications_of(input.scopes.tree, computation, array.index, language, stated, holds))
+            limits::ignore(|| match stated.filter(|sum| sum.limited().is_some()) {
+                Some(stated) => {
+                    limited_replacement(computation, array.index, language, stated, &input.detail.profiles, holds)
+                }
+                None => specifications_of(input.scopes.tree, computation, array.index, language, stated, holds),
+            })
         };
         let language = self.language(group);
         let (Some(mut operators), Some(with_operator)) = (given, with_operator) else { return infer(language) };

@@ -8,9 +8,10 @@ use camfort_source::Span;
 
 use super::claim::DenotedClaim;
 use super::input::CheckInput;
+use super::limited::{incomplete_formula, limited_violation};
 use super::sets::ComparedSets;
 use crate::computations::{ArrayAccess, GridAssignment, Reason};
-use crate::formula::{Disagreement, MAX_WEIGHT_STEPS, Obstacle};
+use crate::formula::{Disagreement, LimitedFailure, MAX_WEIGHT_STEPS, Obstacle};
 use crate::spec::{Approximation, Specification};
 
 /// The way in which the code violates a claim.
@@ -47,6 +48,8 @@ pub(super) enum Violation {
     MissingReadOnce,
     /// The weights differ from those of the operator (S030), or agree only for certain unknown values (S018).
     Weights(Box<Disagreement>),
+    /// The formula fails a test of its `limited` operator (S030).
+    Limited(Box<LimitedFailure>),
     /// The claim is an operator, but the weights are unknown (S018).
     UnknownWeights(Obstacle),
 }
@@ -57,7 +60,7 @@ impl Violation {
         use Violation::*;
         match self {
             Undescribed(..) | Direction { .. } | RepeatedRead | Region { .. } | FixedIndex { .. } | Weights(_) => true,
-            Kind | Undecided(_) | MissingReadOnce | UnknownWeights(_) => false,
+            Kind | Undecided(_) | MissingReadOnce | Limited(_) | UnknownWeights(_) => false,
         }
     }
 
@@ -70,7 +73,7 @@ impl Violation {
             Violation::Undecided(_) => 3,
             Violation::FixedIndex { .. } => 4,
             Violation::RepeatedRead => 5,
-            Violation::Weights(_) => 6,
+            Violation::Weights(_) | Violation::Limited(_) => 6,
             Violation::UnknownWeights(_) => 7,
             Violation::MissingReadOnce => 8,
         }
@@ -84,6 +87,12 @@ pub(super) fn claim_violation(
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
     let specification = &claim.attached.specification;
+    if let Some(sum) = specification.operator().filter(|_| specification.is_limited()) {
+        return incomplete_formula(claim)
+            .map(Violation::UnknownWeights)
+            .or_else(|| region_violation(input, access, specification, &denotation.union, solver))
+            .or_else(|| limited_violation(input, claim, access, sum));
+    }
     // The reads of one iteration say nothing about the total of a loop.
     if let Err(obstacle @ Obstacle::InnerLoop(_)) = claim.formula() {
         return Some(Violation::UnknownWeights(obstacle.clone()));

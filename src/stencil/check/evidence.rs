@@ -36,6 +36,7 @@ impl Evidence {
             | Violation::RepeatedRead => Evidence::Reads,
             Violation::Weights(disagreement) if fails_for_all_factors(claim, disagreement) => Evidence::AllReads,
             Violation::Weights(_)
+            | Violation::Limited(_)
             | Violation::Kind
             | Violation::Undescribed(..)
             | Violation::Undecided(_)

@@ -1,6 +1,7 @@
 //! Turns a verdict into a finding: the fault, its location, the actual reads and a suggested repair.
 
 use camfort_diagnostics::{DataRecord, Finding, Mark, Note, Rule};
+use camfort_math::operator::OperatorSum;
 use camfort_math::region::{Component, DecodedIndex, Direction, IntegerSet, UnionNormalForm};
 use camfort_source::Span;
 use camfort_source::limits::Hint;
@@ -9,10 +10,10 @@ use serde::Serialize;
 use super::claim::{Claim, DenotedClaim, arrays};
 use super::conformance::Violation;
 use super::input::CheckInput;
-use super::{doubt, notation, sets, weights};
+use super::{doubt, limited, notation, sets, weights};
 use crate::attach::{AttachedSpecification, finding, name_span, whole_span};
 use crate::computations::{ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, Reason, RelativeRead};
-use crate::formula::{Disagreement, Obstacle};
+use crate::formula::{Disagreement, LimitedFailure, Obstacle};
 use crate::index_record::{IndexRecord, index_records};
 use crate::infer::Approximation;
 use crate::rules;
@@ -88,6 +89,7 @@ pub(super) fn violation_finding(
         }
         Violation::Undescribed(reason, span) => return not_specifiable_finding(input, *claim, *reason, *span),
         Violation::Weights(disagreement) => finding = weights_finding(input, claim, disagreement),
+        Violation::Limited(failure) => finding = limited_finding(input, claim, failure),
         Violation::UnknownWeights(obstacle) => {
             finding = not_checked_finding(input, claim, &obstacle.to_string());
             if let Some(span) = obstacle.span() {
@@ -131,6 +133,19 @@ fn weights_finding(input: CheckInput<'_>, claim: &Claim<'_>, disagreement: &Disa
         }
     }
     weights::explain(&mut finding, operator, disagreement);
+    finding
+}
+
+/// Builds the finding for an array whose formula fails a test of its `limited` operator.
+fn limited_finding(input: CheckInput<'_>, claim: &Claim<'_>, failure: &LimitedFailure) -> Finding {
+    if let Some(finding) = weights::unknown_name_finding(input, claim) {
+        return finding;
+    }
+    let operator = claim.operator().and_then(OperatorSum::limited).expect("only a limited operator has these tests");
+    let message = format!("The scheme for '{}' {}", claim.variable.text, limited::headline(failure, operator));
+    let mut finding = root_finding(input, claim.computation, &rules::WEIGHTS_DIFFER, message);
+    mark_specification(input, &mut finding, claim, "specifies the scheme");
+    limited::explain(&mut finding, failure, operator);
     finding
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_math::region::RegionLanguage;
@@ -15,6 +16,7 @@ use super::verdict::SpecificationVerdicts;
 use crate::StencilOptions;
 use crate::attach::{RegionScopes, Specifications};
 use crate::computations::Computation;
+use crate::formula::ProfileCache;
 use crate::infer::{CoveredArrays, Inference};
 
 /// Selects the claims to report, given the location of a computation and the lower-case name of an array. For a
@@ -42,7 +44,7 @@ pub struct CheckRequest<'d> {
     pub filter: Option<&'d ClaimFilter<'d>>,
 }
 
-/// The claims that are checked against [detailed](Computation::is_detailed) computations.
+/// The claims that are checked against [detailed or followed](crate::computations::FormulaKind) computations.
 #[derive(Default, Debug)]
 pub struct DetailedClaims {
     /// Each claim, as the index of its specification and the offset of its array's name there.
@@ -53,6 +55,9 @@ pub struct DetailedClaims {
     pub computations: Vec<Computation>,
     /// For each variable whose definition does not always hold, a clause that gives the reason.
     pub obstacles: BTreeMap<String, String>,
+    /// The computations for `limited` operators, in source order.
+    pub followed: Vec<Computation>,
+    pub profiles: Arc<ProfileCache>,
 }
 
 /// The input of a check: a file's tree, names, specifications and computations. The computations include every

@@ -15,8 +15,8 @@ use super::input::CheckInput;
 use super::locate::{locate_claim, located_claims};
 use crate::attach::AttachedSpecification;
 use crate::computations::{
-    ArrayAccess, Computation, ComputationId, Description, DimensionUse, IndexReading, Interpretation, Reason,
-    RelatedConstants, UndescribedArray, first_on_line, parts_of,
+    ArrayAccess, Computation, ComputationId, Description, DimensionUse, FormulaKind, IndexReading, Interpretation,
+    Reason, RelatedConstants, UndescribedArray, first_on_line, parts_of,
 };
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, MIN_EXPANSION_STEPS};
 
@@ -24,11 +24,11 @@ use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, MIN_EXPANSION_STEPS};
 pub(crate) type Descriptions = BTreeMap<(ComputationId, usize), Description>;
 
 /// Describes each specified array that has several interpretations by the one that its specifications use.
-/// `is_detailed` selects the kind of computations.
-pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) -> Descriptions {
+/// `kind` selects the computations.
+pub(crate) fn describe_as_specified(input: CheckInput<'_>, kind: FormulaKind) -> Descriptions {
     let mut groups: BTreeMap<(ComputationId, usize), Vec<Claim<'_>>> = BTreeMap::new();
     for claim @ Claim { computation, array, .. } in located_claims(input) {
-        if computation.is_detailed == is_detailed && computation.has_interpretations(array.index) {
+        if computation.formula_kind == kind && computation.has_interpretations(array.index) {
             groups.entry((computation.id(), array.index)).or_default().push(claim);
         }
     }

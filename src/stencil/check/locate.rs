@@ -28,6 +28,13 @@ pub(super) fn locate_claim<'s>(
     attachment: &'s AttachedSpecification,
     variable: &'s SpelledName,
 ) -> Result<Claim<'s>, Box<Finding>> {
+    if attachment.specification.is_limited()
+        && let followed = (CheckInput { computations: &input.detail.followed, ..input })
+        && let Some(found) = locate_on_line(followed, attachment, variable)
+    {
+        let (computation, array) = found?;
+        return Ok(Claim { specification_index: number, attached: attachment, variable, computation, array });
+    }
     let is_detailed = input.detail.claims.contains(&(number, variable.offset));
     let input =
         CheckInput { computations: if is_detailed { &input.detail.computations } else { input.computations }, ..input };

@@ -24,6 +24,7 @@ mod fix;
 mod gaps;
 mod input;
 mod interpret;
+mod limited;
 mod locate;
 mod missing;
 mod notation;
@@ -91,6 +92,10 @@ pub fn check(
         finding.offer_suppression();
         explain_stranded(input, finding);
     }
+    // `check --require` has an inference too, but the notes belong to `infer`.
+    findings.extend(
+        input.inference.faults.iter().filter(|_| !request.require).map(|fault| limited::fault_finding(input, fault)),
+    );
     findings.extend(front_end.into_iter().map(AttributedFinding::unattached));
     let comment_findings = comments::comment_findings(input, &gaps);
     let kept_count = comment_findings.iter().filter(|entry| entry.finding.rule == &rules::NOT_CHECKED).count();
@@ -142,10 +147,10 @@ fn explain_stranded(input: CheckInput<'_>, entry: &mut AttributedFinding) {
     }
 }
 
-/// Returns whether a finding is about a malformed comment that an update does not delete.
+/// Returns whether a finding is about a malformed or `limited` comment that an update does not delete.
 fn needs_author(entry: &AttributedFinding) -> bool {
-    [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE].contains(&entry.finding.rule)
-        && entry.stale_claims.is_empty()
+    let is_malformed = [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE].contains(&entry.finding.rule);
+    entry.is_left_to_author || is_malformed && entry.stale_claims.is_empty()
 }
 
 fn is_enabled(entry: &AttributedFinding, request: CheckRequest<'_>) -> bool {

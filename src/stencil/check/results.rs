@@ -12,9 +12,9 @@ use super::checker::Checker;
 use super::claim::Claim;
 use super::evidence::Evidence;
 use super::gaps::GapSearch;
-use super::{CheckInput, CheckRequest, StaleClaim, Verdict, locate};
+use super::{CheckInput, CheckRequest, StaleClaim, Verdict, limited, locate};
 use crate::builds::is_in_optional_term;
-use crate::computations::{ComputationId, at_statement};
+use crate::computations::{ComputationId, FormulaKind, at_statement};
 use crate::infer::{CoveredArrays, Protection};
 use crate::rules;
 use crate::spec::SpelledName;
@@ -40,12 +40,12 @@ impl<'s, 'c> ClaimResults<'s, 'c> {
             covered_arrays: CoveredArrays::new(),
         };
         // The claims on one array are checked together, because they may repeat or contradict each other.
-        let mut groups: BTreeMap<(ComputationId, ArrayKey, bool), Vec<Claim<'_>>> = BTreeMap::new();
+        let mut groups: BTreeMap<(ComputationId, ArrayKey, FormulaKind), Vec<Claim<'_>>> = BTreeMap::new();
         for (number, attachment) in input.specifications.attached.iter().enumerate() {
             for variable in &attachment.specification.variables {
                 match locate::locate_claim(input, number, attachment, variable) {
                     Ok(claim) => {
-                        let key = (claim.computation.id(), claim.array.key().clone(), claim.computation.is_detailed);
+                        let key = (claim.computation.id(), claim.array.key().clone(), claim.computation.formula_kind);
                         groups.entry(key).or_default().push(claim);
                     }
                     Err(finding) => results.add_unlocated(input, gaps, number, variable, *finding),
@@ -90,6 +90,9 @@ impl<'s, 'c> ClaimResults<'s, 'c> {
                 entry.is_unchecked_operator = true;
             }
         }
+        if attachment.specification.is_limited() {
+            limited::keep_from_update(input, &mut entry);
+        }
         self.add_verdict(number, Verdict::from_rule(entry.finding.rule));
         self.checker.findings.push(entry);
     }
@@ -110,9 +113,15 @@ impl<'s, 'c> ClaimResults<'s, 'c> {
             gaps.for_finding(claim.attached, claim.variable, Some(claim), entry)
                 .or_else(|| gaps.cutoff(statement, Some(claim), entry, &cutoffs))
         });
-        if let Some(gap) = gap {
-            findings.iter_mut().for_each(|entry| entry.blame_gap(&gap));
+        if let Some(gap) = &gap {
+            findings.iter_mut().for_each(|entry| entry.blame_gap(gap));
             verdict = Verdict::NotChecked;
+        }
+        if claims.iter().any(|claim| claim.attached.specification.is_limited()) {
+            findings.iter_mut().for_each(|entry| limited::keep_from_update(input, entry));
+        }
+        // A repair is searched for with linear weights.
+        if gap.is_some() || claim.attached.specification.is_limited() {
             self.checker.forget_checked(claim);
         }
         ReachedCutoff::record_all(cutoffs);

@@ -64,7 +64,7 @@ pub struct SpecificationVerdicts {
     pub(super) inactive_lines: CommentLines,
     /// The claims that cause an error and that `infer --update` replaces or deletes, each with the path of its file.
     pub stale_claims: BTreeSet<(PathBuf, StaleClaim)>,
-    /// Whether an update cannot correct some malformed comment, because that is a declaration or may be prose.
+    /// Whether an update cannot correct some comment, because that is a declaration, may be prose, or is `limited`.
     pub needs_author: bool,
     /// Whether some specification has a [short form](crate::spec::Region::has_short_form).
     pub has_short_forms: bool,

@@ -55,8 +55,7 @@ pub struct Computation {
     pub is_pointwise: bool,
     /// Whether the computation reads only one element of one array.
     pub reads_one_element: bool,
-    /// Whether the loops and sums in the formula are unrolled. Such a computation only serves for operators.
-    pub is_detailed: bool,
+    pub formula_kind: FormulaKind,
     pub index_reading: IndexReading,
     /// Whether the computation reads a neighbour, or is a boundary rule.
     pub reads_neighbour: bool,
@@ -87,6 +86,16 @@ pub struct Computation {
     /// The description with the earlier terms of a sum, if this one has only the increment. It is present only if the
     /// file has specifications, or the request [keeps it](super::Request::keeps_details).
     pub total: Option<Box<Computation>>,
+}
+
+/// The way in which the formula and the reads of a computation were found.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum FormulaKind {
+    Plain,
+    /// Its loops and sums are unrolled. Such a computation only serves for operators.
+    Detailed,
+    /// It also follows branches and small local arrays. Such a computation only serves for `limited` operators.
+    Followed,
 }
 
 /// The interpretation of returned indices and of indices with several values. Both interpretations are

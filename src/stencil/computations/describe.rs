@@ -24,8 +24,8 @@ use super::splice::{SplicedAssignment, splice, splice_in_detail};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use super::{
-    ArrayAccess, BaseKind, ClassifiedRead, Computation, Coordinate, Description, IndexReading, Interpretation,
-    LeftSide, Reason, RelativeRead, UncertainArray, UndescribedArray,
+    ArrayAccess, BaseKind, ClassifiedRead, Computation, Coordinate, Description, FormulaKind, IndexReading,
+    Interpretation, LeftSide, Reason, RelativeRead, UncertainArray, UndescribedArray,
 };
 use crate::formula::{ElementId, Obstacle};
 use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
@@ -171,7 +171,7 @@ pub(super) fn describe_in_detail(
         formula
     });
     let computation = describe(unit, Some(shifted), &root, &group_by_array(unit, &root), formula);
-    Some(Computation { is_detailed: true, ..computation })
+    Some(Computation { formula_kind: FormulaKind::Detailed, ..computation })
 }
 
 /// Describes the reads of each array relative to the left side of the root. Origins need `shifted`.
@@ -202,7 +202,10 @@ pub(super) fn describe(
     let mut windows = Windows::candidates(context, classified_arrays(by_array, &reads));
     if !windows.is_empty() {
         let spliced = formula.is_err().then(|| plain_formula(unit, root, true));
-        windows.retain_schemes(spliced.as_ref().unwrap_or(&formula).as_ref().ok());
+        // The tests of a `limited` operator tell the points of a grid from components.
+        if !unit.follows_branches {
+            windows.retain_schemes(spliced.as_ref().unwrap_or(&formula).as_ref().ok());
+        }
     }
 
     // The reads under an associate name are also listed under its target, and must be placed only once.
@@ -245,7 +248,7 @@ pub(super) fn describe(
         is_origin_root: false,
         is_pointwise: false,
         reads_one_element,
-        is_detailed: false,
+        formula_kind: FormulaKind::Plain,
         index_reading: index_reading(unit, root),
         reads_neighbour,
         loops: Vec::new(),

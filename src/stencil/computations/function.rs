@@ -110,6 +110,13 @@ impl SubroutineReads {
     }
 }
 
+/// The summary of a procedure whose formulas follow its branches and its small local arrays.
+#[derive(Clone, PartialEq, Debug)]
+pub enum FollowedSummary {
+    Function(Arc<FunctionReads>),
+    Subroutine(Arc<SubroutineReads>),
+}
+
 /// The value that a subroutine returns in a dummy argument.
 #[derive(Clone, PartialEq, Debug)]
 pub enum OutputArgument {
@@ -177,7 +184,7 @@ pub enum FunctionSubscript {
 pub type FunctionIndex = Affine<usize>;
 
 /// The lower-case names of a module and of a procedure. The module is `None` for an external procedure.
-pub(super) type ProcedureName = (Option<String>, String);
+pub type ProcedureName = (Option<String>, String);
 
 /// The read summaries of the procedures in one file.
 #[derive(Clone, Debug, Default)]
@@ -192,6 +199,11 @@ pub struct FileReadSummaries {
 pub trait SummaryLibrary {
     /// Returns the summaries of a file's procedures, or `None` if they are unavailable.
     fn file_summaries(&self, file: &Path) -> Option<Arc<FileReadSummaries>>;
+
+    /// Returns the followed summary of a procedure in a file.
+    fn followed_summary(&self, _file: &Path, _procedure: &ProcedureName) -> Option<FollowedSummary> {
+        None
+    }
 
     /// Returns whether a procedure with a lower-case name assigns a shared variable, directly or through its callees.
     fn is_assigned_by(&self, _variable: &EntityId, _procedure: &str) -> bool {
@@ -241,6 +253,7 @@ pub struct ReadSummaries<'t> {
     pub(super) open_set_up: RefCell<()>,
     pub(super) function_summaries: Summaries<UnitId, Option<Arc<FunctionReads>>>,
     pub(super) subroutine_summaries: Summaries<UnitId, Option<Arc<SubroutineReads>>>,
+    pub(super) followed_summaries: Summaries<UnitId, Option<FollowedSummary>>,
     pub(super) opaque_functions: Cache<UnitId, Option<Arc<OpaqueFunction>>>,
     pub(super) flows: Cache<UnitId, Rc<UnitFlow>>,
 }
@@ -258,6 +271,7 @@ impl<'t> ReadSummaries<'t> {
             open_set_up: RefCell::default(),
             function_summaries: Summaries::default(),
             subroutine_summaries: Summaries::default(),
+            followed_summaries: Summaries::default(),
             opaque_functions: Cache::default(),
             flows: Cache::default(),
         }

@@ -16,6 +16,7 @@
 //! `lower` turns each statement into reads and operations. `search` follows the scalars of a root to all its reads, and
 //! `splice` to its formula. `describe` then classifies the reads, and relates them to the left side. `compared`
 //! gives the same reads and formulas to `guard`. `paper` is a filter that restricts the result to the paper's model.
+//! `followed` describes the few statements that are limited schemes again, with their branches.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -29,6 +30,7 @@ mod definitions;
 mod describe;
 mod dump;
 mod edges;
+mod followed;
 mod forms;
 mod frames;
 mod function;
@@ -59,17 +61,18 @@ pub use access::{
     ArrayAccess, ConstantNames, Description, Offsets, OpenSubscript, RelativeRead, UndescribedArray, parts_of,
 };
 pub use compared::RootKind;
-pub use computation::{Computation, ComputationId, IndexReading, UncertainArray};
+pub use computation::{Computation, ComputationId, FormulaKind, IndexReading, UncertainArray};
 pub use contribution::{Contribution, Root, SharedDistance};
 pub use coordinate::{
     AbsoluteIndex, Axis, BaseKind, BasedIndex, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenReference,
     WrittenSubscript,
 };
 pub use dump::dump;
+pub(crate) use followed::{followed_computations, followed_summary_in};
 pub use forms::{IndexForm, SurveyComputation, SurveyRead};
 pub use function::{
-    FileReadSummaries, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
-    NoLibrary, OutputArgument, ReadSummaries, SummaryLibrary,
+    FileReadSummaries, FollowedSummary, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads,
+    FunctionSubscript, NoLibrary, OutputArgument, ProcedureName, ReadSummaries, SummaryLibrary,
 };
 pub use lines::statements_on_line;
 pub(crate) use lines::{at_statement, first_on_line, place_of};

@@ -58,13 +58,13 @@ impl<'t> ReadSummaries<'t> {
         self.subroutine_summaries.get(unit, &None, callees, |unit, _| self.summarise_subroutine(unit).map(Arc::new))
     }
 
-    fn has_entry(&self, unit: UnitId) -> bool {
+    pub(super) fn has_entry(&self, unit: UnitId) -> bool {
         let mut statements = self.procedures.statements(unit).iter();
         statements.any(|&id| matches!(self.procedures.tree.statements[id].kind, StatementKind::Entry { .. }))
     }
 
     /// Returns the heading of a procedure that has a FUNCTION or SUBROUTINE statement, without its alternate returns.
-    fn heading(&self, unit: UnitId) -> Option<ProcedureHeading<'t>> {
+    pub(super) fn heading(&self, unit: UnitId) -> Option<ProcedureHeading<'t>> {
         self.procedures.subprogram(unit)?;
         let mut heading = ProcedureHeading::new(self.procedures.tree, self.procedures.resolved, unit)?;
         heading.dummies.retain(|dummy| dummy.name != "*");
@@ -197,7 +197,7 @@ impl<'t> ReadSummaries<'t> {
         })
     }
 
-    fn describe_dummies(&self, dummies: &[HeadingVariable<'_>]) -> Vec<FunctionDummy> {
+    pub(super) fn describe_dummies(&self, dummies: &[HeadingVariable<'_>]) -> Vec<FunctionDummy> {
         dummies.iter().map(|&dummy| self.describe_dummy(dummy)).collect()
     }
 
@@ -283,7 +283,7 @@ impl<'t> ReadSummaries<'t> {
 
     /// Returns a read for each scalar component of a derived-type dummy argument that the procedure uses. These count
     /// as array reads, because the actual argument may be an array element.
-    fn scalar_component_reads(
+    pub(super) fn scalar_component_reads(
         &self,
         variables: &Variables,
         on_entry: &BTreeSet<VariableId>,
@@ -363,7 +363,7 @@ pub fn file_summaries(tree: &Tree, resolved: &Resolved, library: &dyn SummaryLib
 }
 
 /// Returns the positions at which a procedure returns.
-fn return_positions(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosition> {
+pub(super) fn return_positions(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosition> {
     let UnitFlow { statements, control, .. } = context.values.flow;
     let reachable_blocks = control.reachable_from(&[BlockId::default()]);
     let returns = statements.iter_enumerated().filter(|&(position, &id)| {
@@ -391,7 +391,7 @@ fn returned_formula(context: &UnitContext<'_>, symbol: SymbolId) -> Option<Splic
 }
 
 /// Expresses a formula in terms of a function's dummy arguments and its `reads`, which begin with the `contributions`.
-fn function_formula(
+pub(super) fn function_formula(
     context: &UnitContext<'_>,
     SplicedAssignment { mut formula, elements, scalars, .. }: SplicedAssignment,
     contributions: &[Contribution],
@@ -425,11 +425,12 @@ fn function_formula(
             None => drop(variables.insert(id, FreeVariable::Nonlocal(variable_path(tree, resolved, symbol)))),
         }
     }
-    (!MAX_FUNCTION_NODES.is_exceeded_by(formula.nodes.len())).then_some(FunctionResult { formula, variables })
+    let is_small = context.follows_branches || !MAX_FUNCTION_NODES.is_exceeded_by(formula.nodes.len());
+    is_small.then_some(FunctionResult { formula, variables })
 }
 
 /// Returns a read of a function, expressed in terms of its dummy arguments.
-fn function_read(unit: &SummarisedUnit<'_>, contribution: &Contribution) -> FunctionRead {
+pub(super) fn function_read(unit: &SummarisedUnit<'_>, contribution: &Contribution) -> FunctionRead {
     let array = &contribution.read.array;
     let translate_value =
         |value: &Index| Ok(unit.value(contribution.position, value)?.ok_or_else(|| value.form.clone()));

@@ -2,10 +2,12 @@
 
 use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
+use std::sync::Arc;
 
 use camfort_semantics::expression::ResolvedExpression;
 use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, VariableId};
 use camfort_semantics::names::SymbolId;
+use camfort_semantics::procedures::ProcedureLocation;
 use camfort_source::limits::Cutoff;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Name, StatementId, StatementKind};
@@ -14,14 +16,18 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::contribution::Root;
 use super::coordinate::Frame;
-use super::function::ReadSummaries;
+use super::function::{FollowedSummary, FunctionReads, ReadSummaries};
 use super::lines::whole_lines;
 use super::lower::LoweredStatement;
 use super::subscript::ReadId;
+use crate::formula::MAX_NODES;
 use crate::indices::{Cache, ValueContext};
 
 /// The maximum number of function references and associate names that are inlined in one unit.
 const MAX_INLINED: Cutoff = Cutoff::new(1 << 14, "references to functions and associate names in one procedure");
+
+/// The maximum number of nodes in a formula that follows branches. WENO9 needs about 2,000 for both winds.
+const MAX_FOLLOWED_NODES: Cutoff = Cutoff::new(1 << 13, "operations in one formula with branches");
 
 /// The frame of each assignment to a scalar that has one.
 pub(super) type Frames = FxHashMap<FlowPosition, Frame>;
@@ -34,6 +40,8 @@ pub struct UnitContext<'t> {
     pub functions: &'t ReadSummaries<'t>,
     /// Whether offsets may count from origins other than DO variables and sections.
     pub uses_origins: bool,
+    /// Whether the formulas follow branches and small local arrays, also in the procedures that they call.
+    pub(super) follows_branches: bool,
     /// Whether the elements of formulas keep their subscripts, by which an operator or a definition may name them.
     pub(super) records_subscripts: bool,
     /// The positions whose computations are not wanted.
@@ -81,8 +89,31 @@ impl<'t> UnitContext<'t> {
     /// Creates the context, with empty caches.
     pub fn new(values: ValueContext<'t>, functions: &'t ReadSummaries<'t>, uses_origins: bool) -> Self {
         let (unwanted_positions, skipped_positions, memo) = Default::default();
-        let records_subscripts = true;
-        UnitContext { values, functions, uses_origins, records_subscripts, unwanted_positions, skipped_positions, memo }
+        let (follows_branches, records_subscripts) = (false, true);
+        UnitContext {
+            values,
+            functions,
+            uses_origins,
+            follows_branches,
+            records_subscripts,
+            unwanted_positions,
+            skipped_positions,
+            memo,
+        }
+    }
+
+    /// Returns the maximum number of nodes in a formula.
+    pub(crate) fn max_nodes(&self) -> Cutoff {
+        if self.follows_branches { MAX_FOLLOWED_NODES } else { MAX_NODES }
+    }
+
+    /// Returns the summary of a function, as the formulas of this unit need it.
+    pub(super) fn function_summary_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<FunctionReads>> {
+        if !self.follows_branches {
+            return self.functions.function_reads_at(location);
+        }
+        let FollowedSummary::Function(summary) = self.functions.followed_summary_at(location)? else { return None };
+        Some(summary)
     }
 
     /// Skips the statements on which the comments of the wanted ones do not depend. The comment on a scalar depends on

@@ -23,8 +23,8 @@ use super::subscript::ReadId;
 use super::unit::UnitContext;
 use super::{ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide};
 use crate::formula::{
-    ArrayDefinitions, ArrayWeights, Disagreement, ElementId, Formula, GridRead, Node, Obstacle, Sample, ShiftedIndex,
-    StatedNames, unknown_subscript,
+    ArrayDefinitions, ArrayWeights, Disagreement, ElementId, Formula, GridRead, LimitedFormula, Node, Obstacle, Sample,
+    ShiftedIndex, StatedNames, unknown_subscript,
 };
 use crate::indices::{Distance, IndexSum};
 
@@ -57,6 +57,15 @@ impl GridAssignment {
     /// If a read is not one element of the formula.
     pub fn weights<'f>(&'f self, access: &ArrayAccess, names: StatedNames<'f>) -> Result<ArrayWeights<'f>, Obstacle> {
         Ok(ArrayWeights::new(&self.formula, &self.samples, self.reads(access)?, names))
+    }
+
+    /// Returns an array of a followed computation, for a `limited` operator that states the given factors.
+    ///
+    /// # Errors
+    ///
+    /// If the reads are not elements of the formula on one line.
+    pub fn limited(&self, access: &ArrayAccess, factors: &[&str]) -> Result<LimitedFormula<'_>, Obstacle> {
+        LimitedFormula::new(&self.formula, &self.samples, &self.reads(access)?, factors)
     }
 
     /// Returns false if an array is read only inside functions and choices, as in `max(a(i-1), a(i))`.

@@ -13,6 +13,7 @@
 //! This module knows no syntax: [`crate::computations`] builds the formulas. Entry points: [`ArrayWeights::new`] and
 //! [`Formula::fingerprints`]. Both results depend only on the function that the formula computes, and not on its order,
 //! its factoring or its temporaries. Neither multiplies the whole formula out, which would take exponential time.
+//! A nonlinear scheme has no such weights, so [`LimitedFormula`] evaluates it on test data.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -24,6 +25,7 @@ mod crossing;
 mod derivatives;
 mod factors;
 mod fingerprint;
+mod limited;
 mod masks;
 mod names;
 mod naming;
@@ -45,6 +47,7 @@ pub use coefficients::{ArrayDefinition, ArrayDefinitions};
 pub use constant_kind::ConstantKind;
 pub use factors::Dependence;
 pub use fingerprint::seed;
+pub use limited::{FailedTest, LimitedFailure, LimitedFormula, LimitedScheme, ProfileCache};
 pub use names::StatedNames;
 pub use naming::NamedWeights;
 pub(crate) use naming::{better_operator, operator_rank};
@@ -273,6 +276,13 @@ impl Formula {
         self.nodes.iter_enumerated().filter(move |(id, _)| is_used[id.index()])
     }
 
+    /// Returns the obstacle that the first value of a followed formula without a definition is.
+    pub(crate) fn unfollowed_value(&self) -> Option<Obstacle> {
+        let mut nodes = self.used_nodes().map(|(_, node)| node);
+        let node = nodes.find(|node| matches!(node.operation, Operation::Opaque(Function::Unfollowed, _)))?;
+        Some(Obstacle::Unevaluated(Function::Unfollowed.to_string(), node.span))
+    }
+
     /// Prepares the formula for use in another file, where its spans mean nothing.
     pub(crate) fn mark_as_foreign(&mut self) {
         for node in &mut self.nodes {
@@ -318,6 +328,20 @@ pub enum Obstacle {
     Mask(Span),
     #[error("the factor '{0}' {1}")]
     Factor(String, FactorDoubt, Span),
+    #[error("the reads of the array cannot be followed to this statement, which a jump or a large formula prevents")]
+    NotFollowed,
+    #[error("the elements do not lie on one line")]
+    OffLine,
+    #[error("the formula has {0}, which the tests cannot evaluate")]
+    Unevaluated(String, Span),
+    #[error("the formula has no value for some data of the tests")]
+    Undefined(Span),
+    #[error("the tests cannot reach every outcome of a condition")]
+    Untried(Span),
+    #[error("'{0}' changes more than a common factor, as a Courant number does")]
+    Parameter(String, Span),
+    #[error("the formula is 0 if its other variables are 1")]
+    Vanishes,
 }
 
 /// The reason why a stated factor may not have the power that its name shows.
@@ -339,8 +363,18 @@ impl Obstacle {
             | Obstacle::Inside(_, span)
             | Obstacle::InnerLoop(span)
             | Obstacle::Mask(span)
-            | Obstacle::Factor(.., span) => Some(span),
-            Obstacle::NoFormula | Obstacle::TooLarge | Obstacle::DependsOnBuild | Obstacle::OwnGradient => None,
+            | Obstacle::Factor(.., span)
+            | Obstacle::Unevaluated(_, span)
+            | Obstacle::Undefined(span)
+            | Obstacle::Untried(span)
+            | Obstacle::Parameter(_, span) => Some(span),
+            Obstacle::NoFormula
+            | Obstacle::TooLarge
+            | Obstacle::DependsOnBuild
+            | Obstacle::OwnGradient
+            | Obstacle::NotFollowed
+            | Obstacle::OffLine
+            | Obstacle::Vanishes => None,
         }
     }
 }

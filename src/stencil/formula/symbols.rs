@@ -91,6 +91,14 @@ pub enum Function {
     Choice,
     /// A conditional expression. Its operands are conditions, each with its value, and then a last value.
     Conditional,
+    /// The second operand, in a statement that runs only if the first is true.
+    Guard,
+    /// The value of an absent argument, or of a variable on a path that has not assigned it.
+    Unassigned,
+    /// A value whose definition a followed formula lacks. The span is that of the statement which may give it.
+    Unfollowed,
+    /// The operand, as an element of a RESHAPE with ORDER. Only a `limited` operator uses its value.
+    Reordered,
     /// An array constructor.
     Constructor,
     ImpliedDo,
@@ -139,6 +147,10 @@ impl fmt::Display for Function {
             Function::Truncation => f.write_str("int"),
             Function::Choice => f.write_str("a choice between several values"),
             Function::Conditional => f.write_str("a conditional expression"),
+            Function::Guard => f.write_str("a statement with a condition"),
+            Function::Unassigned => f.write_str("an undefined value"),
+            Function::Unfollowed => f.write_str("a value whose definition cannot be followed"),
+            Function::Reordered => f.write_str("reshape"),
             Function::Constructor => f.write_str("an array constructor"),
             Function::ImpliedDo => f.write_str("an implied DO"),
             Function::Substring => f.write_str("a substring"),

@@ -31,6 +31,7 @@ use crate::computations::{
     ArrayAccess, Computation, ConstantNames, Description, Interpretation, Offsets, RelativeRead, at_statement,
     specifiable_offsets,
 };
+use crate::formula::ProfileCache;
 use crate::index_record::index_records;
 use crate::spec::{Approximation, ComputationKind, Region, union_to_region, union_to_short_region};
 
@@ -65,6 +66,8 @@ pub fn infer(tree: &Tree, computations: &[Computation], options: &StencilOptions
         options,
         cache,
         detailed: &[],
+        followed: &[],
+        profiles: &ProfileCache::default(),
         holds: &|_, _| true,
     };
     infer_demanded(tree, computations, request)
@@ -80,6 +83,9 @@ pub(crate) struct InferenceRequest<'r> {
     pub cache: &'r DraftCache,
     /// Some of the computations with the values from the set-up, in source order.
     pub detailed: &'r [Computation],
+    /// The followed computations of the statements that may be limited schemes, in source order.
+    pub followed: &'r [Computation],
+    pub profiles: &'r ProfileCache,
     /// The test that each specification must pass if it may be written.
     pub holds: &'r TextCheck<'r>,
 }
@@ -96,6 +102,7 @@ pub(crate) fn infer_demanded(tree: &Tree, computations: &[Computation], request:
         inference.computations.push(inferred);
     }
     inference.computations.reverse();
+    inference.add_limited(tree, &points, request);
     inference
 }
 
@@ -308,14 +315,23 @@ fn with_operator(region: &InferredSpecification, kind: ComputationKind, sum: Ope
     InferredSpecification { body, states_read_once: false, kind, operator: Some(sum), ..region.clone() }
 }
 
-fn infer_computation<'c>(
+/// Returns the specification that states a `limited` operator for an array, if its reads have an exact region.
+pub(super) fn limited_line(access: &ArrayAccess, operator: ArrayOperator) -> Option<InferredSpecification> {
+    let pattern = ReadPattern::new(access, Language::default());
+    let [Some(region)] = &pattern.drafts()[..] else { return None };
+    let line = with_operator(region, operator.kind, operator.sum);
+    (line.approximation == Approximation::Exact)
+        .then(|| InferredSpecification { variables: vec![access.spelling.to_string()], ..line })
+}
+
+/// Returns a computation without its arrays and specifications.
+pub(super) fn unannotated(
     tree: &Tree,
-    computation: &'c Computation,
+    computation: &Computation,
     points: &InsertionPoints<'_>,
-    weighed_later: &WeighedParts,
-    InferenceRequest { demand, has_builds, options, cache, detailed, holds }: InferenceRequest<'_>,
+    options: &StencilOptions,
 ) -> InferredComputation {
-    let mut inferred = InferredComputation {
+    InferredComputation {
         statement: computation.statement,
         is_assignment: computation.is_assignment,
         is_root: computation.is_root,
@@ -338,8 +354,17 @@ fn infer_computation<'c>(
         unspecified: Vec::new(),
         boundary_subscripts: Vec::new(),
         reads: if options.lists_reads { listed_reads(computation) } else { Vec::new() },
-    };
+    }
+}
 
+fn infer_computation<'c>(
+    tree: &Tree,
+    computation: &'c Computation,
+    points: &InsertionPoints<'_>,
+    weighed_later: &WeighedParts,
+    InferenceRequest { demand, has_builds, options, cache, detailed, holds, .. }: InferenceRequest<'_>,
+) -> InferredComputation {
+    let mut inferred = unannotated(tree, computation, points, options);
     let language = Language::from(options);
     let detailed = detailed.binary_search_by_key(&computation.id(), Computation::id).ok().map(|found| &detailed[found]);
     let mut lines = Vec::new();

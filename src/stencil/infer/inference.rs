@@ -6,6 +6,7 @@ use camfort_syntax::StatementId;
 use serde::{Deserialize, Serialize};
 
 use super::array_source::ArraySource;
+use super::limited::LimiterFault;
 use super::protection::{HiddenNeighbour, OmittedArray, StatedArrays};
 use super::specification::{InferredSpecification, merged_lines};
 use crate::computations::{ComputationId, Reason};
@@ -17,6 +18,9 @@ use crate::spec::ComputationKind;
 pub struct Inference {
     /// Every computation root of the file, and the parts that may be annotated in place of a root.
     pub computations: Vec<InferredComputation>,
+    /// The limited schemes that fail a test, from which the check of the file makes its notes.
+    #[serde(skip)]
+    pub(crate) faults: Vec<LimiterFault>,
 }
 
 impl Inference {

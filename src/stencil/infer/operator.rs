@@ -14,7 +14,7 @@ use camfort_project::workspace::OnceMap;
 use camfort_source::dependencies::Traced;
 
 use super::short_form::{allows_all, codes, has_two_references, is_implied, measured_as, offsets};
-use crate::computations::{ArrayAccess, Computation, GridAssignment};
+use crate::computations::{ArrayAccess, Computation, FormulaKind, GridAssignment};
 use crate::computations::{LeftSide, WrittenForm};
 use crate::formula::{
     ArrayWeights, Dependence, MAX_CONFIRMATION_STEPS, MAX_WEIGHT_STEPS, NamedWeights, StatedNames, better_operator,
@@ -192,7 +192,7 @@ fn faithful_operator(weights: &ArrayWeights<'_>, site: NeighbourSite) -> Option<
 }
 
 /// Measures the reads of an array, and completes the operator that `name` finds for them.
-fn derived_operator(
+pub(super) fn derived_operator(
     computation: &Computation,
     index: usize,
     access: &ArrayAccess,
@@ -201,7 +201,8 @@ fn derived_operator(
     let formula = computation.formula_for(index).ok()?;
     // The weight of a single element in place, such as `rho(i)`, is not part of a stencil.
     let is_one_element = access.reads.iter().all(|read| read.offsets == access.reads[0].offsets);
-    if is_one_element && !access.reads_neighbour() || !formula.may_have_weights(access) {
+    let is_followed = computation.formula_kind == FormulaKind::Followed;
+    if is_one_element && !access.reads_neighbour() || !(is_followed || formula.may_have_weights(access)) {
         return None;
     }
     let measured = &*measured_for_operator(computation, index, access)?;
@@ -220,7 +221,7 @@ fn derived_operator(
         return None;
     }
     // In `a(i) = a(i) + a(i-1)`, the neighbour is a running total and not a value of the same field.
-    let is_in_place = computation.left.array.as_ref() == Some(&access.array);
+    let is_in_place = !is_followed && computation.left.array.as_ref() == Some(&access.array);
     let is_total = |term: &Term| is_in_place && term.derivative() == 0 && term.factor.numer().abs() > 1;
     let has_false_name = |term: &Term| is_total(term) || term.operators.iter().any(combines_components);
 

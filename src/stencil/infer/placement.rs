@@ -203,7 +203,9 @@ impl<'c> Placement<'c> {
 
     /// Returns whether the neighbours of an array are a reason to comment on a computation.
     fn needs_comment(&self, computation: &InferredComputation, source: &ArraySource) -> bool {
-        if !source.reads_neighbour || source.is_far {
+        if computation.is_limited(&source.name) {
+            return true;
+        } else if !source.reads_neighbour || source.is_far {
             return false;
         }
         let is_last = || self.weighed_later.is_last_reader(computation.statement, source);
@@ -244,7 +246,7 @@ impl InferredComputation {
     }
 
     /// Removes the specifications of an array, and records the reason.
-    fn omit(&mut self, array: &str, omission: Omission) {
+    pub(super) fn omit(&mut self, array: &str, omission: Omission) {
         let spelling = self.remove_specifications(|name| name.eq_ignore_ascii_case(array)).pop();
         self.omitted.extend(spelling.map(|variable| OmittedArray { variable, omission }));
         self.boundary_subscripts.retain(|subscript| !subscript.variable.eq_ignore_ascii_case(array));
@@ -309,6 +311,7 @@ impl InferredComputation {
     /// Returns the arrays whose neighbours the statement itself names, unless they are left out on purpose.
     fn shown_neighbours(&self) -> impl Iterator<Item = &ArraySource> {
         let is_omitted = |name: &str| self.omitted.iter().any(|array| array.variable.eq_ignore_ascii_case(name));
-        self.sources.iter().filter(move |source| source.shows_neighbour && !is_omitted(&source.name))
+        let is_shown = |source: &ArraySource| source.shows_neighbour || self.is_limited(&source.name);
+        self.sources.iter().filter(move |source| is_shown(source) && !is_omitted(&source.name))
     }
 }

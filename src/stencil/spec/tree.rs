@@ -221,6 +221,11 @@ impl Specification {
     pub fn operator(&self) -> Option<&OperatorSum> {
         if let Region::Operator { sum, .. } = &self.region { Some(sum) } else { None }
     }
+
+    /// Returns whether the specification has a `limited` operator.
+    pub fn is_limited(&self) -> bool {
+        self.operator().is_some_and(|sum| sum.limited().is_some())
+    }
 }
 
 /// The declaration of a region variable: `region :: name = region`.

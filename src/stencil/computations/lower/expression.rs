@@ -107,6 +107,11 @@ impl Lowering<'_, '_> {
         let is_integer = matches!(literal.kind, LiteralKind::Integer(_));
         let number = if is_integer || literal.kind == LiteralKind::Real { digits().parse().ok() } else { None };
         let node = match number {
+            _ if let LiteralKind::Logical(value) = literal.kind
+                && self.unit.follows_branches =>
+            {
+                Node::number(f64::from(u8::from(value)), span, false)
+            }
             Some(value) => Node::number(value, span, is_integer),
             None => Node::new(Operation::Symbol(Symbol::Written(self.context().resolve(whole))), span, false),
         };
@@ -251,6 +256,13 @@ impl Lowering<'_, '_> {
         }
 
         match context.intrinsic(reference) {
+            Some((function, list))
+                if function.name == "present"
+                    && self.unit.follows_branches
+                    && let Some(presence) = self.lower_presence(whole, list) =>
+            {
+                return presence;
+            }
             // `size(a, 1)` reads no element of its first argument.
             Some((function, list)) if function.is_inquiry() => {
                 let others = list.items.iter().skip(1).filter_map(Argument::expression);

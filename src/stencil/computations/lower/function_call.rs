@@ -56,7 +56,7 @@ impl Lowering<'_, '_> {
             return None;
         }
 
-        let summary = self.unit.functions.function_reads(symbol)?;
+        let summary = self.unit.function_summary_at(self.unit.functions.procedures.location(symbol)?)?;
         // An elemental function is referenced once for each element, which matters only if it reads arrays itself.
         let alignments = if self.is_elemental(reference) { alignments } else { &Alignments::scalar() };
         let is_of_scalars =
@@ -130,9 +130,8 @@ impl Lowering<'_, '_> {
         let (context, span) = (self.evaluator.context, whole.span);
         let bound = context.resolved.binding_of(context.tree, context.statement, reference)?;
         let argument_list = reference.last_list()?;
-        let functions = self.unit.functions;
-        let summary =
-            functions.procedures.location_of_bound(&bound).and_then(|location| functions.function_reads_at(location));
+        let location = self.unit.functions.procedures.location_of_bound(&bound);
+        let summary = location.and_then(|location| self.unit.function_summary_at(location));
         if alignments.are_scalar()
             && let Some(summary) = summary
             && self.is_expressible_in_caller(&summary)
@@ -229,6 +228,12 @@ impl Lowering<'_, '_> {
             };
         }
 
+        if self.unit.follows_branches {
+            for dummy in (0..actuals.len()).filter(|&dummy| actuals[dummy].is_none()) {
+                values[dummy] = Some(self.unassigned());
+            }
+        }
+
         let actual_values = ActualValues::new(&self.evaluator, &actuals, span);
         let subscript_values = |subscript: &FunctionSubscript| {
             substitute_subscript(subscript, &actual_values).unwrap_or_else(|form| {
@@ -239,6 +244,12 @@ impl Lowering<'_, '_> {
         let first_read = self.reads.len();
         let mut elements = Vec::new();
         for read in &summary.reads {
+            if self.unit.follows_branches
+                && let Some(element) = self.lower_passed_element(read, &summary.dummies, &actuals, &actual_values)
+            {
+                elements.push(Some(element));
+                continue;
+            }
             elements.push(match self.translate_read(summary, read, &actuals, span, &subscript_values) {
                 Some(read) => {
                     let element = self.add_read(read);

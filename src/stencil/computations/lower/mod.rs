@@ -4,7 +4,8 @@
 //! pointers, intrinsic functions and calls. Regions, weights, `guard` and `survey` all use its result. A new way to
 //! read a neighbour therefore goes here: `expression` dispatches on the syntax, `array` records a read, `designator`
 //! and `pointer` find the array that an alias denotes, `alignment` has the intrinsic functions, `function_call` and
-//! `subroutine_call` have the calls, and `unrolled` lowers short array expressions element by element.
+//! `subroutine_call` have the calls, and `unrolled` lowers short array expressions element by element. `followed` has
+//! what only a formula that follows branches needs.
 //!
 //! - *section*: a subscript with bounds, or a dimension of a whole array;
 //! - *axis* of an array assignment: a dimension of its left side that is a section. The sections of the right side are
@@ -27,6 +28,7 @@ mod constructor;
 mod designator;
 mod dimension;
 mod expression;
+mod followed;
 mod function_call;
 mod operands;
 mod passed;
@@ -37,6 +39,7 @@ mod subroutine_call;
 mod unrolled;
 
 pub use array::may_be_array;
+pub(super) use followed::{Change, FollowedCall, lower_assigned_element, lower_condition};
 pub use operands::has_specifiable_operands;
 pub(super) use operands::{is_in_association, lower_operands, operands};
 pub use statement::LoweredStatement;
@@ -59,7 +62,7 @@ use rustc_hash::FxHashMap;
 
 use super::subscript::{ArrayReference, SectionRange, Subscript};
 use super::unit::UnitContext;
-use crate::formula::{ElementId, Function, MAX_NODES, Node, NodeId, Operation};
+use crate::formula::{ElementId, Function, Node, NodeId, Operation};
 use crate::indices::{Bindings, Evaluator, IndexSum, ValueContext};
 use alignment::Alignments;
 
@@ -175,7 +178,7 @@ impl<'a, 't> Lowering<'a, 't> {
 
     /// Adds a node. In a statement that is too large for a formula, the node replaces the last one.
     fn push_node(&mut self, node: Node) -> NodeId {
-        if MAX_NODES.is_exceeded_by(self.arithmetic.nodes.len()) {
+        if self.unit.max_nodes().is_exceeded_by(self.arithmetic.nodes.len()) {
             self.arithmetic.nodes.pop();
         }
         self.arithmetic.nodes.push(node)

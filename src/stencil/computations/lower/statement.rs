@@ -17,7 +17,7 @@ pub struct LoweredStatement {
     /// The reads in the right side and in the subscripts of both sides. An element node holds an index into this list.
     pub(in crate::computations) reads: IndexVec<ElementId, Rc<ArrayReference>>,
     /// The operations, each after its operands. The last one is the result. They mean nothing if there are more than
-    /// [`MAX_NODES`](crate::formula::MAX_NODES).
+    /// [the unit allows](crate::computations::UnitContext::max_nodes).
     pub(in crate::computations) nodes: IndexVec<NodeId, Node>,
     /// The symbol nodes that are scalar variables, in order.
     pub(in crate::computations) scalars: Vec<(NodeId, ScalarUse)>,

@@ -46,7 +46,7 @@ pub(crate) fn lower_element(
     lowering.finish(None)
 }
 
-fn at_element(positions: &[Position]) -> Alignments {
+pub(super) fn at_element(positions: &[Position]) -> Alignments {
     Alignments::PerDimension(positions.iter().copied().map(Alignment::Element).collect())
 }
 
@@ -63,6 +63,8 @@ impl Lowering<'_, '_> {
     pub(super) fn as_selected_element(&mut self, value: NodeId, whole: &Expression, alignments: &Alignments) -> NodeId {
         let Some(element) = selected_element(alignments) else { return value };
         let function = match &self.arithmetic.nodes[value].operation {
+            // A followed formula is only evaluated, and the operands of this function are selected already.
+            Operation::Opaque(..) if self.unit.follows_branches => return value,
             Operation::Symbol(symbol) => Function::Named(symbol.clone()),
             Operation::Opaque(function, _) if !matches!(function, Function::Power | Function::Truncation) => {
                 function.clone()
@@ -100,6 +102,19 @@ impl Lowering<'_, '_> {
                 let source = function.argument("source", list, &self.context().tree.names)?;
                 let value = self.lower_expression(source, &at_element(&[Position { index, extent: i64::MAX }]));
                 Some(self.copy(value, whole.span))
+            }
+            ("reshape", 3) => {
+                let names = &self.context().tree.names;
+                let (element, order) = (selected_element(alignments)?, function.argument("order", list, names)?);
+                let ExpressionKind::ArrayConstructor { values, .. } = &order.kind else { return None };
+                let position = |dimension| {
+                    let dimension = self.evaluator.exact(dimension).form.as_constant()?;
+                    element.get(usize::try_from(dimension).ok()?.checked_sub(1)?).copied()
+                };
+                let index = Position::linear_index(&values.iter().map(position).collect::<Option<Vec<_>>>()?);
+                let source = function.argument("source", list, names)?;
+                let value = self.lower_expression(source, &at_element(&[Position { index, extent: i64::MAX }]));
+                Some(self.combine(Operation::Opaque(Function::Reordered, vec![value]), whole.span))
             }
             // A further argument would be DIM or MASK, with which the result is not the sum of all elements.
             ("sum", count @ 1) | ("dot_product", count @ 2) if self.unrolls && arguments().count() == count => {
@@ -146,7 +161,7 @@ impl Lowering<'_, '_> {
     }
 
     /// Numbers the reads from `first_read` on, which marks them as not written directly in the source.
-    fn number_reads(&mut self, first_read: usize) {
+    pub(super) fn number_reads(&mut self, first_read: usize) {
         self.reads[first_read..].iter_mut().zip(1..).for_each(|(read, ordinal)| read.ordinal = ordinal);
     }
 
@@ -166,7 +181,7 @@ impl Lowering<'_, '_> {
         }
     }
 
-    fn constant_shape(&self, reference: &Reference) -> Option<Vec<i64>> {
+    pub(super) fn constant_shape(&self, reference: &Reference) -> Option<Vec<i64>> {
         let context @ ExpressionContext { tree, resolved, statement } = self.context();
         if !context.is_variable(reference) {
             return None;

@@ -4,16 +4,23 @@
 //! finds the values that the flow of the unit shows, `stored` the others, and `coefficients` those of whole arrays.
 //! `loops` unrolls the loops over the points of a stencil.
 //!
+//! A *followed* formula also has the conditions under which each definition applies, and treats the elements of small
+//! local arrays as scalars. It is the one that `limited` operators need. `followed` builds it, with `reaching` in place
+//! of `scalars` and `loops`.
+//!
 //! These files call each other, because a definition is an expression with further names.
 
 mod coefficients;
+mod followed;
 mod loops;
 mod nodes;
 mod outdated;
+mod reaching;
 mod scalars;
 mod stored;
 
 pub use coefficients::array_in_file;
+pub(super) use followed::{follow_result, follow_statement, is_small_local};
 pub(super) use outdated::has_other_subscripts;
 pub(super) use stored::has_only_its_name;
 pub use stored::{constant_in_module, value_in_file};
@@ -39,11 +46,12 @@ use super::lower::{LoweredStatement, ScalarUse, SubroutineCall, lower_unrolled};
 use super::subscript::{ArrayReference, Subscript};
 use super::unit::UnitContext;
 use crate::formula::{
-    ArrayDefinition, ConstantKind, ElementId, Formula, Function, MAX_NODES, Node, NodeId, Obstacle, Operation, Symbol,
+    ArrayDefinition, ConstantKind, ElementId, Formula, Function, Node, NodeId, Obstacle, Operation, Symbol,
     unknown_element,
 };
 use crate::indices::{Bindings, Distance, ValueContext};
 use loops::Iteration;
+use reaching::Following;
 
 /// The maximum nesting of operations, and of the assignments that are inlined.
 const MAX_DEPTH: Cutoff = Cutoff::new(128, "nested operations or assignments in one formula");
@@ -70,6 +78,8 @@ enum Detail {
     Full,
     /// Like `Full`, for the value that a set-up routine stores.
     SetUp,
+    /// Branches, small local arrays and short loops are followed, and the values of module variables are looked up.
+    Followed,
 }
 
 /// Returns the formula of a statement at a position, unless it is too large. A procedure that is being summarised has a
@@ -199,6 +209,7 @@ struct Splice<'a, 't> {
     array_versions: FxHashMap<ArrayKey, Option<FlowPosition>>,
     /// The statements that are being inlined.
     open_statements: Vec<FlowPosition>,
+    following: Following,
 }
 
 impl<'a, 't> Splice<'a, 't> {
@@ -230,6 +241,7 @@ impl<'a, 't> Splice<'a, 't> {
             has_empty_entries: false,
             array_versions: FxHashMap::default(),
             open_statements: Vec::new(),
+            following: Following::default(),
         }
     }
 
@@ -245,7 +257,9 @@ impl<'a, 't> Splice<'a, 't> {
         position: FlowPosition,
         distance: &Distance,
     ) -> Option<NodeId> {
-        if MAX_NODES.is_exceeded_by(statement.nodes.len()) || MAX_DEPTH.is_exceeded_by(self.open_statements.len()) {
+        if self.unit.max_nodes().is_exceeded_by(statement.nodes.len())
+            || MAX_DEPTH.is_exceeded_by(self.open_statements.len())
+        {
             return None;
         }
         self.open_statements.push(position);
@@ -272,7 +286,14 @@ impl<'a, 't> Splice<'a, 't> {
             node.is_outdated |= (!self.is_in_table || self.reader != self.root)
                 && node.symbol().and_then(Symbol::as_variable).is_some_and(|name| self.is_hidden(name, read_position));
 
+            let is_followed = self.detail == Detail::Followed;
             copies.push(match (&original.operation, scalar) {
+                (Operation::Symbol(name), Some(&(_, scalar))) if is_followed => {
+                    self.followed_scalar(node, name, scalar)
+                }
+                (&Operation::Element(read), _) if is_followed => {
+                    self.followed_element(node, &statement.reads[read], position)
+                }
                 (Operation::Symbol(name), Some(&(_, scalar))) => self.scalar(node, name, scalar, distance),
                 (&Operation::Element(read), _) => {
                     match self.element_in_loop(&node, statement, &statement.reads[read]) {
@@ -416,6 +437,9 @@ impl<'a, 't> Splice<'a, 't> {
     fn is_near_root(&self, position: FlowPosition) -> bool {
         let values = self.values;
         let is_in_loop = self.values.flow.loops.innermost(self.root).is_some();
+        if self.detail == Detail::Followed {
+            return !is_in_loop || values.common_loop(self.root, position).is_some();
+        }
         let follows_inner_loops = !values.follows_all_loops() && (is_in_loop || self.detail == Detail::Full);
         values.is_in_nest_of(self.root, position)
             || follows_inner_loops && values.is_in_inner_loop_of(self.root, position)

@@ -8,7 +8,7 @@ use rustc_hash::FxBuildHasher;
 use smallvec::SmallVec;
 
 use super::{Detail, MAX_DEPTH, NodeFacts, Splice};
-use crate::formula::{Function, MAX_NODES, Node, NodeId, Operation};
+use crate::formula::{Function, Node, NodeId, Operation};
 
 /// The largest exponent that is multiplied out.
 const MAX_EXPONENT: Threshold<i128> = 8;
@@ -16,6 +16,9 @@ const MAX_EXPONENT: Threshold<i128> = 8;
 impl Splice<'_, '_> {
     /// Adds an operation, which is simplified if it is a power or a conversion of a known number.
     pub(super) fn folded(&mut self, mut node: Node) -> Option<NodeId> {
+        if self.detail == Detail::Followed {
+            self.decide(&mut node);
+        }
         let Operation::Opaque(function, operands) = &node.operation else { return self.push(node) };
         let last = operands.last().map(|&last| self.facts[last]);
         match (function, &operands[..], last.and_then(|last| last.value)) {
@@ -59,7 +62,8 @@ impl Splice<'_, '_> {
         let facts = self.facts_of(&node, is_empty_entry);
         self.facts.push(facts);
         let id = self.nodes.push(node);
-        (!MAX_NODES.is_exceeded_by(self.nodes.len()) && !MAX_DEPTH.is_exceeded_by(facts.depth)).then_some(id)
+        (!self.unit.max_nodes().is_exceeded_by(self.nodes.len()) && !MAX_DEPTH.is_exceeded_by(facts.depth))
+            .then_some(id)
     }
 
     /// Returns whether a node is 0 because an entry of a table is, as `c(2)*f(i)` is after `data c /-1, 0, 1/`.

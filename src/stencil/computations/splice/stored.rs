@@ -100,7 +100,8 @@ impl<'t> Splice<'_, 't> {
         let is_shared = variable.use_associated || variable.in_common;
         let may_be_stored =
             !indices.is_empty() || variable.is_saved || is_shared || !is_only_set_here || self.detail != Detail::Plain;
-        if !may_be_stored || self.values.follows_all_loops() || !has_only_its_name(variable) {
+        let needs_no_value = self.values.follows_all_loops() && self.detail != Detail::Followed;
+        if !may_be_stored || needs_no_value || !has_only_its_name(variable) {
             return None;
         }
         // A shared variable may need a search of all files, which is too slow for a plain formula.
@@ -181,7 +182,9 @@ impl<'t> Splice<'_, 't> {
                     || kinds(assignments[0].0, at).any(|kind| !matches!(kind, StatementKind::Assignment { .. }))
             }
             // A call through an ENTRY skips the assignment.
-            Detail::Plain | Detail::Full => kinds(at, position).any(|kind| matches!(kind, StatementKind::Entry { .. })),
+            Detail::Plain | Detail::Full | Detail::Followed => {
+                kinds(at, position).any(|kind| matches!(kind, StatementKind::Entry { .. }))
+            }
         };
 
         // Without any other definition, the variable has either this value or none.

@@ -1,0 +1,274 @@
+//! Measures a circuit on the data of the three tests.
+//!
+//! The data are positive and about 10^100, so that every regulariser is negligible and none has to be recognised. The
+//! numbers here are in units of that scale.
+
+use std::sync::LazyLock;
+
+use super::circuit::{Circuit, Gate, GateId};
+use super::evaluation::{Doubt, Evaluation, Long, long, short};
+use super::settings::{Setting, values_of};
+
+/// The relative difference up to which two numbers agree. It allows for the rounding of literals with 16 digits.
+pub(super) const TOLERANCE: f64 = 1e-9;
+
+/// The scale of the data is 2^332, by which numbers are multiplied without rounding.
+const SCALE_EXPONENT: isize = 332;
+/// The value at the middle of a slope, whose steps are 1. All elements of the longest operator are then positive.
+const SLOPE_LEVEL: f64 = 16.0;
+/// The size of the bend that decides the ties on a slope.
+const BEND: f64 = 1e-30;
+/// The change of an element by which its weight is measured. It is too small to undo the bend.
+static NUDGE: LazyLock<Long> = LazyLock::new(|| long(1e-60));
+/// The number of data sets in the level test.
+const ROUGH_COUNT: usize = 8;
+/// The steps of the slope that carries a jump of 1.
+const GENTLE_STEP: f64 = 1e-4;
+
+/// The behaviour of a circuit in all its settings.
+#[derive(Debug)]
+pub(super) struct Profile {
+    pub offsets: Vec<i64>,
+    /// The settings in which the result is not 0. There is at least one.
+    pub cases: Vec<Case>,
+    /// For each named factor, the numbers by which the result is multiplied if the factor is multiplied by 2 and by -2.
+    pub responses: Vec<[f64; 2]>,
+}
+
+/// The behaviour of a circuit in one setting.
+#[derive(Debug)]
+pub(super) struct Case {
+    pub setting: Setting,
+    /// The sum of the weights on a rising slope.
+    pub factor: f64,
+    pub slopes: Vec<Slope>,
+    /// The changes of the result if 1 is added to rough data.
+    pub shifts: Vec<f64>,
+    pub jumps: Vec<Jump>,
+    /// Whether the result has the weights of the slope at jumps too, also for data of an everyday size.
+    pub is_linear: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct Slope {
+    /// The derivative of the result with respect to each point.
+    pub weights: Vec<f64>,
+    /// Whether the result is the sum of the elements with these weights.
+    pub is_reproduced: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct Jump {
+    /// The last offset before the jump.
+    pub place: i64,
+    /// 1 for a jump up, and -1 for a jump down.
+    pub height: f64,
+    pub result: f64,
+}
+
+impl Jump {
+    /// Returns the element at an offset. The slope is slightly curved, so that no two of its steps are equal.
+    pub(super) fn element(&self, offset: i64) -> f64 {
+        let distance = (offset - self.place) as f64;
+        2.0 + GENTLE_STEP * distance * (1.0 + distance / 128.0) + if offset > self.place { self.height } else { 0.0 }
+    }
+}
+
+pub(super) fn is_close(first: f64, second: f64) -> bool {
+    (first - second).abs() <= TOLERANCE * first.abs().max(second.abs())
+}
+
+/// Returns a fixed number between 1 and 2 for each element of each data set.
+fn rough(set: usize, position: usize) -> f64 {
+    // The multiples of an irrational number by squares follow no pattern.
+    1.0 + (std::f64::consts::SQRT_2 * (32 * set + position + 7).pow(2) as f64).fract()
+}
+
+/// A circuit in one setting.
+struct Trial<'c> {
+    offsets: &'c [i64],
+    evaluation: Evaluation<'c>,
+    /// The binary exponent of the scale.
+    scale: isize,
+}
+
+impl<'c> Trial<'c> {
+    fn new(circuit: &'c Circuit, variables: impl IntoIterator<Item = (GateId, f64)>) -> Self {
+        Trial { offsets: &circuit.offsets, evaluation: Evaluation::new(circuit, variables), scale: SCALE_EXPONENT }
+    }
+
+    fn long_result(&mut self, points: &[Long]) -> Result<Long, Doubt> {
+        let scaled = Vec::from_iter(points.iter().map(|point| point.clone() << self.scale));
+        Ok(self.evaluation.result(&scaled)? >> self.scale)
+    }
+
+    /// Returns the result for the elements that a function gives by their offsets, or `None` if the statement does not
+    /// run for them.
+    fn result(&mut self, element: impl Fn(i64) -> f64) -> Result<Option<f64>, Doubt> {
+        match self.long_result(&Vec::from_iter(self.offsets.iter().map(|&offset| long(element(offset))))) {
+            Err(Doubt::NotRun(_)) => Ok(None),
+            result => Ok(Some(short(&result?))),
+        }
+    }
+
+    fn first_offset(&self) -> i64 {
+        self.offsets.iter().copied().min().unwrap_or(0)
+    }
+
+    fn rough_result(&mut self, set: usize, shift: f64) -> Result<Option<f64>, Doubt> {
+        let first = self.first_offset();
+        self.result(|offset| rough(set, (offset - first) as usize) + shift)
+    }
+
+    /// Returns the elements of a slope with a step of 1 or -1. No derivative of its bend is 0.
+    fn slope_points(&self, level: f64, step: f64, bend: f64) -> Vec<Long> {
+        let first = self.first_offset();
+        let element = |distance: f64| long(level + step * (distance - 12.0)) + long(bend / (distance + 8.0));
+        self.offsets.iter().map(|offset| element((offset - first) as f64)).collect()
+    }
+
+    /// Returns the result on a rising slope, and its change if 1 is added to the slope.
+    fn response(&mut self) -> Result<(f64, f64), Doubt> {
+        let lower = self.long_result(&self.slope_points(SLOPE_LEVEL, 1.0, BEND))?;
+        let higher = self.long_result(&self.slope_points(SLOPE_LEVEL + 1.0, 1.0, BEND))?;
+        Ok((short(&lower), short(&(higher - &lower))))
+    }
+
+    fn slope(&mut self, step: f64, bend: f64) -> Result<Slope, Doubt> {
+        let mut points = self.slope_points(SLOPE_LEVEL, step, bend);
+        let result = self.long_result(&points)?;
+        let mut weights = Vec::new();
+        for position in 0..points.len() {
+            let nudged = &points[position] + &*NUDGE;
+            let element = std::mem::replace(&mut points[position], nudged);
+            weights.push(short(&((self.long_result(&points)? - &result) / &*NUDGE)));
+            points[position] = element;
+        }
+        let sum = weights.iter().zip(&points).map(|(weight, element)| weight * short(element)).sum();
+        Ok(Slope { weights, is_reproduced: is_close(short(&result), sum) })
+    }
+
+    fn rough_results(&mut self, count: usize, shift: f64) -> Result<Vec<Option<f64>>, Doubt> {
+        (0..count).map(|set| self.rough_result(set, shift)).collect()
+    }
+
+    /// Returns whether the results at some jumps differ from each other as those of some weights do.
+    fn has_weights(&self, jumps: &[Jump], weights: &[f64]) -> bool {
+        let rest = |jump: &Jump| {
+            jump.result - weights.iter().zip(self.offsets).map(|(weight, &at)| weight * jump.element(at)).sum::<f64>()
+        };
+        let size: f64 = weights.iter().map(|weight| weight.abs()).sum();
+        jumps.iter().all(|jump| (rest(jump) - rest(&jumps[0])).abs() <= TOLERANCE * size)
+    }
+
+    fn jumps(&mut self) -> Result<Vec<Jump>, Doubt> {
+        let mut jumps = Vec::new();
+        for place in self.first_offset()..self.offsets.iter().copied().max().unwrap_or(0) {
+            for height in [1.0, -1.0] {
+                let jump = Jump { place, height, result: 0.0 };
+                jumps.extend(self.result(|offset| jump.element(offset))?.map(|result| Jump { result, ..jump }));
+            }
+        }
+        Ok(jumps)
+    }
+
+    /// Returns results from which only a common factor can be removed. The last data set is monotonic, because a
+    /// limiter discards its slope on most rough data.
+    fn signature(&mut self) -> Result<Vec<f64>, Doubt> {
+        let first = self.first_offset();
+        let mut results = self.rough_results(2, 0.0)?;
+        for growth in [1.25_f64, 2.5, 0.5] {
+            results.push(self.result(|offset| growth.powi((offset - first) as i32))?);
+        }
+        Ok(results.into_iter().map(|result| result.unwrap_or(0.0)).collect())
+    }
+}
+
+impl Circuit {
+    /// Returns false if a quick test shows that the result on a slope is not its value midway between two elements.
+    pub(super) fn may_interpolate(&self) -> bool {
+        match Trial::new(self, []).response() {
+            Ok((0.0, _)) | Err(Doubt::Unassigned(_)) => true,
+            Ok((result, factor)) => ((result / factor).rem_euclid(1.0) - 0.5).abs() < 1e-6,
+            Err(_) => false,
+        }
+    }
+
+    /// Checks that other magnitudes of the variables change the result in a setting only by a common factor.
+    fn check_parameters(&self, setting: &Setting) -> Result<(), Doubt> {
+        // An integer that decides has been given all its values that matter.
+        let deciders = Vec::from_iter(self.variables_in(&Vec::from_iter(
+            self.written_conditions.iter().copied().filter(|&gate| !self.is_varying[gate]),
+        )));
+        let other_value = |gate: GateId| {
+            let value = values_of(setting).find(|&(known, _)| known == gate).map_or(1.0, |(_, value)| value);
+            match self.gates[gate] {
+                Gate::Variable { is_integer: true, .. } => (!deciders.contains(&gate)).then_some((gate, value * 2.0)),
+                _ => Some((gate, value * rough(ROUGH_COUNT, gate.index()) / 3.0)),
+            }
+        };
+        let changes = Vec::from_iter(self.variables_in(&[self.result]).filter_map(other_value));
+        if changes.is_empty() {
+            return Ok(());
+        }
+
+        let usual = Trial::new(self, values_of(setting)).signature()?;
+        let is_harmless = |changes: &[(GateId, f64)]| {
+            let changed = Trial::new(self, values_of(setting).chain(changes.iter().copied())).signature();
+            changed.is_ok_and(|changed| {
+                let pairs = || usual.iter().zip(&changed);
+                pairs().all(|(a, b)| pairs().all(|(c, d)| is_close(a * d, b * c)))
+            })
+        };
+        if is_harmless(&changes) {
+            return Ok(());
+        }
+        let count = (1..changes.len()).find(|&count| !is_harmless(&changes[..count])).unwrap_or(changes.len());
+        Err(Doubt::Parameter(changes[count - 1].0))
+    }
+
+    /// Measures the circuit in a setting. Returns `None` if its result is 0 or unassigned there.
+    fn case(&self, setting: Setting) -> Result<Option<Case>, Doubt> {
+        let mut trial = Trial::new(self, values_of(&setting));
+        if let Ok((0.0, 0.0)) | Err(Doubt::Unassigned(_)) = trial.response() {
+            return Ok(None);
+        }
+        self.check_parameters(&setting)?;
+
+        let shapes = [(1.0, BEND), (1.0, -BEND), (-1.0, BEND), (-1.0, -BEND)];
+        let slopes: Vec<Slope> =
+            shapes.into_iter().map(|(step, bend)| trial.slope(step, bend)).collect::<Result<_, _>>()?;
+        let (results, shifted) = (trial.rough_results(ROUGH_COUNT, 0.0)?, trial.rough_results(ROUGH_COUNT, 1.0)?);
+        let shifts = results.iter().zip(shifted).filter_map(|(result, shifted)| Some(shifted? - (*result)?)).collect();
+        let jumps = trial.jumps()?;
+
+        // A limiter that depends on the units may vanish at the scale of the tests.
+        let weights = &slopes[0].weights;
+        trial.scale = 0;
+        let is_linear =
+            trial.has_weights(&jumps, weights) && trial.jumps().is_ok_and(|jumps| trial.has_weights(&jumps, weights));
+        Ok(Some(Case { setting, factor: weights.iter().sum(), slopes, shifts, jumps, is_linear }))
+    }
+}
+
+impl Profile {
+    pub(super) fn new(circuit: &Circuit) -> Result<Self, Doubt> {
+        let mut cases = Vec::new();
+        for setting in circuit.settings()? {
+            cases.extend(circuit.case(setting)?);
+        }
+        let Case { setting, .. } = cases.first().ok_or(Doubt::Vanishes)?;
+
+        let mut responses = Vec::new();
+        for &variable in &circuit.factors {
+            let value = values_of(setting).find(|&(gate, _)| Some(gate) == variable).map_or(1.0, |(_, value)| value);
+            let response = |multiple: f64| {
+                let change = variable.map(|gate| (gate, multiple * value));
+                Trial::new(circuit, values_of(setting).chain(change)).response().map(|(_, factor)| factor)
+            };
+            let usual = response(1.0)?;
+            responses.push([response(2.0)? / usual, response(-2.0)? / usual]);
+        }
+        Ok(Profile { offsets: circuit.offsets.clone(), cases, responses })
+    }
+}
