@@ -229,8 +229,8 @@ impl Assist {
 }
 
 /// Returns the array computations of the input file. `lines` supplies the comment lines that can be inserted for them.
-fn computations(
-    input: CheckInput<'_>,
+fn computations<'s>(
+    input: CheckInput<'s>,
     coverage: Coverage,
     covered_arrays: &CoveredArrays,
     lines: impl Fn(Option<&InferredComputation>) -> Vec<LineInsertion>,
@@ -249,16 +249,30 @@ fn computations(
     let is_in_input_file =
         |computation: &&Computation| tree.source.texts.is_in_root(tree.statements[computation.statement].span);
 
+    // Only the followed computation has all reads of a limited scheme, and the statement may have no other.
+    let find =
+        |list: &'s [Computation], id| list.binary_search_by_key(&id, Computation::id).ok().map(|index| &list[index]);
+    let is_only_scheme = |followed: &&Computation| {
+        inferences.contains_key(&followed.id()) && find(input.computations, followed.id()).is_none()
+    };
+    let all = input.computations.iter().chain(input.detail.followed.iter().filter(is_only_scheme));
+
     let mut computations = Vec::new();
-    for computation in input.computations.iter().filter(is_in_input_file) {
+    for computation in all.filter(is_in_input_file) {
         // The editor shows all arrays of a root, but offers the comment that `infer` would write, if there is one.
         let complete = inferences.get(&computation.id()).copied();
         let annotated = selected.get(&computation.id()).copied();
-        let array = |index| assisted_array(&tree.source.texts, computation, index, complete.or(annotated));
+        let inference = complete.or(annotated);
+        let arrays_of = |computation: &'s Computation| {
+            (0..computation.arrays.len())
+                .map(move |index| assisted_array(&tree.source.texts, computation, index, inference))
+        };
+        let is_limited = |array: &AssistedArray| inference.is_some_and(|inference| inference.is_limited(&array.name));
+        let schemes = find(&input.detail.followed, computation.id()).into_iter().flat_map(arrays_of).filter(is_limited);
         computations.push(AssistedComputation {
             location: input.statement_location(computation.statement),
             unit: tree.unit_path(computation.unit),
-            arrays: (0..computation.arrays.len()).map(array).collect(),
+            arrays: schemes.chain(arrays_of(computation).filter(|array| !is_limited(array))).collect(),
             insertions: lines(annotated.or(complete)),
             is_annotated_by_default: annotated.is_some(),
         });

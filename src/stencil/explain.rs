@@ -94,10 +94,16 @@ fn meaning(specification: &Specification) -> Result<Vec<String>, ExplainError> {
     // This also rejects an operator in a dimension that no array has.
     let denotation = evaluated(&specification.region)?;
     if let Some(sum) = specification.operator() {
+        let opening = if specification.is_limited() { "On a slope, the" } else { "The" };
         let mut paragraphs = vec![format!(
-            "The statement multiplies the elements of {arrays} by these weights, and adds them. The offset is 0 in \
-             every dimension that is not shown. Each term may also have variable factors that are not named."
+            "{opening} statement multiplies the elements of {arrays} by these weights, and adds them. The offset is 0 \
+             in every dimension that is not shown. Each term may also have variable factors that are not named."
         )];
+        if specification.is_limited() {
+            let tests = "Adding a constant to the elements adds it to the value. At a jump, the value stays between \
+                         the two nearest elements.";
+            paragraphs.push(tests.to_owned());
+        }
         let rank = least_rank(&specification.region);
         let mut entries = Vec::new();
         for term in &sum.terms {

@@ -38,7 +38,9 @@ pub struct CheckOutcome {
 }
 
 impl From<CheckedFile> for CheckOutcome {
-    fn from(CheckedFile { findings, verdicts, .. }: CheckedFile) -> Self {
+    fn from(CheckedFile { mut findings, verdicts, .. }: CheckedFile) -> Self {
+        // `--require` runs an inference too, whose notes belong to `infer`.
+        findings.retain(|finding| finding.rule != &rules::LIMITER_FAILS);
         CheckOutcome { findings, verdicts }
     }
 }

@@ -92,10 +92,11 @@ pub fn check(
         finding.offer_suppression();
         explain_stranded(input, finding);
     }
-    // `check --require` has an inference too, but the notes belong to `infer`.
-    findings.extend(
-        input.inference.faults.iter().filter(|_| !request.require).map(|fault| limited::fault_finding(input, fault)),
-    );
+    // A `limited` comment on such a scheme has an error that says the same.
+    let limited_comments = input.specifications.attached.iter().filter(|comment| comment.specification.is_limited());
+    let is_stated = |statement| limited_comments.clone().any(|comment| comment.statement == statement);
+    let faults = input.inference.faults.iter().filter(|fault| !is_stated(fault.statement));
+    findings.extend(faults.map(|fault| limited::fault_finding(input, fault)));
     findings.extend(front_end.into_iter().map(AttributedFinding::unattached));
     let comment_findings = comments::comment_findings(input, &gaps);
     let kept_count = comment_findings.iter().filter(|entry| entry.finding.rule == &rules::NOT_CHECKED).count();

@@ -194,7 +194,7 @@ impl Inference {
 
 impl InferredComputation {
     /// Returns whether an array, given by its name in any letter case, has a `limited` operator.
-    pub(super) fn is_limited(&self, array: &str) -> bool {
+    pub(crate) fn is_limited(&self, array: &str) -> bool {
         self.operator_of(array).is_some_and(|sum| sum.limited().is_some())
     }
 

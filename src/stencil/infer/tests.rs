@@ -196,6 +196,8 @@ fn inferred_if_accepted(is_accepted: fn(&str) -> bool) -> (Vec<String>, bool) {
         options: &StencilOptions::default(),
         cache: &DraftCache::default(),
         detailed: &[],
+        followed: &[],
+        profiles: &Default::default(),
         holds: &|_, texts| texts.iter().all(|text| is_accepted(text)),
     };
     let computations = computations(view.tree(), view.names(), Request::ALL);

@@ -26,33 +26,46 @@ pub struct UnitSchemes {
 
 /// Returns the units of a file that have a stencil, in source order.
 pub fn unit_schemes(view: &FileView<'_>, outcome: InferOutcome) -> Vec<UnitSchemes> {
-    let InferOutcome { inference, mut findings, .. } = outcome;
-    findings.retain(|finding| finding.rule == &LIMITER_FAILS);
+    let InferOutcome { inference, findings, .. } = outcome;
     let mut schemes = inference.schemes();
 
     let mut units: Vec<UnitSchemes> = Vec::new();
     for computation in &inference.computations {
-        let Location { path, start, end } = Location::from_span(view.all_texts(), computation.span);
+        let Location { path, start, .. } = Location::from_span(view.all_texts(), computation.span);
         if !view.reports_on(&path) {
             continue;
         }
-        let index = units.iter().rposition(|unit| unit.name == computation.unit && unit.path == path);
-        let unit = match index {
-            Some(index) => &mut units[index],
-            None => units.push_mut(UnitSchemes { name: computation.unit.clone(), path, ..UnitSchemes::default() }),
-        };
-
-        // An assignment to a scalar may be missing from the computations, but the root of its formula follows it.
-        let is_reached = |finding: &mut Finding| finding.location.path == unit.path && finding.location.start <= end;
-        unit.notes.extend(findings.extract_if(.., is_reached));
+        let unit = entry(&mut units, &computation.unit, path);
         let own_schemes = schemes.remove(&computation.id()).unwrap_or_default();
         unit.schemes.extend(own_schemes.into_iter().map(|scheme| (start.line, scheme)));
         if computation.is_unnamed_stencil() && unit.other_lines.last() != Some(&start.line) {
             unit.other_lines.push(start.line);
         }
     }
+    for note in findings.into_iter().filter(|finding| finding.rule == &LIMITER_FAILS) {
+        if let Some(name) = unit_at(view, &note.location) {
+            entry(&mut units, &name, note.location.path.clone()).notes.push(note);
+        }
+    }
     units.retain(|unit| !(unit.notes.is_empty() && unit.schemes.is_empty() && unit.other_lines.is_empty()));
     units
+}
+
+/// Returns the entry of a unit in a file, which is added if it is new.
+fn entry<'u>(units: &'u mut Vec<UnitSchemes>, name: &str, path: PathBuf) -> &'u mut UnitSchemes {
+    match units.iter().rposition(|unit| unit.name == name && unit.path == path) {
+        Some(index) => &mut units[index],
+        None => units.push_mut(UnitSchemes { name: name.to_owned(), path, ..UnitSchemes::default() }),
+    }
+}
+
+/// Returns the name of the unit that has a statement at a location, in any configuration.
+fn unit_at(view: &FileView<'_>, location: &Location) -> Option<String> {
+    view.configurations().iter().find_map(|view| {
+        let mut statements = view.tree().statements.iter();
+        let statement = statements.find(|statement| Location::from_span(view.texts(), statement.span) == *location)?;
+        Some(view.tree().unit_path(statement.unit))
+    })
 }
 
 impl Display for UnitSchemes {

@@ -5,6 +5,7 @@ mod daily_loop;
 pub mod example_programs;
 mod formulas;
 mod hints;
+mod limited;
 #[cfg(feature = "long-tests")]
 mod long;
 mod operators;

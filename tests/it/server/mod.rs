@@ -267,6 +267,26 @@ fn an_edit_of_a_weight_is_seen_at_once() {
 }
 
 #[test]
+fn a_limited_scheme_has_the_verdicts_of_check_and_the_notes_of_infer() {
+    let right = fs::read_to_string(crate::common::root().join("corpus/schemes/limited.f90")).unwrap();
+    let folder = Folder::with(&[("a.f90", &right)]);
+    let path = folder.path("a.f90");
+    let mut editor = Editor::start(&folder, Value::Null);
+    editor.open(&path, &right);
+    editor.await_codes(&path, 1, &[]);
+    let line = right.lines().position(|line| line.contains("face(i) = sum")).unwrap();
+    let hover = editor.at("textDocument/hover", &path, (line as u32, 6)).to_string();
+    assert!(hover.contains("order=5, points=-2..2, cells, limited"), "{hover}");
+
+    editor.change(&path, 2, &right.replace("[0.1, 0.6, 0.3]/", "[0.3, 0.6, 0.1]/"));
+    editor.await_codes(&path, 2, &["S030"]);
+    let faulty = right.replace("(beta + 1e-20))**2)", "(beta + 1e-20)**2))");
+    editor.change(&path, 3, &faulty.replace("!= stencil", "!"));
+    editor.await_codes(&path, 3, &["S031"]);
+    editor.stop();
+}
+
+#[test]
 fn shape_errors_are_reported_in_unsaved_text() {
     let folder = Folder::with(&[("a.f90", "end\n")]);
     let path = folder.path("a.f90");
