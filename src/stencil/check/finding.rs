@@ -93,7 +93,9 @@ pub(super) fn violation_finding(
         Violation::UnknownWeights(obstacle) => {
             finding = not_checked_finding(input, claim, &obstacle.to_string());
             if let Some(span) = obstacle.span() {
-                mark(input, &mut finding, span, "the weights cannot be derived from this", true);
+                let is_limited = specification.is_limited();
+                let label = if is_limited { "the tests end here" } else { "the weights cannot be derived from this" };
+                mark(input, &mut finding, span, label, true);
             }
         }
         Violation::Undecided(reason) => {

@@ -20,7 +20,7 @@ use crate::rules;
 pub(super) fn incomplete_formula(claim: &Claim<'_>) -> Option<Obstacle> {
     match claim.formula() {
         _ if claim.computation.formula_kind != FormulaKind::Followed => Some(Obstacle::NotFollowed),
-        Ok(assignment) => assignment.formula.unfollowed_value(),
+        Ok(assignment) => assignment.formula.unfollowed_value().map(Obstacle::unevaluated),
         Err(_) => None,
     }
 }
@@ -69,19 +69,22 @@ pub(super) fn explain(finding: &mut Finding, failure: &LimitedFailure, operator:
     match failure.test {
         FailedTest::Slope { ref weights, .. } => add_weights(finding, weights, operator),
         FailedTest::Level(shift) => {
-            let (more, error) = (if shift > 1.0 { "more" } else { "less" }, rounded((shift - 1.0).abs(), 2));
-            finding.add_remark(format!("Adding 1 to rough data moves the value by {error} {more} than 1"));
-            finding.add_remark("A smoothness indicator must depend only on differences, so check its coefficients");
+            // The number has two digits of its difference from 1.
+            let digits = 2 + (shift / (shift - 1.0)).abs().log10().clamp(0.0, 12.0).ceil() as usize;
+            finding.add_remark(format!("Adding 1 to rough data adds {} to the value", rounded(shift, digits)));
+            finding.add_remark("In a WENO scheme, a wrong coefficient of a smoothness indicator has this effect");
         }
-        FailedTest::Jump { place, is_up, .. } => {
+        FailedTest::Jump { after, is_up, is_scale_dependent, .. } => {
             let direction = if is_up { "up" } else { "down" };
-            finding.add_remark(format!("The data jump {direction} between the offsets {place} and {}", place + 1));
-            finding.add_remark("The data are large, so a limiter that depends on the units fails too");
+            finding.add_remark(format!("The data jump {direction} between the offsets {after} and {}", after + 1));
+            if is_scale_dependent {
+                finding.add_remark("The limiting depends on the units, and vanishes for large values");
+            }
         }
         FailedTest::Number(_) | FailedTest::Power(_) => {}
     }
-    if !failure.setting.is_empty() {
-        let values = failure.setting.iter().map(|(name, value)| format!("'{name}' is {value}"));
+    if !failure.scenario.is_empty() {
+        let values = failure.scenario.iter().map(|(name, value)| format!("'{name}' is {value}"));
         finding.add_remark(format!("This is so if {}", join_with_and(Vec::from_iter(values))));
     }
 }

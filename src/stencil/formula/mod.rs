@@ -47,6 +47,7 @@ pub use coefficients::{ArrayDefinition, ArrayDefinitions};
 pub use constant_kind::ConstantKind;
 pub use factors::Dependence;
 pub use fingerprint::seed;
+pub(crate) use limited::MIN_SCHEME_POINTS;
 pub use limited::{FailedTest, LimitedFailure, LimitedFormula, LimitedScheme, ProfileCache};
 pub use names::StatedNames;
 pub use naming::NamedWeights;
@@ -276,11 +277,10 @@ impl Formula {
         self.nodes.iter_enumerated().filter(move |(id, _)| is_used[id.index()])
     }
 
-    /// Returns the obstacle that the first value of a followed formula without a definition is.
-    pub(crate) fn unfollowed_value(&self) -> Option<Obstacle> {
+    /// Returns a node of a followed formula whose definition is missing.
+    pub(crate) fn unfollowed_value(&self) -> Option<&Node> {
         let mut nodes = self.used_nodes().map(|(_, node)| node);
-        let node = nodes.find(|node| matches!(node.operation, Operation::Opaque(Function::Unfollowed, _)))?;
-        Some(Obstacle::Unevaluated(Function::Unfollowed.to_string(), node.span))
+        nodes.find(|node| matches!(node.operation, Operation::Opaque(Function::Unfollowed, _)))
     }
 
     /// Prepares the formula for use in another file, where its spans mean nothing.
@@ -328,18 +328,20 @@ pub enum Obstacle {
     Mask(Span),
     #[error("the factor '{0}' {1}")]
     Factor(String, FactorDoubt, Span),
-    #[error("the reads of the array cannot be followed to this statement, which a jump or a large formula prevents")]
+    #[error("the formula cannot be followed, because it is too large, shares its line, or has a GO TO or an alias")]
     NotFollowed,
     #[error("the elements do not lie on one line")]
     OffLine,
-    #[error("the formula has {0}, which the tests cannot evaluate")]
+    #[error("{0}")]
     Unevaluated(String, Span),
     #[error("the formula has no value for some data of the tests")]
     Undefined(Span),
     #[error("the tests cannot reach every outcome of a condition")]
     Untried(Span),
-    #[error("'{0}' changes more than a common factor, as a Courant number does")]
+    #[error("the value of '{0}' is unknown, and changes more than a common factor")]
     Parameter(String, Span),
+    #[error("the order also depends on '{0}', which may be computed from the array")]
+    OtherArray(String, Span),
     #[error("the formula is 0 if its other variables are 1")]
     Vanishes,
 }
@@ -356,6 +358,19 @@ pub enum FactorDoubt {
 }
 
 impl Obstacle {
+    /// Returns the obstacle for a node that the tests of a `limited` operator cannot evaluate.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "only an opaque operation has a function to name")]
+    pub(crate) fn unevaluated(node: &Node) -> Self {
+        let reason = match &node.operation {
+            Operation::Opaque(Function::ChangedElement, _) => "the array changes between two reads".to_owned(),
+            Operation::Opaque(function, _) if *function != Function::Unfollowed => {
+                format!("the tests cannot evaluate {}", function.description())
+            }
+            _ => "the definition of a value cannot be followed".to_owned(),
+        };
+        Obstacle::Unevaluated(reason, node.span)
+    }
+
     /// Returns the source text that hides the weights, if there is one.
     pub fn span(&self) -> Option<Span> {
         match *self {
@@ -367,7 +382,8 @@ impl Obstacle {
             | Obstacle::Unevaluated(_, span)
             | Obstacle::Undefined(span)
             | Obstacle::Untried(span)
-            | Obstacle::Parameter(_, span) => Some(span),
+            | Obstacle::Parameter(_, span)
+            | Obstacle::OtherArray(_, span) => Some(span),
             Obstacle::NoFormula
             | Obstacle::TooLarge
             | Obstacle::DependsOnBuild

@@ -149,7 +149,7 @@ impl fmt::Display for Function {
             Function::Conditional => f.write_str("a conditional expression"),
             Function::Guard => f.write_str("a statement with a condition"),
             Function::Unassigned => f.write_str("an undefined value"),
-            Function::Unfollowed => f.write_str("a value whose definition cannot be followed"),
+            Function::Unfollowed => f.write_str("an unknown value"),
             Function::Reordered => f.write_str("reshape"),
             Function::Constructor => f.write_str("an array constructor"),
             Function::ImpliedDo => f.write_str("an implied DO"),

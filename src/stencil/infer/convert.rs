@@ -343,6 +343,7 @@ pub(super) fn unannotated(
         hidden_neighbours: hidden_neighbours(computation),
         stated: StatedArrays::new(),
         parts: computation.parts.clone(),
+        scheme_parts: Vec::new(),
         insertion_statement: points.insertion_statement(computation.statement).unwrap_or(computation.statement),
         span: tree.statements[computation.statement].span,
         unit: tree.unit_path(computation.unit),

@@ -77,6 +77,9 @@ pub struct InferredComputation {
     pub(super) sources: Vec<ArraySource>,
     /// The assignments to the scalars that flow to the statement.
     pub(super) parts: Vec<StatementId>,
+    /// The statements that flow into a limited scheme of the statement, each with the lower-case name of its array.
+    #[serde(skip)]
+    pub(super) scheme_parts: Vec<(StatementId, String)>,
 }
 
 impl InferredComputation {

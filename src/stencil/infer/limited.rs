@@ -5,7 +5,6 @@
 //! indicators get no comment.
 
 use std::collections::BTreeSet;
-use std::mem::discriminant;
 
 use camfort_math::operator::{Operator, OperatorSum};
 use camfort_syntax::{StatementId, Tree};
@@ -17,11 +16,8 @@ use super::place::InsertionPoints;
 use super::protection::Omission;
 use super::specification::merged_lines;
 use super::{Inference, InferredComputation, InferredSpecification};
-use crate::computations::{ArrayAccess, Computation, at_statement};
-use crate::formula::{LimitedFailure, LimitedScheme, NamedWeights, ProfileCache};
-
-/// The fewest points of an inferred `limited` operator. A nonlinear mean of two elements is not a limited scheme.
-const MIN_POINTS: usize = 3;
+use crate::computations::{ArrayAccess, Computation, ComputationId, at_statement};
+use crate::formula::{LimitedFailure, LimitedScheme, MIN_SCHEME_POINTS, NamedWeights, ProfileCache};
 
 /// A formula that has an order on a slope, but fails the level test or the jump test.
 #[derive(Clone, Debug)]
@@ -31,7 +27,7 @@ pub struct LimiterFault {
     pub array: String,
     pub operator: Operator,
     pub failure: LimitedFailure,
-    /// The later statements that have the same order, and fail the same test.
+    /// The later statements that have the same order, and fail the same test by as much.
     pub repetitions: BTreeSet<StatementId>,
 }
 
@@ -43,7 +39,7 @@ fn limited_scheme(
     access: &ArrayAccess,
     profiles: &ProfileCache,
 ) -> Option<(LimitedScheme, InferredSpecification)> {
-    if BTreeSet::from_iter(access.reads.iter().map(|read| &read.offsets)).len() < MIN_POINTS {
+    if BTreeSet::from_iter(access.reads.iter().map(|read| &read.offsets)).len() < MIN_SCHEME_POINTS {
         return None;
     }
     let mut scheme = None;
@@ -142,8 +138,17 @@ impl Inference {
             if points.obstacle(computation, &access.spelling).is_none()
                 && (request.holds)(result.insertion_statement, &[line.text()])
             {
-                self.add_scheme(result, ArraySource::new(tree, computation, index, access), line, request);
+                let parts = if request.options.annotates_all { &[][..] } else { &computation.parts };
+                self.computation_for(result).state_scheme(
+                    ArraySource::new(tree, computation, index, access),
+                    line,
+                    parts,
+                );
             }
+        }
+        // Otherwise the builds must first agree on the schemes.
+        if !request.has_builds {
+            self.omit_indicators();
         }
     }
 
@@ -152,8 +157,7 @@ impl Inference {
         let (Some(operator), Some(failure)) = (found.operator(), &found.scheme.failure) else { return };
         let statement = found.computation.statement;
         let is_alike = |earlier: &&mut LimiterFault| {
-            earlier.operator.order == operator.order
-                && discriminant(&earlier.failure.test) == discriminant(&failure.test)
+            earlier.operator.order == operator.order && earlier.failure.test.is_like(&failure.test)
         };
         match self.faults.iter_mut().find(is_alike) {
             Some(earlier) => earlier.repetitions.extend((statement != earlier.statement).then_some(statement)),
@@ -167,28 +171,29 @@ impl Inference {
         }
     }
 
-    /// States a scheme at its result, in place of the comments on its indicators.
-    fn add_scheme(
-        &mut self,
-        result: InferredComputation,
-        source: ArraySource,
-        line: InferredSpecification,
-        request: InferenceRequest<'_>,
-    ) {
-        if !request.options.annotates_all {
-            for &statement in &result.parts {
-                let first = self.computations.partition_point(|part| part.statement < statement);
-                let parts = self.computations[first..].iter_mut().take_while(|part| part.statement == statement);
-                parts.filter(|part| part.is_assignment).for_each(|part| part.omit_indicator(&source.name));
+    /// Returns the computation of a statement, which is added if only the followed computations have it.
+    fn computation_for(&mut self, new: InferredComputation) -> &mut InferredComputation {
+        match self.computations.binary_search_by_key(&new.id(), InferredComputation::id) {
+            Ok(index) => &mut self.computations[index],
+            Err(index) => {
+                let new = InferredComputation { is_root: false, hidden_neighbours: Vec::new(), ..new };
+                self.computations.insert_mut(index, new)
             }
         }
-        let index =
-            self.computations.binary_search_by_key(&result.id(), InferredComputation::id).unwrap_or_else(|index| {
-                self.computations
-                    .insert(index, InferredComputation { is_root: false, hidden_neighbours: Vec::new(), ..result });
-                index
-            });
-        self.computations[index].state_scheme(source, line);
+    }
+
+    /// Removes the specifications of the indicators of each scheme that has its `limited` operator.
+    pub(super) fn omit_indicators(&mut self) {
+        let mut indicators = BTreeSet::new();
+        for result in &self.computations {
+            indicators.extend(result.scheme_parts.iter().filter(|(_, array)| result.is_limited(array)).cloned());
+        }
+        for (statement, array) in indicators {
+            let id = ComputationId { statement, is_assignment: true };
+            if let Ok(index) = self.computations.binary_search_by_key(&id, InferredComputation::id) {
+                self.computations[index].omit_indicator(&array);
+            }
+        }
     }
 }
 
@@ -210,7 +215,8 @@ impl InferredComputation {
     }
 
     /// Replaces what is known about an array with the specification of its scheme.
-    fn state_scheme(&mut self, source: ArraySource, line: InferredSpecification) {
+    fn state_scheme(&mut self, source: ArraySource, line: InferredSpecification, parts: &[StatementId]) {
+        self.scheme_parts.extend(parts.iter().map(|&part| (part, source.name.clone())));
         let is_array = |name: &str| name.eq_ignore_ascii_case(&source.name);
         // Builds that disagree on the scheme may agree on the region.
         let own_lines = self.specifications.iter().flat_map(InferredSpecification::by_array);

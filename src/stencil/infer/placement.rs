@@ -31,7 +31,7 @@ pub(crate) enum Coverage {
     Neighbours,
     /// Also those to which scalars bring a difference or an interpolation.
     Formulas,
-    /// Also those for which a comment on a later statement of their formula speaks.
+    /// Also those that a comment on a later statement of their formula covers.
     Schemes,
     /// Also the pointwise ones.
     All,

@@ -43,7 +43,7 @@ pub fn unit_schemes(view: &FileView<'_>, outcome: InferOutcome) -> Vec<UnitSchem
         }
     }
     for note in findings.into_iter().filter(|finding| finding.rule == &LIMITER_FAILS) {
-        if let Some(name) = unit_at(view, &note.location) {
+        if let Some(name) = unit_name(view, &note.location) {
             entry(&mut units, &name, note.location.path.clone()).notes.push(note);
         }
     }
@@ -60,11 +60,11 @@ fn entry<'u>(units: &'u mut Vec<UnitSchemes>, name: &str, path: PathBuf) -> &'u 
 }
 
 /// Returns the name of the unit that has a statement at a location, in any configuration.
-fn unit_at(view: &FileView<'_>, location: &Location) -> Option<String> {
+fn unit_name(view: &FileView<'_>, location: &Location) -> Option<String> {
     view.configurations().iter().find_map(|view| {
-        let mut statements = view.tree().statements.iter();
-        let statement = statements.find(|statement| Location::from_span(view.texts(), statement.span) == *location)?;
-        Some(view.tree().unit_path(statement.unit))
+        let tree = view.tree();
+        let statement = tree.statements.position(|found| Location::from_span(view.texts(), found.span) == *location)?;
+        Some(tree.unit_path(tree.unit_of[statement]?))
     })
 }
 

@@ -12,7 +12,7 @@ const MINMOD: &str = "max(0., min(dr/dl, 1.))";
 /// Returns a file with a loop over the faces, followed by some procedures.
 fn file(body: &str, procedures: &str) -> String {
     format!(
-        "module m\ncontains\nsubroutine s(n, q, u, f, c, kind)\nreal q(-2:n), u(n), f(n), w(2)\ndo i = 1, n - 3\n{body}\n\
+        "module m\nreal shared\ncontains\nsubroutine s(n, q, u, f, c, kind)\nreal q(-2:n), u(n), f(n), w(2)\ndo i = 1, n - 3\n{body}\n\
          end do\nend subroutine\n{procedures}\nend module\n"
     )
 }
@@ -60,6 +60,7 @@ fn the_formula_follows_branches_loops_local_arrays_and_calls() {
     for (limiter, procedures) in [
         ("phi = 0\nif (dl*dr > 0) phi = min(2*dr/dl, (1 + 2*dr/dl)/3, 2.)", ""),
         ("w = [2*dr/dl, (1 + 2*dr/dl)/3]\nphi = 2\ndo m = 1, 2\nphi = min(phi, w(m))\nend do\nphi = max(phi, 0.)", ""),
+        ("w = [2*dr/dl, (1 + 2*dr/dl)/3]\nphi = max(0., min(minval(w), huge(1.)))", ""),
         ("phi = g(dl, dr)", function),
         ("w(1) = dl\nw(2) = dr\ncall h(w, phi, 2.)", subroutine),
     ] {
@@ -80,15 +81,28 @@ fn every_option_must_pass() {
 
 #[test]
 fn what_the_tests_cannot_decide_is_not_checked() {
+    let procedures = "subroutine spoil()\nshared = 9\nend subroutine\nfunction spoilt(v)\nreal v(2)\nv = 9\nspoilt = 0\nend function\n\
+                      function remembered(p)\nreal :: last = 0\nremembered = p + last\nlast = p\nend function\n\
+                      function one_sided(p, wind)\nif (wind > 0) one_sided = p\nend function";
     for (limiter, reason) in [
-        (format!("phi = (1 - c)*{KOREN}"), "'c' changes more than a common factor"),
+        (format!("phi = (1 - c)*{KOREN}"), "the value of 'c' is unknown"),
         (format!("if (dl*dr > 0) phi = {KOREN}"), "cannot be followed"),
         (format!("phi = {KOREN}\nif (i < n - 9) phi = 1"), "every outcome of a condition"),
         (format!("phi = {KOREN}\ncall tune(phi)"), "cannot be followed"),
-        ("phi = unknown(dr/dl)".to_owned(), "'unknown', which the tests cannot evaluate"),
-        (format!("phi = 1\nif (u(i) < 0) goto 1\nphi = {KOREN}\n1 continue"), "a jump"),
+        ("phi = unknown(dr/dl)".to_owned(), "cannot evaluate 'unknown'"),
+        (format!("phi = 1\nif (u(i) < 0) goto 1\nphi = {KOREN}\n1 continue"), "GO TO"),
+        ("phi = 2*u(i)/dl".to_owned(), "also depends on 'u'"),
+        (format!("phi = {KOREN}\nif (u(i) > 0) then\nif (u(i+1) < 0) phi = 9*phi\nend if"), "every outcome"),
+        (format!("w = {KOREN}\nwhere (w > 1) w = 9\nphi = w(1)"), "cannot be followed"),
+        (format!("w = {KOREN}\ncall tune(w)\nphi = w(1)"), "cannot be followed"),
+        (format!("w = {KOREN}\nx = spoilt(w)\nphi = w(1)"), "cannot be followed"),
+        (format!("w = {KOREN}\nphi = w(1) + norm2(w) - w(kind)"), "cannot be followed"),
+        (format!("w = {KOREN}\nassociate (z => w)\nz = 9\nend associate\nphi = w(1)"), "alias"),
+        (format!("shared = {KOREN}\ncall spoil()\nphi = shared"), "cannot be followed"),
+        (format!("phi = remembered({KOREN})"), "cannot be followed"),
+        (format!("phi = one_sided({KOREN}, u(i))"), "has no value"),
     ] {
-        let output = checked(&muscl(THIRD_ORDER, &limiter, ""));
+        let output = checked(&muscl(THIRD_ORDER, &limiter, procedures));
         assert!(output.contains("S018") && output.contains(reason), "{limiter}\n{output}");
     }
 }
@@ -155,4 +169,16 @@ fn an_update_never_weakens_a_limited_operator() {
         Folder::with(&[("a.f90", &muscl(&second_order.replace("1/2", "-1/2"), &format!("phi = {KOREN}"), ""))]);
     assert_eq!(folder.run(&["infer", "--update"]).status, 0);
     assert_eq!(folder.text("a.f90"), muscl(THIRD_ORDER, &format!("phi = {KOREN}"), ""));
+}
+
+#[test]
+fn indicators_keep_their_comments_if_the_builds_disagree_on_the_scheme() {
+    for (other_limiter, has_scheme) in [(KOREN, true), (MINMOD, false)] {
+        let limiter = format!("#ifdef A\nphi = {KOREN}\n#else\nphi = {other_limiter}\n#endif");
+        let folder = Folder::with(&[("a.F90", &muscl("", &limiter, ""))]);
+        folder.run(&["infer"]);
+        let text = folder.text("a.F90");
+        assert_eq!((text.contains("limited"), text.contains("diff(")), (has_scheme, !has_scheme), "{text}");
+        assert_eq!(folder.run(&["check", "--require"]).status, 0, "{text}");
+    }
 }

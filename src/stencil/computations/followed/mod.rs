@@ -1,9 +1,9 @@
 //! The computations whose formulas follow branches and small local arrays. Only `limited` operators use them, so no
 //! other specification depends on how far they reach.
 //!
-//! `candidates` finds the statements that may be limited schemes, and `summaries` has the formulas of callees.
+//! `screening` finds the statements that may be limited schemes, and `summaries` has the formulas of callees.
 
-mod candidates;
+mod screening;
 mod summaries;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,7 +14,7 @@ use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
 use camfort_syntax::StatementId;
 
-use self::candidates::candidates;
+use self::screening::possible_schemes;
 pub(crate) use self::summaries::followed_summary_in;
 use super::contribution::Root;
 use super::describe::{describe, group_by_array};
@@ -40,7 +40,7 @@ pub(crate) fn followed_computations(
         if let Some(is_wanted) = is_wanted
             && own.iter().any(|&id| is_wanted(id))
         {
-            statements.extend(candidates(procedures, unit).into_iter().filter(|&id| is_wanted(id)));
+            statements.extend(possible_schemes(procedures, unit).into_iter().filter(|&id| is_wanted(id)));
         }
     }
     statements.retain(|&id| is_alone_on_line(procedures.tree, id));
@@ -58,7 +58,7 @@ pub(crate) fn followed_computations(
             let follow = |arrays| at_statement(procedures.tree, statement, || follow(unit, &shifted, position, arrays));
             computations.extend(match specified.get(&statement) {
                 Some(arrays) => follow(arrays.clone()),
-                // A limit that a mere candidate reaches is no gap, because the statement keeps its other comments.
+                // A limit that a statement without the operator reaches is no gap, because it keeps its other comments.
                 None => limits::ignore(|| follow(BTreeSet::new())),
             });
         }

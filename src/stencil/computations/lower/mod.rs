@@ -44,7 +44,7 @@ pub use operands::has_specifiable_operands;
 pub(super) use operands::{is_in_association, lower_operands, operands};
 pub use statement::LoweredStatement;
 pub(super) use statement::ScalarUse;
-pub(super) use subroutine_call::{SubroutineCall, defined_by_functions, passed_reads};
+pub(super) use subroutine_call::{SubroutineCall, defined_by_functions, may_be_changed_by_function, passed_reads};
 pub(super) use unrolled::{lower_element, lower_unrolled};
 
 use std::collections::BTreeMap;

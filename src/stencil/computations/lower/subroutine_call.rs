@@ -54,6 +54,18 @@ pub(crate) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPositio
     symbols
 }
 
+/// Returns whether the statement at a position passes an array to a function that is not known to leave it alone.
+pub(crate) fn may_be_changed_by_function(unit: &UnitContext<'_>, position: FlowPosition, array: SymbolId) -> bool {
+    let context = unit.values.expression_context(position);
+    function_references(unit, position).into_iter().any(|reference| {
+        let is_harmless =
+            |function| unit.functions.procedures.is_pure(function) || unit.functions.function_reads(function).is_some();
+        let mut arguments = reference.arguments().filter_map(|argument| argument.reference());
+        arguments.any(|argument| context.first_symbol(argument) == Some(array))
+            && !context.first_symbol(reference).is_some_and(is_harmless)
+    })
+}
+
 /// Returns the references to user-defined functions in the statement at a position.
 fn function_references<'t>(unit: &UnitContext<'t>, position: FlowPosition) -> Vec<&'t Reference> {
     let ExpressionContext { tree, resolved, statement } = unit.values.expression_context(position);

@@ -85,7 +85,8 @@ impl Lowering<'_, '_> {
         id
     }
 
-    /// Lowers a short SUM or DOT_PRODUCT as its terms, or one element of a RESHAPE. Returns `None` for anything else.
+    /// Lowers a short SUM or DOT_PRODUCT as its terms, or one element of a RESHAPE. A followed formula also has the terms
+    /// of MAXVAL and MINVAL. Returns `None` for anything else.
     pub(super) fn lower_by_elements(
         &mut self,
         whole: &Expression,
@@ -117,7 +118,14 @@ impl Lowering<'_, '_> {
                 Some(self.combine(Operation::Opaque(Function::Reordered, vec![value]), whole.span))
             }
             // A further argument would be DIM or MASK, with which the result is not the sum of all elements.
-            ("sum", count @ 1) | ("dot_product", count @ 2) if self.unrolls && arguments().count() == count => {
+            ("sum" | "maxval" | "minval", count @ 1) | ("dot_product", count @ 2)
+                if self.unrolls && arguments().count() == count =>
+            {
+                let extreme = match function.name {
+                    "sum" | "dot_product" => None,
+                    _ if !self.unit.follows_branches => return None,
+                    name => Some(Function::Intrinsic(if name == "maxval" { "max" } else { "min" })),
+                };
                 // DOT_PRODUCT takes the conjugate of its first argument.
                 let is_conjugated = count == 2 && self.has_category(arguments().next()?, TypeCategory::Complex);
                 let shape = {
@@ -128,14 +136,24 @@ impl Lowering<'_, '_> {
                     }
                     first
                 };
-                self.lower_terms(whole, &Vec::from_iter(arguments()), &shape)
+                let terms = self.lower_terms(whole, &Vec::from_iter(arguments()), &shape)?;
+                let operation = match extreme {
+                    Some(function) => Operation::Opaque(function, terms.to_vec()),
+                    None => Operation::Sum(terms),
+                };
+                Some(self.combine(operation, whole.span))
             }
             _ => None,
         }
     }
 
-    /// Lowers the sum over all elements of a product of arrays with the given extents.
-    fn lower_terms(&mut self, whole: &Expression, factors: &[&Expression], shape: &[i64]) -> Option<NodeId> {
+    /// Lowers each element of a product of arrays with the given extents.
+    fn lower_terms(
+        &mut self,
+        whole: &Expression,
+        factors: &[&Expression],
+        shape: &[i64],
+    ) -> Option<SmallVec<NodeId, 4>> {
         let count = shape.iter().try_fold(1_i64, |count, &extent| count.checked_mul(extent.max(0)))?;
         if count == 0 || count > MAX_UNROLLED || !self.unit.try_count_inlining() {
             return None;
@@ -157,7 +175,7 @@ impl Lowering<'_, '_> {
         self.unrolls = true;
         // All terms have the same spans, so only their ordinals distinguish the reads.
         self.number_reads(first_read);
-        Some(self.combine(Operation::Sum(terms), whole.span))
+        Some(terms)
     }
 
     /// Numbers the reads from `first_read` on, which marks them as not written directly in the source.

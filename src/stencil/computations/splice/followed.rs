@@ -9,11 +9,12 @@ use camfort_semantics::expression::Operator;
 use camfort_semantics::flow::{FlowPosition, may_jump};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
-use camfort_syntax::{BinaryOperator, ConstructKind, StatementKind, UnitId};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::{Association, BinaryOperator, ConstructKind, StatementKind, UnitId};
 use rustc_hash::FxBuildHasher;
 use smallvec::SmallVec;
 
-use super::reaching::{Place, is_exit};
+use super::reaching::{Slot, is_exit};
 use super::{Detail, Splice, SplicedAssignment, has_only_its_name};
 use crate::computations::lower::{LoweredStatement, ScalarUse};
 use crate::computations::ranges::MAX_UNROLLED;
@@ -21,10 +22,10 @@ use crate::computations::subscript::{ArrayReference, Subscript};
 use crate::computations::summarise::return_positions;
 use crate::computations::unit::UnitContext;
 use crate::formula::{Function, Node, NodeId, Operation, Symbol};
-use crate::indices::Distance;
+use crate::indices::{Distance, ValueContext};
 
 /// Returns the followed formula of a statement at a position, and the positions of the statements that flow into it.
-/// The local `arrays` are not followed. Returns `None` if the formula is too large, or if a jump may pass the statement.
+/// The local `arrays` are not followed. Returns `None` if the formula is too large, or if a GO TO may pass the statement.
 pub(in crate::computations) fn follow_statement(
     unit: &UnitContext<'_>,
     root: FlowPosition,
@@ -36,7 +37,7 @@ pub(in crate::computations) fn follow_statement(
     let flow = unit.values.flow;
     let body = flow.loops.innermost(root).map(|id| flow.positions_of(id));
     let body = body.unwrap_or(FlowPosition::default()..=flow.statements.last_idx());
-    if splice.has_jump(*body.start(), *body.end()) {
+    if splice.has_hidden_flow(*body.start(), *body.end()) {
         return None;
     }
 
@@ -52,7 +53,7 @@ pub(in crate::computations) fn follow_result(unit: &UnitContext<'_>, symbol: Sym
     let end = values.flow.statements.last_idx();
     let mut splice = Splice::new(unit, end, Detail::Followed);
     let returns = Vec::from_iter(return_positions(unit));
-    if splice.has_jump(FlowPosition::default(), end)
+    if splice.has_hidden_flow(FlowPosition::default(), end)
         || returns.iter().any(|&at| values.flow.loops.innermost(at).is_some())
     {
         return None;
@@ -79,19 +80,24 @@ pub(in crate::computations) fn is_small_local(procedures: &FileProcedures<'_>, u
     let Some(shape) = array.shape.as_ref().filter(|shape| !shape.bounds.is_empty()) else { return false };
     let mut extents = shape.bounds.iter().map(|bounds| bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1));
     let size = extents.try_fold(1_i64, |size, extent| size.checked_mul(extent?));
-    size.is_some_and(|size| size <= MAX_UNROLLED)
-        && has_only_its_name(array)
-        && procedures.is_local(unit, array)
-        && !array.in_common
+    size.is_some_and(|size| size <= MAX_UNROLLED) && procedures.is_local(unit, array)
 }
 
 impl Splice<'_, '_> {
-    /// Returns whether control may pass between two positions in a way that the constructs do not show.
-    fn has_jump(&self, first: FlowPosition, last: FlowPosition) -> bool {
-        let tree = self.values.tree;
-        self.values.flow.statements[first..=last].iter().any(|&id| {
+    /// Returns whether control or the elements of a small local array may pass between two positions in a way that the
+    /// constructs and the assignments do not show.
+    fn has_hidden_flow(&self, first: FlowPosition, last: FlowPosition) -> bool {
+        let ValueContext { tree, flow, .. } = self.values;
+        flow.statements[first..=last].iter().zip(first.index()..).any(|(&id, position)| {
+            let is_local_array = |association: &Association| {
+                let context = self.values.expression_context(FlowPosition::new(position));
+                let symbol = as_reference(&association.selector).and_then(|selector| context.first_symbol(selector));
+                symbol.is_some_and(|symbol| is_small_local(self.unit.functions.procedures, flow.unit, symbol))
+            };
             let kind = tree.statements[id].kind.executed_statement();
-            may_jump(tree, id) || matches!(kind, StatementKind::Exit(Some(_)) | StatementKind::Entry { .. })
+            may_jump(tree, id)
+                || matches!(kind, StatementKind::Exit(Some(_)) | StatementKind::Entry { .. })
+                || matches!(kind, StatementKind::Associate(associations) if associations.iter().any(is_local_array))
         })
     }
 
@@ -231,9 +237,9 @@ impl Splice<'_, '_> {
         let node = Node { is_outdated, ..node };
         let is_whole = component.is_none()
             && matches!(values.resolved.symbol(symbol).kind, SymbolKind::Variable | SymbolKind::Parameter(_));
-        let place = Place::scalar(scalar, name, node.is_integer);
-        let value = match self.last_change(&place, values.flow.statements.next_idx()) {
-            Some(_) => Some(self.value_at_use(&place, position)?),
+        let slot = Slot::scalar(scalar, name, node.is_integer);
+        let value = match self.last_named_change(&slot, values.flow.statements.next_idx()) {
+            Some(_) => Some(self.value_before(&slot, position)?),
             None if is_whole => self.stored_value(symbol, &[], position, node.span),
             None => None,
         };
@@ -250,22 +256,28 @@ impl Splice<'_, '_> {
         self.push(Node { operation: Operation::Symbol(name.clone()), identity, ..node })
     }
 
-    /// Adds an array reference. An element of a small local array is replaced by its definition, if that is known.
+    /// Adds an array reference. An element of a small local array is replaced by its definition.
     pub(super) fn followed_element(
         &mut self,
         node: Node,
         read: &Rc<ArrayReference>,
         position: FlowPosition,
     ) -> Option<NodeId> {
-        let array = read.array.symbol;
+        let (array, flow) = (read.array.symbol, self.values.flow);
         let is_followed = read.array.components.is_empty()
-            && is_small_local(self.unit.functions.procedures, self.values.flow.unit, array)
-            && self.values.flow.effects.changes_anywhere(array)
+            && is_small_local(self.unit.functions.procedures, flow.unit, array)
+            && flow.effects.changes_anywhere(array)
             && !self.following.kept_arrays.contains(&array);
-        if is_followed && let Some(indices) = read.subscripts.iter().map(Subscript::as_constant).collect() {
-            let value = self.value_at_use(&Place::element(array, indices), position)?;
-            if !matches!(self.nodes[value].operation, Operation::Opaque(Function::Unfollowed, _)) {
+        if is_followed {
+            let variable = self.values.resolved.symbol(array);
+            let indices = read.subscripts.iter().map(Subscript::as_constant).collect::<Option<_>>();
+            if let Some(indices) = indices.filter(|_| has_only_its_name(variable) && !variable.in_common) {
+                let value = self.value_before(&Slot::element(array, indices), position)?;
                 return self.push(Node { operation: Operation::Sum(SmallVec::from([value])), ..node });
+            }
+            // An array that changes with the root is a part of its formula, and not another field.
+            if flow.loops.innermost(self.root).is_none_or(|id| flow.changes_in(id, array)) {
+                return self.unfollowed(node.span);
             }
         }
         self.element(node, read, position, &Distance::new())

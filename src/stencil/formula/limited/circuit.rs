@@ -87,6 +87,8 @@ pub(super) struct Circuit {
     pub factors: Vec<Option<GateId>>,
     /// The conditions that the source has, as opposed to those inside ABS, SIGN, MIN and MAX.
     pub written_conditions: BTreeSet<GateId>,
+    /// The variables that stand for other arrays.
+    pub arrays: BTreeSet<GateId>,
 }
 
 /// A circuit with its relation to the formula.
@@ -98,7 +100,7 @@ pub(super) struct Compiled {
     pub outdated_factor: Option<(usize, NodeId)>,
 }
 
-/// What makes two variables the same.
+/// The identity of a variable.
 #[derive(PartialEq, Eq, Hash)]
 enum VariableKey<'f> {
     Factor(usize),
@@ -145,6 +147,7 @@ impl Compiled {
             offsets: Vec::new(),
             factors: vec![None; factors.len()],
             written_conditions: BTreeSet::new(),
+            arrays: BTreeSet::new(),
         };
         let node = formula.nodes.last_idx();
         let mut compiler = Compiler {
@@ -239,10 +242,20 @@ impl<'f> Compiler<'f> {
         match &node.operation {
             Operation::Number => self.integer(1),
             Operation::Symbol(Symbol::Number(bits)) => self.add(Gate::Literal(*bits)),
+            Operation::Symbol(symbol)
+                if !node.is_integer
+                    && let Some(limit) = limit_of_type(symbol) =>
+            {
+                self.add(Gate::Literal(limit.to_bits()))
+            }
             Operation::Symbol(symbol) => self.variable(VariableKey::Symbol(symbol, node.identity)),
             Operation::Element(element) => match self.offsets.get(element) {
                 Some(&offset) => self.point(offset),
-                None => self.variable(VariableKey::Field(self.samples[*element].field)),
+                None => {
+                    let array = self.variable(VariableKey::Field(self.samples[*element].field));
+                    self.compiled.circuit.arrays.insert(array);
+                    array
+                }
             },
             Operation::Named(_, definition) => self.compile(*definition),
             Operation::Sum(terms) if let [term] = terms[..] => self.compile(term),
@@ -309,8 +322,8 @@ impl<'f> Compiler<'f> {
                 let magnitude = self.with_sign_of(magnitude, magnitude);
                 self.with_sign_of(magnitude, sign)
             }
-            ("max", [_, _, ..]) => self.extreme(BinaryOperator::Greater, operands),
-            ("min", [_, _, ..]) => self.extreme(BinaryOperator::Less, operands),
+            ("max", [_, ..]) => self.extreme(BinaryOperator::Greater, operands),
+            ("min", [_, ..]) => self.extreme(BinaryOperator::Less, operands),
             ("dim", &[first, second]) => {
                 let negation = self.add(Gate::Negation(second));
                 let operands = [self.add(Gate::Sum(SmallVec::from([first, negation]))), self.integer(0)];
@@ -359,5 +372,15 @@ impl<'f> Compiler<'f> {
             let condition = self.add(Gate::Comparison(is_better, next, best));
             self.add(Gate::Choice(condition, next, best))
         })
+    }
+}
+
+/// Returns the value of HUGE, TINY or EPSILON. It is that of double precision, in which the data of the tests fit.
+fn limit_of_type(symbol: &Symbol) -> Option<f64> {
+    match symbol.path().filter(|_| symbol.is_element())? {
+        "huge" => Some(f64::MAX),
+        "tiny" => Some(f64::MIN_POSITIVE),
+        "epsilon" => Some(f64::EPSILON),
+        _ => None,
     }
 }

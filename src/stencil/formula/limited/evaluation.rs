@@ -30,13 +30,13 @@ pub(super) enum Doubt {
     Unassigned(GateId),
     /// The statement does not run, because this condition is false.
     NotRun(GateId),
-    /// This condition has the same outcome in all settings.
+    /// This condition has the same outcome in all scenarios.
     Untried(GateId),
     /// Another value of this variable changes more than a common factor.
     Parameter(GateId),
-    /// The result is 0 in all settings.
+    /// The result is 0 in all scenarios.
     Vanishes,
-    TooManySettings,
+    TooManyScenarios,
 }
 
 /// Converts a finite number.

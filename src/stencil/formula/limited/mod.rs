@@ -2,8 +2,8 @@
 //!
 //! - *circuit*: the formula as a function of one array's elements on a line, without names. Statements that call the
 //!   same scheme have the same circuit, so it is tested once;
-//! - *setting*: a value for each variable of a circuit. It selects a wind or an option;
-//! - *profile*: the values of a circuit on the data of the three tests, in each setting. It does not depend on an
+//! - *scenario*: a value for each variable of a circuit. It selects a wind or an option;
+//! - *profile*: the values of a circuit on the data of the three tests, in each scenario. It does not depend on an
 //!   operator, so `check` compares it with the stated one, and `infer` reads the operator from it.
 //!
 //! Entry point: [`LimitedFormula::new`].
@@ -11,7 +11,7 @@
 mod circuit;
 mod evaluation;
 mod profile;
-mod settings;
+mod scenarios;
 mod verdict;
 
 pub use verdict::{FailedTest, LimitedFailure};
@@ -28,6 +28,9 @@ use self::circuit::{Circuit, Compiled, GateId};
 use self::evaluation::Doubt;
 use self::profile::Profile;
 use super::{ElementId, FactorDoubt, Formula, GridRead, Node, NodeId, Obstacle, Operation, Sample};
+
+/// The fewest points of an inferred `limited` operator. A nonlinear mean of two elements is not a limited scheme.
+pub(crate) const MIN_SCHEME_POINTS: usize = 3;
 
 /// The profiles that a run has measured, by the digest of their circuits.
 #[derive(Debug, Default)]
@@ -94,7 +97,13 @@ impl<'f> LimitedFormula<'f> {
     /// The reason why the tests cannot decide.
     pub fn failure(&self, term: &Term, cache: &ProfileCache) -> Result<Option<LimitedFailure>, Obstacle> {
         let profile = self.profile(cache)?;
-        Ok(self.failure_in(&profile, term))
+        let failure = self.failure_in(&profile, term);
+        match (&failure, profile.other_source) {
+            (Some(LimitedFailure { test: FailedTest::Slope { .. }, .. }), Some(array)) => {
+                Err(Obstacle::OtherArray(self.name_of(array), self.node_of(array).span))
+            }
+            _ => Ok(failure),
+        }
     }
 
     /// Returns the operator of the formula, if it is nonlinear and interpolates a slope between two of its elements.
@@ -121,8 +130,9 @@ impl<'f> LimitedFormula<'f> {
 
     fn failure_in(&self, profile: &Profile, term: &Term) -> Option<LimitedFailure> {
         let (case, test) = profile.failed_test(term)?;
-        let changes = case.setting.iter().map(|&(gate, value)| (self.name_of(gate), Rational::from(i128::from(value))));
-        Some(LimitedFailure { test, setting: changes.collect() })
+        let changes =
+            case.scenario.iter().map(|&(gate, value)| (self.name_of(gate), Rational::from(i128::from(value))));
+        Some(LimitedFailure { test, scenario: changes.collect() })
     }
 
     fn node_of(&self, gate: GateId) -> &Node {
@@ -142,17 +152,12 @@ impl<'f> LimitedFormula<'f> {
     fn obstacle(&self, doubt: Doubt) -> Obstacle {
         let span = |gate| self.node_of(gate).span;
         match doubt {
-            Doubt::Unknown(gate) => {
-                let Operation::Opaque(function, _) = &self.node_of(gate).operation else {
-                    return Obstacle::NotFollowed;
-                };
-                Obstacle::Unevaluated(function.description(), span(gate))
-            }
+            Doubt::Unknown(gate) => Obstacle::unevaluated(self.node_of(gate)),
             Doubt::Undefined(gate) | Doubt::Unassigned(gate) => Obstacle::Undefined(span(gate)),
             Doubt::NotRun(gate) | Doubt::Untried(gate) => Obstacle::Untried(span(gate)),
             Doubt::Parameter(gate) => Obstacle::Parameter(self.name_of(gate), span(gate)),
             Doubt::Vanishes => Obstacle::Vanishes,
-            Doubt::TooManySettings => Obstacle::TooLarge,
+            Doubt::TooManyScenarios => Obstacle::TooLarge,
         }
     }
 }

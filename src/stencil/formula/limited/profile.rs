@@ -5,17 +5,19 @@
 
 use std::sync::LazyLock;
 
+use camfort_math::operator::MAX_POINTS;
+
 use super::circuit::{Circuit, Gate, GateId};
 use super::evaluation::{Doubt, Evaluation, Long, long, short};
-use super::settings::{Setting, values_of};
+use super::scenarios::{Scenario, values_of};
 
 /// The relative difference up to which two numbers agree. It allows for the rounding of literals with 16 digits.
 pub(super) const TOLERANCE: f64 = 1e-9;
 
 /// The scale of the data is 2^332, by which numbers are multiplied without rounding.
 const SCALE_EXPONENT: isize = 332;
-/// The value at the middle of a slope, whose steps are 1. All elements of the longest operator are then positive.
-const SLOPE_LEVEL: f64 = 16.0;
+/// The first element of a slope, whose steps are 1 or -1. All elements of the longest operator are then positive.
+const SLOPE_LEVEL: f64 = MAX_POINTS as f64;
 /// The size of the bend that decides the ties on a slope.
 const BEND: f64 = 1e-30;
 /// The change of an element by which its weight is measured. It is too small to undo the bend.
@@ -25,28 +27,38 @@ const ROUGH_COUNT: usize = 8;
 /// The steps of the slope that carries a jump of 1.
 const GENTLE_STEP: f64 = 1e-4;
 
-/// The behaviour of a circuit in all its settings.
+/// The behaviour of a circuit in all its scenarios.
 #[derive(Debug)]
 pub(super) struct Profile {
     pub offsets: Vec<i64>,
-    /// The settings in which the result is not 0. There is at least one.
+    /// The scenarios in which the result is not 0. There is at least one.
     pub cases: Vec<Case>,
     /// For each named factor, the numbers by which the result is multiplied if the factor is multiplied by 2 and by -2.
     pub responses: Vec<[f64; 2]>,
+    /// Another array that moves the result on a slope if it is as large as the data, as one that holds their slopes does.
+    pub other_source: Option<GateId>,
 }
 
-/// The behaviour of a circuit in one setting.
+/// The behaviour of a circuit in one scenario.
 #[derive(Debug)]
 pub(super) struct Case {
-    pub setting: Setting,
+    pub scenario: Scenario,
     /// The sum of the weights on a rising slope.
     pub factor: f64,
     pub slopes: Vec<Slope>,
     /// The changes of the result if 1 is added to rough data.
     pub shifts: Vec<f64>,
     pub jumps: Vec<Jump>,
-    /// Whether the result has the weights of the slope at jumps too, also for data of an everyday size.
-    pub is_linear: bool,
+    pub linearity: Linearity,
+}
+
+/// The data for which the result has the weights of the slope at jumps too.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Linearity {
+    Never,
+    /// Only for those of the tests, because the limiter depends on the units.
+    AtLargeScale,
+    Always,
 }
 
 #[derive(Debug)]
@@ -60,7 +72,7 @@ pub(super) struct Slope {
 #[derive(Debug)]
 pub(super) struct Jump {
     /// The last offset before the jump.
-    pub place: i64,
+    pub after: i64,
     /// 1 for a jump up, and -1 for a jump down.
     pub height: f64,
     pub result: f64,
@@ -69,8 +81,8 @@ pub(super) struct Jump {
 impl Jump {
     /// Returns the element at an offset. The slope is slightly curved, so that no two of its steps are equal.
     pub(super) fn element(&self, offset: i64) -> f64 {
-        let distance = (offset - self.place) as f64;
-        2.0 + GENTLE_STEP * distance * (1.0 + distance / 128.0) + if offset > self.place { self.height } else { 0.0 }
+        let distance = (offset - self.after) as f64;
+        2.0 + GENTLE_STEP * distance * (1.0 + distance / 128.0) + if offset > self.after { self.height } else { 0.0 }
     }
 }
 
@@ -84,7 +96,7 @@ fn rough(set: usize, position: usize) -> f64 {
     1.0 + (std::f64::consts::SQRT_2 * (32 * set + position + 7).pow(2) as f64).fract()
 }
 
-/// A circuit in one setting.
+/// A circuit in one scenario.
 struct Trial<'c> {
     offsets: &'c [i64],
     evaluation: Evaluation<'c>,
@@ -123,7 +135,7 @@ impl<'c> Trial<'c> {
     /// Returns the elements of a slope with a step of 1 or -1. No derivative of its bend is 0.
     fn slope_points(&self, level: f64, step: f64, bend: f64) -> Vec<Long> {
         let first = self.first_offset();
-        let element = |distance: f64| long(level + step * (distance - 12.0)) + long(bend / (distance + 8.0));
+        let element = |distance: f64| long(level + step * distance) + long(bend / (SLOPE_LEVEL + distance));
         self.offsets.iter().map(|offset| element((offset - first) as f64)).collect()
     }
 
@@ -163,9 +175,9 @@ impl<'c> Trial<'c> {
 
     fn jumps(&mut self) -> Result<Vec<Jump>, Doubt> {
         let mut jumps = Vec::new();
-        for place in self.first_offset()..self.offsets.iter().copied().max().unwrap_or(0) {
+        for after in self.first_offset()..self.offsets.iter().copied().max().unwrap_or(0) {
             for height in [1.0, -1.0] {
-                let jump = Jump { place, height, result: 0.0 };
+                let jump = Jump { after, height, result: 0.0 };
                 jumps.extend(self.result(|offset| jump.element(offset))?.map(|result| Jump { result, ..jump }));
             }
         }
@@ -194,14 +206,14 @@ impl Circuit {
         }
     }
 
-    /// Checks that other magnitudes of the variables change the result in a setting only by a common factor.
-    fn check_parameters(&self, setting: &Setting) -> Result<(), Doubt> {
+    /// Checks that other magnitudes of the variables change the result in a scenario only by a common factor.
+    fn check_parameters(&self, scenario: &Scenario) -> Result<(), Doubt> {
         // An integer that decides has been given all its values that matter.
         let deciders = Vec::from_iter(self.variables_in(&Vec::from_iter(
             self.written_conditions.iter().copied().filter(|&gate| !self.is_varying[gate]),
         )));
         let other_value = |gate: GateId| {
-            let value = values_of(setting).find(|&(known, _)| known == gate).map_or(1.0, |(_, value)| value);
+            let value = values_of(scenario).find(|&(known, _)| known == gate).map_or(1.0, |(_, value)| value);
             match self.gates[gate] {
                 Gate::Variable { is_integer: true, .. } => (!deciders.contains(&gate)).then_some((gate, value * 2.0)),
                 _ => Some((gate, value * rough(ROUGH_COUNT, gate.index()) / 3.0)),
@@ -212,9 +224,9 @@ impl Circuit {
             return Ok(());
         }
 
-        let usual = Trial::new(self, values_of(setting)).signature()?;
+        let usual = Trial::new(self, values_of(scenario)).signature()?;
         let is_harmless = |changes: &[(GateId, f64)]| {
-            let changed = Trial::new(self, values_of(setting).chain(changes.iter().copied())).signature();
+            let changed = Trial::new(self, values_of(scenario).chain(changes.iter().copied())).signature();
             changed.is_ok_and(|changed| {
                 let pairs = || usual.iter().zip(&changed);
                 pairs().all(|(a, b)| pairs().all(|(c, d)| is_close(a * d, b * c)))
@@ -227,13 +239,21 @@ impl Circuit {
         Err(Doubt::Parameter(changes[count - 1].0))
     }
 
-    /// Measures the circuit in a setting. Returns `None` if its result is 0 or unassigned there.
-    fn case(&self, setting: Setting) -> Result<Option<Case>, Doubt> {
-        let mut trial = Trial::new(self, values_of(&setting));
-        if let Ok((0.0, 0.0)) | Err(Doubt::Unassigned(_)) = trial.response() {
-            return Ok(None);
-        }
-        self.check_parameters(&setting)?;
+    /// Returns another array whose size moves the position that the result has on a slope.
+    fn other_source(&self, scenario: &Scenario) -> Option<GateId> {
+        let position = |change: Option<(GateId, f64)>| {
+            let response = Trial::new(self, values_of(scenario).chain(change)).response();
+            response.ok().map(|(result, factor)| result / factor).filter(|position| position.is_finite())
+        };
+        let (usual, large) = (position(None)?, 2_f64.powi(SCALE_EXPONENT as i32) / 16.0);
+        let moves = |&array: &GateId| position(Some((array, large))).is_some_and(|moved| !is_close(moved, usual));
+        self.arrays.iter().copied().find(moves)
+    }
+
+    /// Measures the circuit in a scenario.
+    fn case(&self, scenario: Scenario) -> Result<Case, Doubt> {
+        let mut trial = Trial::new(self, values_of(&scenario));
+        self.check_parameters(&scenario)?;
 
         let shapes = [(1.0, BEND), (1.0, -BEND), (-1.0, BEND), (-1.0, -BEND)];
         let slopes: Vec<Slope> =
@@ -242,33 +262,52 @@ impl Circuit {
         let shifts = results.iter().zip(shifted).filter_map(|(result, shifted)| Some(shifted? - (*result)?)).collect();
         let jumps = trial.jumps()?;
 
-        // A limiter that depends on the units may vanish at the scale of the tests.
         let weights = &slopes[0].weights;
         trial.scale = 0;
-        let is_linear =
-            trial.has_weights(&jumps, weights) && trial.jumps().is_ok_and(|jumps| trial.has_weights(&jumps, weights));
-        Ok(Some(Case { setting, factor: weights.iter().sum(), slopes, shifts, jumps, is_linear }))
+        let linearity = if !trial.has_weights(&jumps, weights) {
+            Linearity::Never
+        } else if trial.jumps().is_ok_and(|jumps| trial.has_weights(&jumps, weights)) {
+            Linearity::Always
+        } else {
+            Linearity::AtLargeScale
+        };
+        Ok(Case { scenario, factor: weights.iter().sum(), slopes, shifts, jumps, linearity })
     }
 }
 
 impl Profile {
     pub(super) fn new(circuit: &Circuit) -> Result<Self, Doubt> {
-        let mut cases = Vec::new();
-        for setting in circuit.settings()? {
-            cases.extend(circuit.case(setting)?);
+        // An option may have values for which the code does nothing, but a wind may not.
+        let options = |scenario: &Scenario| {
+            let is_option =
+                |(gate, _): &(GateId, i32)| matches!(circuit.gates[*gate], Gate::Variable { is_integer: true, .. });
+            Vec::from_iter(scenario.iter().copied().filter(is_option))
+        };
+        let (mut cases, mut unassigned) = (Vec::new(), Vec::new());
+        for scenario in circuit.scenarios()? {
+            match Trial::new(circuit, values_of(&scenario)).response() {
+                Err(doubt @ Doubt::Unassigned(_)) => unassigned.push((options(&scenario), doubt)),
+                Ok((0.0, 0.0)) => {}
+                _ => cases.push(circuit.case(scenario)?),
+            }
         }
-        let Case { setting, .. } = cases.first().ok_or(Doubt::Vanishes)?;
+        let is_used = |values: &Scenario| cases.iter().any(|case| options(&case.scenario) == *values);
+        if let Some((_, doubt)) = unassigned.into_iter().find(|(values, _)| is_used(values)) {
+            return Err(doubt);
+        }
+        let Case { scenario, .. } = cases.first().ok_or(Doubt::Vanishes)?;
 
         let mut responses = Vec::new();
         for &variable in &circuit.factors {
-            let value = values_of(setting).find(|&(gate, _)| Some(gate) == variable).map_or(1.0, |(_, value)| value);
+            let value = values_of(scenario).find(|&(gate, _)| Some(gate) == variable).map_or(1.0, |(_, value)| value);
             let response = |multiple: f64| {
                 let change = variable.map(|gate| (gate, multiple * value));
-                Trial::new(circuit, values_of(setting).chain(change)).response().map(|(_, factor)| factor)
+                Trial::new(circuit, values_of(scenario).chain(change)).response().map(|(_, factor)| factor)
             };
             let usual = response(1.0)?;
             responses.push([response(2.0)? / usual, response(-2.0)? / usual]);
         }
-        Ok(Profile { offsets: circuit.offsets.clone(), cases, responses })
+        let other_source = circuit.other_source(scenario);
+        Ok(Profile { offsets: circuit.offsets.clone(), cases, responses, other_source })
     }
 }

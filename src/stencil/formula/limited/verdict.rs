@@ -2,7 +2,7 @@
 
 use camfort_math::operator::{MAX_POINTS, Operator, OperatorSum, Rational, Term, as_float, simple_rational};
 
-use super::profile::{Case, Jump, Profile, Slope, TOLERANCE, is_close};
+use super::profile::{Case, Jump, Linearity, Profile, Slope, TOLERANCE, is_close};
 use crate::formula::without_magnitude;
 
 /// The overshoot that the jump test allows, as a part of the jump.
@@ -15,7 +15,7 @@ const MIN_ORDER: u32 = 2;
 pub struct LimitedFailure {
     pub test: FailedTest,
     /// The variables that are not 1 in the failing case, with their values.
-    pub setting: Vec<(String, Rational)>,
+    pub scenario: Vec<(String, Rational)>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -28,14 +28,26 @@ pub enum FailedTest {
     Power(String),
     /// Adding 1 to some rough data adds this to the value.
     Level(f64),
-    /// At a jump after an offset, the value leaves the range of the two nearest elements by this part of the jump.
-    Jump { place: i64, is_up: bool, overshoot: f64 },
+    /// At a jump after an offset, the value leaves the range of the two nearest elements by this part of the jump. The
+    /// last field is whether the formula limits only smaller data.
+    Jump { after: i64, is_up: bool, overshoot: f64, is_scale_dependent: bool },
 }
 
 impl FailedTest {
     /// Returns whether the formula has passed the slope test.
     pub fn is_about_limiter(&self) -> bool {
         matches!(self, FailedTest::Level(_) | FailedTest::Jump { .. })
+    }
+
+    /// Returns whether two failures of a limiter have the same size, as those of two calls of one function do.
+    pub fn is_like(&self, other: &FailedTest) -> bool {
+        match (self, other) {
+            (FailedTest::Level(first), FailedTest::Level(second)) => is_close(*first, *second),
+            (FailedTest::Jump { overshoot: first, .. }, FailedTest::Jump { overshoot: second, .. }) => {
+                (first - second).abs() < MAX_OVERSHOOT
+            }
+            _ => false,
+        }
     }
 }
 
@@ -108,14 +120,14 @@ impl Profile {
         let number = simple_rational(format!("{number:.9e}").parse().ok()?)?;
         let is_valid = OperatorSum { terms: vec![Term::new(number, vec![operator.clone()])] }.validate().is_ok();
         // An option may turn the limiter off.
-        let is_linear = self.cases.iter().any(|case| case.is_linear);
+        let is_linear = self.cases.iter().any(|case| case.linearity == Linearity::Always);
         (is_valid && !is_linear && operator.order >= Some(MIN_ORDER)).then_some((number, operator))
     }
 }
 
 /// Returns whether the sign of the result is that of the formula. A negative variable may be an unstated factor.
 fn has_sign(case: &Case) -> bool {
-    case.setting.iter().all(|&(_, value)| value > 0)
+    case.scenario.iter().all(|&(_, value)| value > 0)
 }
 
 fn number_test(case: &Case, number: f64) -> Option<FailedTest> {
@@ -136,6 +148,11 @@ fn jump_test(case: &Case, at: Rational) -> Option<FailedTest> {
         (value - before.max(after)).max(before.min(after) - value)
     };
     let worst = case.jumps.iter().max_by(|first, second| overshoot(first).total_cmp(&overshoot(second)))?;
-    let test = FailedTest::Jump { place: worst.place, is_up: worst.height > 0.0, overshoot: overshoot(worst) };
+    let test = FailedTest::Jump {
+        after: worst.after,
+        is_up: worst.height > 0.0,
+        overshoot: overshoot(worst),
+        is_scale_dependent: case.linearity == Linearity::AtLargeScale,
+    };
     (overshoot(worst) > MAX_OVERSHOOT).then_some(test)
 }

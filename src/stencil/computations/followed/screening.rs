@@ -18,11 +18,10 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::SmallVec;
 
 use crate::computations::splice::is_small_local;
+use crate::formula::MIN_SCHEME_POINTS;
 
-/// The fewest points of a limited scheme.
-const MIN_POINTS: u32 = 3;
 /// The subscripts of a reference that stands for several neighbours.
-const SEVERAL: u32 = (1 << MIN_POINTS) - 1;
+const SEVERAL: u32 = (1 << MIN_SCHEME_POINTS) - 1;
 
 /// The elements of one array on which a value depends.
 #[derive(Clone)]
@@ -57,7 +56,7 @@ impl Uses {
     fn may_be_scheme(&self) -> bool {
         self.0.iter().filter(|used| used.is_nonlinear).any(|used| {
             let mut counts = used.subscripts.iter().map(|bits| bits.count_ones()).filter(|&count| count > 1);
-            counts.next().is_some_and(|count| count >= MIN_POINTS) && counts.next().is_none()
+            counts.next().is_some_and(|count| count as usize >= MIN_SCHEME_POINTS) && counts.next().is_none()
         })
     }
 }
@@ -80,7 +79,7 @@ struct Value {
 }
 
 /// Returns the assignments and calls of a unit that may be limited schemes.
-pub(super) fn candidates<'t>(procedures: &'t FileProcedures<'t>, unit: UnitId) -> Vec<StatementId> {
+pub(super) fn possible_schemes<'t>(procedures: &'t FileProcedures<'t>, unit: UnitId) -> Vec<StatementId> {
     let FileProcedures { tree, resolved, .. } = *procedures;
     let context = ExpressionContext { tree, resolved, statement: tree.units[unit].first };
     let mut pass = Pass { procedures, unit, context, variables: FxHashMap::default() };
@@ -128,12 +127,17 @@ impl Pass<'_> {
             values.clear();
         }
 
-        // The earlier value survives a choice, unless it comes from before the choice and every path replaces it.
+        // The earlier value survives a choice, unless it comes from before the choice and the choice has a default.
         let choice = tree.constructs_around(statement).next();
         let choice = choice.filter(|construct| matches!(construct.kind, ConstructKind::If | ConstructKind::SelectCase));
+        let is_default = |&header: &StatementId| {
+            let kind = &tree.statements[header].kind;
+            matches!(kind, StatementKind::Else(_))
+                || matches!(kind, StatementKind::Case { ranges, .. } if ranges.is_empty())
+        };
         if let Some(earlier) = earlier {
-            let is_optional =
-                choice.is_some_and(|choice| choice.headers.len() == 1 || earlier.statement > choice.headers[0]);
+            let is_optional = choice
+                .is_some_and(|choice| !choice.headers.iter().any(is_default) || earlier.statement > choice.headers[0]);
             if is_optional || tree.statements[statement].kind.action().is_some() {
                 uses.add(&earlier.uses);
                 uses = uses.nonlinear();
