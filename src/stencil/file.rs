@@ -283,7 +283,7 @@ impl Stencils {
                 .extend(comment.specification.variables.iter().filter_map(symbol));
         }
         let is_wanted = (file.depth.infers() && !self.options.regions).then_some(open.allows_comment);
-        let mut followed = followed_computations(summaries, &specified, is_wanted);
+        let mut followed = followed_computations(summaries, &specified, is_wanted, file.depth.is_by_lines());
         followed.iter_mut().for_each(|computation| variations.withdraw_dependent(computation));
         file.detail.followed = followed;
     }

@@ -83,9 +83,11 @@ pub(super) fn explain(finding: &mut Finding, failure: &LimitedFailure, operator:
         }
         FailedTest::Number(_) | FailedTest::Power(_) => {}
     }
-    if !failure.scenario.is_empty() {
-        let values = failure.scenario.iter().map(|(name, value)| format!("'{name}' is {value}"));
-        finding.add_remark(format!("This is so if {}", join_with_and(Vec::from_iter(values))));
+    let values = failure.scenario.iter().map(|(name, value)| format!("'{name}' is {value}"));
+    let conditions =
+        Vec::from_iter(values.chain(failure.has_negative_data.then(|| "the data are negative".to_owned())));
+    if !conditions.is_empty() {
+        finding.add_remark(format!("This is so if {}", join_with_and(conditions)));
     }
 }
 

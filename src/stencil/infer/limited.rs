@@ -11,6 +11,7 @@ use camfort_syntax::{StatementId, Tree};
 
 use super::array_source::ArraySource;
 use super::convert::{InferenceRequest, Language, TextCheck, limited_line, unannotated};
+use super::demand::Demand;
 use super::operator::derived_operator;
 use super::place::InsertionPoints;
 use super::protection::Omission;
@@ -146,8 +147,8 @@ impl Inference {
                 );
             }
         }
-        // Otherwise the builds must first agree on the schemes.
-        if !request.has_builds {
+        // Otherwise the builds must first agree on the schemes. A quick search for missing comments does not compare them.
+        if !request.has_builds || matches!(request.demand, Demand::Missing(_)) {
             self.omit_indicators();
         }
     }

@@ -182,3 +182,15 @@ fn indicators_keep_their_comments_if_the_builds_disagree_on_the_scheme() {
         assert_eq!(folder.run(&["check", "--require"]).status, 0, "{text}");
     }
 }
+
+#[test]
+fn an_array_that_is_its_own_wind_is_tested_with_both_signs() {
+    let comment = THIRD_ORDER.replace("-1..1", "-1..2");
+    let body = format!(
+        "if (q(i) + q(i+1) > 0) then\n{DIFFERENCES}v = q(i)\nelse\ndl = q(i+1) - q(i+2)\ndr = q(i) - q(i+1)\nv = q(i+1)\n\
+         end if\n{comment}f(i) = v + {KOREN}*dl/2"
+    );
+    assert!(checked(&file(&body, "")).contains("all hold"));
+    let output = checked(&file(&body.replace("v = q(i+1)", "v = q(i)"), ""));
+    assert!(output.contains("S030") && output.contains("the data are negative"), "{output}");
+}

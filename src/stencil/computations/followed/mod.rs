@@ -28,11 +28,13 @@ use super::{
 use crate::indices::Bindings;
 
 /// Returns followed computations in source order: those of the `specified` statements, each with the arrays that its
-/// comments name, and those of the wanted statements that may be limited schemes.
+/// comments name, and those of the wanted statements that may be limited schemes. If the search `is_quick`, the latter
+/// lack the values from the set-up.
 pub(crate) fn followed_computations(
     summaries: &ReadSummaries<'_>,
     specified: &BTreeMap<StatementId, BTreeSet<SymbolId>>,
     is_wanted: Option<&dyn Fn(StatementId) -> bool>,
+    is_quick: bool,
 ) -> Vec<Computation> {
     let procedures = summaries.procedures;
     let mut statements = BTreeSet::from_iter(specified.keys().copied());
@@ -55,11 +57,13 @@ pub(crate) fn followed_computations(
         unit.follows_branches = true;
         let flow = unit.values.flow;
         for (position, &statement) in flow.statements.iter_enumerated().filter(|(_, id)| statements.contains(id)) {
-            let follow = |arrays| at_statement(procedures.tree, statement, || follow(unit, &shifted, position, arrays));
+            let follow = |arrays, uses_set_up| {
+                at_statement(procedures.tree, statement, || follow(unit, &shifted, position, arrays, uses_set_up))
+            };
             computations.extend(match specified.get(&statement) {
-                Some(arrays) => follow(arrays.clone()),
+                Some(arrays) => follow(arrays.clone(), true),
                 // A limit that a statement without the operator reaches is no gap, because it keeps its other comments.
-                None => limits::ignore(|| follow(BTreeSet::new())),
+                None => limits::ignore(|| follow(BTreeSet::new(), !is_quick)),
             });
         }
     });
@@ -73,6 +77,7 @@ fn follow(
     shifted: &ShiftedDimensions,
     position: FlowPosition,
     arrays: BTreeSet<SymbolId>,
+    uses_set_up: bool,
 ) -> Option<Computation> {
     let is_assignment = unit.values.assignment(position).is_some();
     let values = if is_assignment {
@@ -83,7 +88,7 @@ fn follow(
 
     let mut results = Vec::new();
     for statement in values {
-        let (assignment, parts) = follow_statement(unit, position, &statement, arrays.clone())?;
+        let (assignment, parts) = follow_statement(unit, position, &statement, arrays.clone(), uses_set_up)?;
         let elements = assignment.formula.used_nodes().filter_map(|(_, node)| node.element());
         let mut contributions = Vec::from_iter(elements.map(|element| assignment.elements[element].clone()));
         contributions.sort_by_key(|contribution| (contribution.position, contribution.read.span));

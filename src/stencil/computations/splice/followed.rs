@@ -31,9 +31,10 @@ pub(in crate::computations) fn follow_statement(
     root: FlowPosition,
     statement: &LoweredStatement,
     arrays: BTreeSet<SymbolId>,
+    uses_set_up: bool,
 ) -> Option<(SplicedAssignment, Vec<FlowPosition>)> {
     let mut splice = Splice::new(unit, root, Detail::Followed);
-    splice.following.kept_arrays = arrays;
+    (splice.following.kept_arrays, splice.following.omits_set_up) = (arrays, !uses_set_up);
     let flow = unit.values.flow;
     let body = flow.loops.innermost(root).map(|id| flow.positions_of(id));
     let body = body.unwrap_or(FlowPosition::default()..=flow.statements.last_idx());
@@ -43,6 +44,8 @@ pub(in crate::computations) fn follow_statement(
 
     let value = splice.statement(statement, root, &Distance::new())?;
     let parts = Vec::from_iter(std::mem::take(&mut splice.following.parts));
+    // Most conditions around a statement are options, which the tests ignore.
+    splice.following.omits_set_up = true;
     splice.guarded(value, *body.start())?;
     Some((splice.finish(), parts))
 }

@@ -105,7 +105,7 @@ impl<'t> Splice<'_, 't> {
             return None;
         }
         // A shared variable may need a search of all files, which is too slow for a plain formula.
-        if is_shared && self.detail == Detail::Plain {
+        if is_shared && (self.detail == Detail::Plain || self.following.omits_set_up) {
             self.may_use_set_up = true;
             return None;
         }

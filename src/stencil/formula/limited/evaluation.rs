@@ -1,6 +1,7 @@
 //! Evaluates a circuit with 300 digits.
 
 use std::cmp::Ordering;
+use std::collections::BTreeSet;
 
 use camfort_source::limits::Threshold;
 use dashu_float::round::mode::HalfEven;
@@ -53,6 +54,8 @@ pub(super) fn short(value: &Long) -> f64 {
 pub(super) struct Evaluation<'c> {
     circuit: &'c Circuit,
     values: IndexVec<GateId, Option<Long>>,
+    /// The positions of the points that have been read so far.
+    pub read_points: BTreeSet<usize>,
 }
 
 impl<'c> Evaluation<'c> {
@@ -60,7 +63,7 @@ impl<'c> Evaluation<'c> {
     pub(super) fn new(circuit: &'c Circuit, variables: impl IntoIterator<Item = (GateId, f64)>) -> Self {
         let mut values = index_vec![None; circuit.gates.len()];
         variables.into_iter().for_each(|(gate, value)| values[gate] = Some(long(value)));
-        Evaluation { circuit, values }
+        Evaluation { circuit, values, read_points: BTreeSet::new() }
     }
 
     /// Returns the result, given the element at each of the circuit's offsets.
@@ -86,7 +89,10 @@ impl<'c> Evaluation<'c> {
     fn compute(&mut self, id: GateId, points: &[Long]) -> Result<Long, Doubt> {
         let gate = &self.circuit.gates[id];
         match *gate {
-            Gate::Point(position) => Ok(points[position].clone()),
+            Gate::Point(position) => {
+                self.read_points.insert(position);
+                Ok(points[position].clone())
+            }
             Gate::Choice(condition, first, second) => {
                 let chosen = if self.is_true(condition, points)? { first } else { second };
                 self.evaluate(chosen, points).cloned()

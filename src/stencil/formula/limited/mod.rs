@@ -132,7 +132,7 @@ impl<'f> LimitedFormula<'f> {
         let (case, test) = profile.failed_test(term)?;
         let changes =
             case.scenario.iter().map(|&(gate, value)| (self.name_of(gate), Rational::from(i128::from(value))));
-        Some(LimitedFailure { test, scenario: changes.collect() })
+        Some(LimitedFailure { test, scenario: changes.collect(), has_negative_data: case.has_negative_data })
     }
 
     fn node_of(&self, gate: GateId) -> &Node {

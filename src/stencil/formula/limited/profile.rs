@@ -3,6 +3,7 @@
 //! The data are positive and about 10^100, so that every regulariser is negligible and none has to be recognised. The
 //! numbers here are in units of that scale.
 
+use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use camfort_math::operator::MAX_POINTS;
@@ -43,6 +44,9 @@ pub(super) struct Profile {
 #[derive(Debug)]
 pub(super) struct Case {
     pub scenario: Scenario,
+    pub has_negative_data: bool,
+    /// The positions of the points that the tests have read.
+    read_points: BTreeSet<usize>,
     /// The sum of the weights on a rising slope.
     pub factor: f64,
     pub slopes: Vec<Slope>,
@@ -102,16 +106,25 @@ struct Trial<'c> {
     evaluation: Evaluation<'c>,
     /// The binary exponent of the scale.
     scale: isize,
+    /// Whether the circuit gets the data with the other sign. The sign of its result is then reversed too.
+    is_negative: bool,
 }
 
 impl<'c> Trial<'c> {
     fn new(circuit: &'c Circuit, variables: impl IntoIterator<Item = (GateId, f64)>) -> Self {
-        Trial { offsets: &circuit.offsets, evaluation: Evaluation::new(circuit, variables), scale: SCALE_EXPONENT }
+        Trial {
+            offsets: &circuit.offsets,
+            evaluation: Evaluation::new(circuit, variables),
+            scale: SCALE_EXPONENT,
+            is_negative: false,
+        }
     }
 
     fn long_result(&mut self, points: &[Long]) -> Result<Long, Doubt> {
-        let scaled = Vec::from_iter(points.iter().map(|point| point.clone() << self.scale));
-        Ok(self.evaluation.result(&scaled)? >> self.scale)
+        let Trial { scale, is_negative, .. } = *self;
+        let signed = |value: Long| if is_negative { -value } else { value };
+        let scaled = Vec::from_iter(points.iter().map(|point| signed(point.clone() << scale)));
+        Ok(signed(self.evaluation.result(&scaled)? >> scale))
     }
 
     /// Returns the result for the elements that a function gives by their offsets, or `None` if the statement does not
@@ -251,10 +264,8 @@ impl Circuit {
     }
 
     /// Measures the circuit in a scenario.
-    fn case(&self, scenario: Scenario) -> Result<Case, Doubt> {
-        let mut trial = Trial::new(self, values_of(&scenario));
-        self.check_parameters(&scenario)?;
-
+    fn case(&self, scenario: Scenario, has_negative_data: bool) -> Result<Case, Doubt> {
+        let mut trial = Trial { is_negative: has_negative_data, ..Trial::new(self, values_of(&scenario)) };
         let shapes = [(1.0, BEND), (1.0, -BEND), (-1.0, BEND), (-1.0, -BEND)];
         let slopes: Vec<Slope> =
             shapes.into_iter().map(|(step, bend)| trial.slope(step, bend)).collect::<Result<_, _>>()?;
@@ -271,7 +282,8 @@ impl Circuit {
         } else {
             Linearity::AtLargeScale
         };
-        Ok(Case { scenario, factor: weights.iter().sum(), slopes, shifts, jumps, linearity })
+        let (factor, read_points) = (weights.iter().sum(), trial.evaluation.read_points);
+        Ok(Case { scenario, has_negative_data, read_points, factor, slopes, shifts, jumps, linearity })
     }
 }
 
@@ -288,12 +300,21 @@ impl Profile {
             match Trial::new(circuit, values_of(&scenario)).response() {
                 Err(doubt @ Doubt::Unassigned(_)) => unassigned.push((options(&scenario), doubt)),
                 Ok((0.0, 0.0)) => {}
-                _ => cases.push(circuit.case(scenario)?),
+                _ => {
+                    circuit.check_parameters(&scenario)?;
+                    cases.push(circuit.case(scenario, false)?);
+                }
             }
         }
         let is_used = |values: &Scenario| cases.iter().any(|case| options(&case.scenario) == *values);
         if let Some((_, doubt)) = unassigned.into_iter().find(|(values, _)| is_used(values)) {
             return Err(doubt);
+        }
+        // If the array is its own wind, positive data never reach the points of the other side.
+        if BTreeSet::from_iter(cases.iter().flat_map(|case| &case.read_points)).len() < circuit.offsets.len() {
+            for scenario in Vec::from_iter(cases.iter().map(|case| case.scenario.clone())) {
+                cases.extend(Some(circuit.case(scenario, true)?).filter(|case| case.factor != 0.0));
+            }
         }
         let Case { scenario, .. } = cases.first().ok_or(Doubt::Vanishes)?;
 

@@ -16,6 +16,7 @@ pub struct LimitedFailure {
     pub test: FailedTest,
     /// The variables that are not 1 in the failing case, with their values.
     pub scenario: Vec<(String, Rational)>,
+    pub has_negative_data: bool,
 }
 
 #[derive(Clone, PartialEq, Debug)]
