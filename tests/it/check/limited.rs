@@ -146,7 +146,7 @@ fn infer_notes_a_faulty_scheme_once_but_not_a_linear_one() {
     assert_eq!(notes(&faulty.replace("      face(i) = sum", "! camfort: allow(S031)\nface(i) = sum"), &["infer"]), 0);
 
     let optional = format!("phi = (1 + 2*dr/dl)/3\nif (kind > 0) phi = {KOREN}");
-    for text in [muscl("", &optional, ""), file("f(i) = max(0., (5*q(i) + 2*q(i+1) - q(i-1))/6)", "")] {
+    for text in [muscl("", &optional, ""), file("f(i) = max(2.5, (5*q(i) + 2*q(i+1) - q(i-1))/6)", "")] {
         assert_eq!(notes(&text, &["infer"]), 0, "{text}");
     }
 }

@@ -177,6 +177,12 @@ impl<'c> Trial<'c> {
         (0..count).map(|set| self.rough_result(set, shift)).collect()
     }
 
+    /// Returns the change of the result if 1 is added to each set of rough data.
+    fn shifts(&mut self) -> Result<Vec<f64>, Doubt> {
+        let (results, shifted) = (self.rough_results(ROUGH_COUNT, 0.0)?, self.rough_results(ROUGH_COUNT, 1.0)?);
+        Ok(results.into_iter().zip(shifted).filter_map(|(result, shifted)| Some(shifted? - result?)).collect())
+    }
+
     /// Returns whether the results at some jumps differ from each other as those of some weights do.
     fn has_weights(&self, jumps: &[Jump], weights: &[f64]) -> bool {
         let rest = |jump: &Jump| {
@@ -210,6 +216,10 @@ impl<'c> Trial<'c> {
 }
 
 impl Circuit {
+    fn is_integer(&self, variable: GateId) -> bool {
+        matches!(self.gates[variable], Gate::Variable { is_integer: true, .. })
+    }
+
     /// Returns false if a quick test shows that the result on a slope is not its value midway between two elements.
     pub(super) fn may_interpolate(&self) -> bool {
         match Trial::new(self, []).response() {
@@ -227,9 +237,10 @@ impl Circuit {
         )));
         let other_value = |gate: GateId| {
             let value = values_of(scenario).find(|&(known, _)| known == gate).map_or(1.0, |(_, value)| value);
-            match self.gates[gate] {
-                Gate::Variable { is_integer: true, .. } => (!deciders.contains(&gate)).then_some((gate, value * 2.0)),
-                _ => Some((gate, value * rough(ROUGH_COUNT, gate.index()) / 3.0)),
+            if self.is_integer(gate) {
+                (!deciders.contains(&gate)).then_some((gate, value * 2.0))
+            } else {
+                Some((gate, value * rough(ROUGH_COUNT, gate.index()) / 3.0))
             }
         };
         let changes = Vec::from_iter(self.variables_in(&[self.result]).filter_map(other_value));
@@ -269,20 +280,20 @@ impl Circuit {
         let shapes = [(1.0, BEND), (1.0, -BEND), (-1.0, BEND), (-1.0, -BEND)];
         let slopes: Vec<Slope> =
             shapes.into_iter().map(|(step, bend)| trial.slope(step, bend)).collect::<Result<_, _>>()?;
-        let (results, shifted) = (trial.rough_results(ROUGH_COUNT, 0.0)?, trial.rough_results(ROUGH_COUNT, 1.0)?);
-        let shifts = results.iter().zip(shifted).filter_map(|(result, shifted)| Some(shifted? - (*result)?)).collect();
+        let shifts = trial.shifts()?;
         let jumps = trial.jumps()?;
 
         let weights = &slopes[0].weights;
-        trial.scale = 0;
-        let linearity = if !trial.has_weights(&jumps, weights) {
-            Linearity::Never
-        } else if trial.jumps().is_ok_and(|jumps| trial.has_weights(&jumps, weights)) {
-            Linearity::Always
-        } else {
-            Linearity::AtLargeScale
-        };
-        let (factor, read_points) = (weights.iter().sum(), trial.evaluation.read_points);
+        let factor = weights.iter().sum();
+        let mut linearity = Linearity::Never;
+        if trial.has_weights(&jumps, weights) {
+            // A clip, as in `max(tiny, mean)`, changes small data too, but unlike a limiter it depends on their level.
+            trial.scale = 0;
+            let has_limiter = trial.jumps().is_ok_and(|jumps| !trial.has_weights(&jumps, weights))
+                && trial.shifts().is_ok_and(|shifts| shifts.into_iter().all(|shift| is_close(shift, factor)));
+            linearity = if has_limiter { Linearity::AtLargeScale } else { Linearity::Always };
+        }
+        let read_points = trial.evaluation.read_points;
         Ok(Case { scenario, has_negative_data, read_points, factor, slopes, shifts, jumps, linearity })
     }
 }
@@ -291,9 +302,7 @@ impl Profile {
     pub(super) fn new(circuit: &Circuit) -> Result<Self, Doubt> {
         // An option may have values for which the code does nothing, but a wind may not.
         let options = |scenario: &Scenario| {
-            let is_option =
-                |(gate, _): &(GateId, i32)| matches!(circuit.gates[*gate], Gate::Variable { is_integer: true, .. });
-            Vec::from_iter(scenario.iter().copied().filter(is_option))
+            Vec::from_iter(scenario.iter().copied().filter(|&(gate, _)| circuit.is_integer(gate)))
         };
         let (mut cases, mut unassigned) = (Vec::new(), Vec::new());
         for scenario in circuit.scenarios()? {
