@@ -1,6 +1,20 @@
 # Hooks for https://pre-commit.com. They analyse the whole tree, because a change in one file can cause a finding in
 # another, and report only the findings that the commit introduces. They always run, because an included file can have
 # any name.
+- id: camfort-rs-infer
+  name: camfort-rs infer
+  description: Add the missing specifications of stencils, as a formatter would (builds the program; needs Rust and libz3)
+  entry: camfort-rs infer
+  language: rust
+  pass_filenames: false
+  always_run: true
+- id: camfort-rs-infer-installed
+  name: camfort-rs infer
+  description: Add the missing specifications of stencils with the camfort-rs that is installed
+  entry: camfort-rs infer
+  language: system
+  pass_filenames: false
+  always_run: true
 - id: camfort-rs-check
   name: camfort-rs check
   description: Verify the stencils of Fortran code (builds the program; needs Rust and libz3)

@@ -87,6 +87,8 @@ pub(super) struct Config {
     pub paper: Option<Located<bool>>,
     /// Whether `infer` writes only regions, and no operators.
     pub regions: Option<Located<bool>>,
+    /// Whether `infer` writes only named schemes, and `check` and `guard` ask for no other comments.
+    pub schemes: Option<Located<bool>>,
     /// The output format.
     pub format: Option<Located<EnumValue<Format>>>,
     /// The statements that `requires` and `inputs` treat as failures.
@@ -286,6 +288,7 @@ impl Config {
             require: self.require.or(other.require),
             paper: self.paper.or(other.paper),
             regions: self.regions.or(other.regions),
+            schemes: self.schemes.or(other.schemes),
             format: self.format.or(other.format),
             requires: RequiresTable { fatal: self.requires.fatal.or(other.requires.fatal) },
             facts: FactsTable { assume: self.facts.assume.or(other.facts.assume) },

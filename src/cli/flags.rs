@@ -16,6 +16,7 @@ pub(super) struct Flags {
     pub all: bool,
     pub require: bool,
     pub regions: bool,
+    pub schemes: bool,
     pub format: Option<Format>,
     pub error_on_warning: bool,
     pub exit_zero: bool,

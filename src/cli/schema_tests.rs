@@ -112,6 +112,7 @@ exclude = ["vendor", "src/gen/**"]
 require = true
 paper = true
 regions = true
+schemes = false
 format = "concise"
 
 [rules]

@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_diagnostics::{Format, Level};
 use camfort_inputs::InputOptions;
@@ -134,7 +134,13 @@ impl Settings {
         let baseline = baseline.or_else(|| baseline::default_file(named_paths, &roots));
         let paper = merge.switch("paper", flags.source.paper, &config.paper);
         let require = merge.switch("require", flags.require, &config.require);
-        let regions = merge.switch("regions", flags.regions, &config.regions);
+        // `--regions` and `--schemes` each override the key of the other.
+        let regions = merge.switch("regions", flags.regions, &config.regions) && !flags.schemes;
+        let schemes = merge.switch("schemes", flags.schemes, &config.schemes) && !(flags.regions || flags.source.paper);
+        ensure!(
+            !(schemes && (regions || paper)),
+            "A scheme is an operator, so 'schemes' excludes 'regions' and 'paper'"
+        );
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
         let failure_options = merge.failure_options()?;
@@ -166,6 +172,7 @@ impl Settings {
                 paper,
                 annotates_all: flags.all || paper,
                 regions,
+                schemes,
                 lists_reads,
                 finds_hints: true,
                 solver: flags.source.solver.unwrap_or_default(),

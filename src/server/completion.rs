@@ -35,7 +35,7 @@ pub(super) fn completions(
     let kinds = match last_call.filter(|callee| callee.ends_with(char::is_alphanumeric)) {
         _ if text.chars().all(char::is_alphabetic) => &[WordKind::Keyword][..],
         Some(_) => &[WordKind::Attribute, WordKind::OperatorAttribute],
-        None => &[WordKind::Operator, WordKind::Region, WordKind::Modifier],
+        None => &[WordKind::Operator, WordKind::Region, WordKind::Modifier, WordKind::OperatorModifier],
     };
     let words = WORDS.iter().filter(|word| kinds.contains(&word.kind));
     Some(

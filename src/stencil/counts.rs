@@ -155,8 +155,10 @@ impl InferenceCounts {
     pub fn summary(&self) -> String {
         let specifications = counted(self.specifications, "specification");
         let total = counted(self.computations, "array computation");
+        let writes_schemes = self.left_alone.keys().any(|&(name, _)| name == Omission::NoScheme.name());
         let pointwise = match self.pointwise_computations {
             0 => String::new(),
+            count if writes_schemes => format!("; {count} left alone, with no named scheme"),
             count => format!("; {count} left alone, with no known neighbour"),
         };
         format!("{specifications} for {} of {total}{pointwise}", self.specified_computations)

@@ -68,6 +68,10 @@ impl SummaryLibrary for ProgramLibrary<'_> {
         self.definitions.is_assigned_by(self.project, variable, procedure)
     }
 
+    fn is_array_component(&self, name: &str) -> bool {
+        self.project.assigns_element_of_component(name)
+    }
+
     fn followed_summary(&self, file: &Path, procedure: &ProcedureName) -> Option<FollowedSummary> {
         self.foreign().followed_summary(file, procedure)
     }

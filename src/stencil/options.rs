@@ -19,6 +19,8 @@ pub struct StencilOptions {
     pub annotates_all: bool,
     /// Whether to infer only regions, and no operators.
     pub regions: bool,
+    /// Whether to infer only named schemes.
+    pub schemes: bool,
     /// Whether the reads of every computation are listed.
     pub lists_reads: bool,
     /// Whether to search for the changes of the code that would remove a finding. This can take longer than the check.
@@ -39,6 +41,7 @@ impl Default for StencilOptions {
             paper: false,
             annotates_all: true,
             regions: false,
+            schemes: false,
             lists_reads: false,
             finds_hints: true,
             solver,

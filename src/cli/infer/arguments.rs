@@ -62,6 +62,10 @@ pub(crate) struct InferArguments {
     /// Write only regions, which state the offsets that are read and `readOnce`, and no operators, which state weights
     #[arg(long)]
     pub regions: bool,
+    /// Write only named schemes: operators with three or more points along an axis, and sums of differences along
+    /// several axes
+    #[arg(long, conflicts_with_all = ["all", "regions", "paper"])]
+    pub schemes: bool,
     /// List the unprotected stencils, each with the reason, without modifying any file
     #[arg(long, conflicts_with_all = ["output", "update", "remove"])]
     pub why: bool,

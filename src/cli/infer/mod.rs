@@ -373,8 +373,8 @@ impl Task for InferTask {
 
 pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let InferArguments { paths, source, output_options, .. } = arguments;
-    let flags =
-        Flags { all: arguments.all, regions: arguments.regions, ..run::common_flags(paths, source, output_options) };
+    let InferArguments { all, regions, schemes, .. } = *arguments;
+    let flags = Flags { all, regions, schemes, ..run::common_flags(paths, source, output_options) };
     let settings = Settings::load(&paths.named_paths(), flags)?;
     let task = InferTask::new(arguments, &settings)?;
     run::run(&task, settings, paths, output_options, terminal)

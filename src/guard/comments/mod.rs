@@ -11,6 +11,7 @@ mod base_claims;
 pub(crate) mod file_comments;
 pub(crate) mod out_of_date;
 pub(crate) mod region_variables;
+mod removed;
 
 use std::path::{Path, PathBuf};
 

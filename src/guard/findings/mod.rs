@@ -73,7 +73,9 @@ pub fn compare_versions(
     if !recordings.has_users_of(&comparison.wanted_words) {
         return GuardOutcome { comparison, ..GuardOutcome::default() };
     }
-    let mut comments = CommentChecker { sources, options }.out_of_date_findings(&comparison);
+    let checker = CommentChecker { sources, options };
+    checker.excuse_removals(&mut comparison.footprints);
+    let mut comments = checker.out_of_date_findings(&comparison);
 
     let speller = Speller { new: &recordings.new.spellings, old: &recordings.old.spellings };
     let suppressions = &mut recordings.new.suppressions;

@@ -37,7 +37,7 @@ pub(crate) struct FootprintChange {
     /// The indices or arrays that differ. The changes in a file that agree in them are reported together.
     pub difference: Vec<String>,
     /// For each version, the code that may cause the difference. The statement itself comes first.
-    pub(super) sources: [Vec<Location>; 2],
+    pub(crate) sources: [Vec<Location>; 2],
     /// The variable or procedure whose footprint differs, if it has an old version.
     pub(crate) target: Option<Atom>,
     /// The hashes of the compared footprints.

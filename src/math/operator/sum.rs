@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::{self, Display, Formatter};
 
 use camfort_source::limits::Threshold;
+use num_traits::Signed;
 use serde::{Deserialize, Serialize};
 
 use super::{CheckedArithmetic, NamedFactors, Operator, OperatorError, Point, Rational, Weights, number_text};
@@ -42,6 +43,24 @@ impl Term {
     /// Returns whether the term allows several sets of weights, because some order is lower than its points allow.
     pub fn has_free_weights(&self) -> bool {
         self.operators.iter().any(|operator| operator.free_count() > 0)
+    }
+
+    /// Returns whether two terms are elements with a common coefficient other than 1, apart from its sign.
+    fn pairs_with(&self, other: &Term) -> bool {
+        let coefficient = |term: &Term| term.is_element().then(|| term.factor.abs());
+        self.names == other.names
+            && coefficient(self).is_some_and(|number| number != Rational::ONE || !self.names.is_empty())
+            && coefficient(self) == coefficient(other)
+    }
+
+    /// Prints the product of the operators, without the coefficient.
+    fn operator_text(&self, is_alternate: bool) -> String {
+        let text = |operator: &Operator| if is_alternate { format!("{operator:#}") } else { operator.to_string() };
+        if self.operators.is_empty() {
+            "value".to_owned()
+        } else {
+            Vec::from_iter(self.operators.iter().map(text)).join("*")
+        }
     }
 
     /// Returns the weights on a grid of unit spacing, for an array of a rank that includes the dimensions of all
@@ -123,6 +142,22 @@ impl OperatorSum {
         (!terms.is_empty()).then_some(OperatorSum { terms })
     }
 
+    /// Moves the elements that share a coefficient next to each other, so that they are printed as one term. These come
+    /// after the other terms, with the nearest elements first.
+    pub fn pair_elements(&mut self) {
+        let mut groups: Vec<Vec<Term>> = Vec::new();
+        for term in std::mem::take(&mut self.terms) {
+            match groups.iter_mut().find(|group| group[0].pairs_with(&term)) {
+                Some(group) => group.push(term),
+                None => groups.push(vec![term]),
+            }
+        }
+        groups.iter_mut().for_each(|group| group.sort_by_key(|term| term.factor.is_negative()));
+        let reach = |term: &Term| term.operators.iter().map(|shift| shift.at.abs()).max();
+        groups.sort_by_key(|group| (group.len() > 1).then(|| group.iter().map(reach).max()));
+        self.terms = groups.concat();
+    }
+
     /// Returns the loop variable that the operators in a dimension (from 1) follow, if there is such an operator.
     pub fn direction(&self, dimension: usize) -> Option<Direction> {
         self.operators().find(|operator| operator.dimension == dimension).map(|operator| operator.direction)
@@ -200,7 +235,8 @@ impl Display for OperatorSum {
             f.write_str(if has_brackets { "*" } else { ")*" })?;
             return shift.fmt(f);
         }
-        for (index, Term { factor, names, operators }) in self.terms.iter().enumerate() {
+        for (index, terms) in self.terms.chunk_by(Term::pairs_with).enumerate() {
+            let Term { factor, names, .. } = &terms[0];
             let is_negative = *factor < Rational::ZERO;
             f.write_str(match (index, is_negative) {
                 (0, false) => "",
@@ -212,9 +248,12 @@ impl Display for OperatorSum {
             if magnitude != Rational::ONE {
                 write!(f, "{}*", number_text(magnitude))?;
             }
-            let text = |operator: &Operator| if f.alternate() { format!("{operator:#}") } else { operator.to_string() };
-            let product = Vec::from_iter(operators.iter().map(text)).join("*");
-            f.write_str(&names.applied_to(if operators.is_empty() { "value" } else { &product }))?;
+            let mut operand = terms[0].operator_text(f.alternate());
+            for term in &terms[1..] {
+                let sign = if term.factor == *factor { " + " } else { " - " };
+                operand.extend([sign, &term.operator_text(f.alternate())]);
+            }
+            f.write_str(&names.applied_to(&if terms.len() > 1 { format!("({operand})") } else { operand }))?;
         }
         Ok(())
     }

@@ -23,6 +23,8 @@ pub(crate) enum Mention {
     Assigned = 8,
     /// Without subscripts, before `=>`, or in a statement that may allocate. Only then can an array get other bounds.
     Whole = 16,
+    /// With subscripts, before `=`.
+    AssignedElement = 32,
 }
 
 /// A source file or an included file.
@@ -139,11 +141,13 @@ impl WordIndex {
                 rest = rest[start + length..].trim_ascii_start();
                 is_allocation |= word.windows(5).any(|part| part == b"alloc");
                 let next = after_subscripts(rest);
+                let is_assigned = next.starts_with(b"=") && !matches!(next.get(1), Some(b'=' | b'>'));
                 let mentions = [
                     (Mention::Any, true),
                     (Mention::First, previous.is_empty()),
                     (Mention::Defined, matches!(previous, b"subroutine" | b"function" | b"procedure" | b"entry")),
-                    (Mention::Assigned, next.starts_with(b"=") && !matches!(next.get(1), Some(b'=' | b'>'))),
+                    (Mention::Assigned, is_assigned),
+                    (Mention::AssignedElement, is_assigned && rest.starts_with(b"(")),
                     (Mention::Whole, is_allocation || !rest.starts_with(b"(") || next.starts_with(b"=>")),
                 ];
                 let set = mentions.iter().filter(|(_, holds)| *holds).fold(0, |set, (mention, _)| set | *mention as u8);

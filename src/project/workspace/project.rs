@@ -238,6 +238,11 @@ impl Project {
         self.derived.words.get_or_init(|| Arc::new(WordSearch::new(paths(), self.options.clone())))
     }
 
+    /// Returns whether some file assigns an element of a component with a lower-case name.
+    pub fn assigns_element_of_component(&self, name: &str) -> bool {
+        self.words().texts_with_part(name, true, Mention::AssignedElement).next().is_some()
+    }
+
     /// Returns the source files in which a lower-case name follows the word SUBROUTINE or FUNCTION.
     pub fn files_with_procedure<'p>(&'p self, name: &str) -> impl Iterator<Item = &'p Path> + use<'p> {
         self.words().sources(name, Mention::Defined)

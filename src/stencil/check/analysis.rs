@@ -18,7 +18,7 @@ use super::verdict::{SpecificationVerdicts, Verdict};
 use crate::attach::specified_spans;
 use crate::builds::{Combinations, OpenLines, has_conditional_code, is_among, is_auxiliary, summarise_for_any_build};
 use crate::computations::FileReadSummaries;
-use crate::infer::{OpenComments, without_covered};
+use crate::infer::{Coverage, OpenComments, without_covered};
 use crate::{AnalysisDepth, Infer, InferOptions, InferOutcome, StencilOptions, Stencils, rules};
 
 /// The options of `check`.
@@ -136,24 +136,18 @@ impl Analysis for Check {
     }
 
     fn analyse_file(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> CheckOutcome {
-        let missing = RefCell::<MissingSpecifications>::default();
         // `infer` writes no comment on which the builds, or the users of an included file, disagree.
-        let writable = LazyCell::new(|| {
-            let suspects = self.statements_to_comment(view, context, &missing.borrow().open_lines);
-            // The statements of a file share one limit on combinations, which `infer` may reach with all of them.
-            if suspects.is_empty() {
-                suspects
-            } else {
-                self.statements_to_comment(view, context, &OpenLines::default())
-            }
-        });
+        let writable = LazyCell::new(|| self.uncommented_statements(view, context));
         let has_builds = LazyCell::new(|| has_conditional_code(view));
-        if self.require && !self.stencils.options.annotates_all {
+        if self.require && Coverage::required(&self.stencils.options) == Coverage::Neighbours {
+            let missing = RefCell::<MissingSpecifications>::default();
             // Most files lack nothing, and a quick search shows that. The others are analysed again for the findings.
             let outcome = self.merge_branches(view, context, &|view| {
                 self.check_lines(view, &context.for_view(view), &mut missing.borrow_mut())
             });
-            if missing.borrow().is_empty() || (*has_builds && writable.is_empty()) {
+            // The statements of a file share one limit on combinations, which `infer` may reach with all of them.
+            let suspects = || self.statements_to_comment(view, context, &missing.borrow().open_lines);
+            if missing.borrow().is_empty() || *has_builds && (suspects().is_empty() || writable.is_empty()) {
                 return outcome;
             }
         }
@@ -213,6 +207,15 @@ impl Check {
         };
         let quick_result = check(AnalysisDepth::Lines);
         if all_hold(&quick_result) { quick_result } else { check(AnalysisDepth::Specified) }.into()
+    }
+
+    /// Returns the statements of a file to which `infer` would add a specification.
+    pub fn uncommented_statements(
+        &self,
+        view: &FileView<'_>,
+        context: &Context<'_, FileReadSummaries>,
+    ) -> BTreeSet<Location> {
+        self.statements_to_comment(view, context, &OpenLines::default())
     }
 
     /// Returns the statements on some lines to which `infer` would add a specification.

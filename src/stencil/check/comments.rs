@@ -130,7 +130,7 @@ pub(super) fn missing_specification_findings(
         return findings;
     }
     let style = LazyCell::new(|| CommentStyle::new(tree, request.options));
-    let coverage = if request.options.annotates_all { Coverage::All } else { Coverage::Neighbours };
+    let coverage = Coverage::required(request.options);
     let inference = input.inference.clone().selected(coverage, covered_arrays, |_| Default::default());
     for computation in &inference.computations {
         let covered_names = covered_arrays.get(&computation.id());

@@ -22,7 +22,7 @@ use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use super::{BaseKind, BasedIndex, Reason};
 use crate::formula::ElementId;
-use crate::indices::{Index, IndexAtom, IndexSum, OpaqueKey, are_paired, substitute};
+use crate::indices::{Index, IndexAtom, IndexSum, MAX_BOUNDARY_WIDTH, OpaqueKey, are_paired, substitute};
 use crate::spec::ComputationKind;
 
 /// The maximum number of reads that one array reference may expand into when its subscripts have several values.
@@ -47,6 +47,10 @@ struct SubscriptValues {
 impl SubscriptValues {
     fn single(value: Value) -> Self {
         SubscriptValues { values: SmallVec::from([(Some(value), None)]), is_independent: true }
+    }
+
+    fn has_boundary_value(&self) -> bool {
+        self.values.iter().any(|(value, _)| value.is_none())
     }
 
     fn interior(&self) -> impl Iterator<Item = &Value> {
@@ -130,8 +134,11 @@ impl Classifier<'_, '_> {
         let mut combinations: SmallVec<SmallVec<PossibleValue, 3>, 1> = SmallVec::from([SmallVec::new()]);
         let mut earlier_subscripts: SmallVec<SubscriptValues, 3> = SmallVec::new();
         let mut boundary_subscript = None;
-        for subscript in &read.subscripts {
+        for (dimension, subscript) in read.subscripts.iter().enumerate() {
             let mut candidates = self.subscript_values(subscript, read.ordinal == 0);
+            if candidates.has_boundary_value() && self.has_foreign_clamp(read, dimension, &candidates) {
+                candidates = SubscriptValues::single(unclassified(subscript, Reason::ForeignClamp));
+            }
             if candidates.values.len() > 1 {
                 match combine(&combinations, &earlier_subscripts, &candidates) {
                     Some(extended) => combinations = extended,
@@ -141,8 +148,7 @@ impl Classifier<'_, '_> {
             if let [value] = candidates.values.as_slice() {
                 combinations.iter_mut().for_each(|combination| combination.push(value.clone()));
             }
-            let has_boundary_value = candidates.values.iter().any(|(value, _)| value.is_none());
-            if has_boundary_value && boundary_subscript.is_none() {
+            if candidates.has_boundary_value() && boundary_subscript.is_none() {
                 boundary_subscript = Some(subscript.span);
             }
             earlier_subscripts.push(candidates);
@@ -176,6 +182,39 @@ impl Classifier<'_, '_> {
             }
         }
         reads.into_iter()
+    }
+
+    /// Returns whether a subscript is clamped at an end of another dimension, and at none of its own. `min(i+1, ny)` may
+    /// then replace the neighbour anywhere.
+    fn has_foreign_clamp(&self, read: &ArrayReference, dimension: usize, candidates: &SubscriptValues) -> bool {
+        let values = &self.unit.values;
+        let ends_of = |axis: usize| {
+            let variables = read.subscripts[axis].values().iter().flat_map(Index::variables);
+            let ends = variables.flat_map(|symbol| values.loop_ends(self.position, symbol));
+            ends.chain(values.declared_end(self.position, &read.array, axis))
+        };
+        let all_ends = || {
+            let axes = self.left.into_iter().flat_map(|left| left.axes.keys());
+            let variables =
+                axes.filter_map(|axis| if let Axis::Variable(symbol) = axis { Some(*symbol) } else { None });
+            variables
+                .flat_map(|symbol| values.loop_ends(self.position, symbol))
+                .chain((0..read.subscripts.len()).flat_map(ends_of))
+        };
+        let is_foreign = |limit: &Index| {
+            let is_near = |end: IndexSum| {
+                limit.form.distance_from(&end).is_some_and(|gap| gap.unsigned_abs() <= MAX_BOUNDARY_WIDTH)
+            };
+            let mut interior = candidates.interior().filter_map(|(coordinate, _)| coordinate.value());
+            // A small number is the start of any axis.
+            let is_size = limit.form.as_constant().is_none_or(|value| value.unsigned_abs() > MAX_BOUNDARY_WIDTH);
+            limit.derivation.is_clamped
+                && is_size
+                && !interior.any(|value| value.has_same_terms(&limit.form))
+                && !ends_of(dimension).any(is_near)
+                && all_ends().any(is_near)
+        };
+        self.unit.uses_origins && read.subscripts[dimension].values().iter().any(is_foreign)
     }
 
     /// Returns the coordinates that a subscript of the left side has away from the boundary. There is at least one.

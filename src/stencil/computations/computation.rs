@@ -61,6 +61,10 @@ pub struct Computation {
     pub reads_neighbour: bool,
     /// The positions in `arrays` of the arrays that are read as in a boundary rule, such as `a(0) = a(n)`.
     pub boundary_arrays: Vec<usize>,
+    /// The positions in `arrays` of the arrays that are read as tables, so that their offsets are not those of a grid.
+    pub tables: Vec<usize>,
+    /// The positions in `arrays` of the arrays whose offsets would change with a named constant.
+    pub other_layouts: Vec<usize>,
     /// The arrays whose descriptions may lack a neighbour.
     pub uncertain_arrays: Vec<UncertainArray>,
     /// The arrays that are read at two places, whether or not their offsets are known, each with one of these reads.
@@ -131,6 +135,11 @@ impl Computation {
             return ComputationKind::Access;
         }
         self.arrays[index].as_ref().map_or(self.left.kind, |access| access.as_inferred().kind)
+    }
+
+    /// Returns whether the offsets of the array at a position in `arrays` are large, or depend on a named constant.
+    pub(crate) fn is_displaced(&self, index: usize) -> bool {
+        self.other_layouts.contains(&index) || self.arrays[index].as_ref().is_ok_and(ArrayAccess::has_far_offset)
     }
 
     /// Removes the description of each array for which `obstacle` returns a reason and its location.

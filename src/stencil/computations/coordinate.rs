@@ -110,8 +110,10 @@ pub struct BasedIndex {
     pub kind: BaseKind,
     /// The spelling of the base, if it is a named constant, or the first scalar that held the value.
     pub name: Option<Box<str>>,
-    /// The subscript as written, if it is another name plus a constant.
+    /// The subscript as written, if it is another name, or a sum of names, plus a constant.
     pub written: Option<Box<str>>,
+    /// Whether the `offset` has the value of a named constant, so that only the written text stays true if that changes.
+    pub hides_constant: bool,
     /// The subscript as a named constant plus a number, if its name is that constant or was computed from it.
     pub from_constant: Option<Box<str>>,
     /// The value of the whole subscript.

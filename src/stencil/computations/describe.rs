@@ -22,6 +22,7 @@ use super::roots::has_two_elements;
 use super::search::belongs_to_root;
 use super::splice::{SplicedAssignment, splice, splice_in_detail};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
+use super::tables::{has_other_layout, is_table};
 use super::unit::UnitContext;
 use super::{
     ArrayAccess, BaseKind, ClassifiedRead, Computation, Coordinate, Description, FormulaKind, IndexReading,
@@ -232,11 +233,20 @@ pub(super) fn describe(
     let uncertain_arrays = (0..arrays.len()).filter(is_uncertain).map(uncertain).collect();
     let combined = |reads: &ArrayReads<'_>| two_places(unit, root, reads).map(|read| (read.array.clone(), read.span));
     let combined_reads = by_array.iter().filter_map(combined).collect();
+    let arrays_with = |test: &dyn Fn(&ArrayReads<'_>, &ArrayAccess) -> bool| {
+        (0..arrays.len())
+            .filter(|&index| arrays[index].as_ref().is_ok_and(|access| test(&by_array[index], access)))
+            .collect()
+    };
+    let tables = arrays_with(&|reads, access| access.reads_neighbour() && is_table(unit, root, reads));
+    let other_layouts = arrays_with(&|reads, access| reads_neighbour && has_other_layout(root, reads, access));
     let parts = described_parts(unit, root);
     Computation {
         is_part: false,
         parts: parts.iter().map(|&part| unit.values.flow.statements[part]).collect(),
         boundary_arrays,
+        tables,
+        other_layouts,
         uncertain_arrays,
         combined_reads,
         omitted_neighbour: omitted_neighbour(root, &parts).map(|read| (read.spelling.clone(), read.span)),

@@ -210,6 +210,11 @@ pub trait SummaryLibrary {
         false
     }
 
+    /// Returns whether the program assigns an element of a component with a lower-case name, which thus is an array.
+    fn is_array_component(&self, _name: &str) -> bool {
+        false
+    }
+
     /// Returns the value of a module's named constant, or of one of its elements.
     fn constant_value(&self, _origin: &ImportOrigin<'_>, _indices: &[i64]) -> Option<Formula> {
         None

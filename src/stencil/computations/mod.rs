@@ -54,6 +54,7 @@ mod search;
 mod splice;
 mod subscript;
 mod summarise;
+mod tables;
 mod unit;
 mod weights;
 

@@ -53,10 +53,12 @@ pub enum Reason {
     SearchLimit,
     /// `check` rejects the inferred text, which is a fault of this program. An operator gives way to its region.
     RejectedByCheck,
+    /// An index is clamped at the size of another dimension: `h(min(i+1, ny), j)`.
+    ForeignClamp,
 }
 
 impl Reason {
-    pub const ALL: [Reason; 23] = [
+    pub const ALL: [Reason; 24] = [
         Reason::AbsoluteOnly,
         Reason::NonNeighbourIndex,
         Reason::SymbolicOffset,
@@ -80,6 +82,7 @@ impl Reason {
         Reason::ConfigurationsDiffer,
         Reason::SearchLimit,
         Reason::RejectedByCheck,
+        Reason::ForeignClamp,
     ];
 
     /// Returns the name used in reports, JSON and the survey.
@@ -108,6 +111,7 @@ impl Reason {
             Reason::ConfigurationsDiffer => "configurations-differ",
             Reason::SearchLimit => "search-limit",
             Reason::RejectedByCheck => "rejected-by-check",
+            Reason::ForeignClamp => "foreign-clamp",
         }
     }
 
@@ -143,6 +147,7 @@ impl Reason {
             Reason::RejectedByCheck => {
                 "`check` rejects the inferred text, so at most a region is written (please report this)"
             }
+            Reason::ForeignClamp => "an index is clamped at the size of another dimension",
         }
     }
 }

@@ -20,6 +20,10 @@ pub struct Subscript {
     pub constant_name: Option<Box<str>>,
     /// The name and the number, if the subscript is written as their sum: `m` and -1 for `m-1`.
     pub name_with_offset: Option<(Name, i64)>,
+    /// The [named part](crate::indices::Derivation::named_part) of its only value, or of the first index of a section.
+    pub named_part: i64,
+    /// If there is such a part, the text by which `fixed` can state a subscript that is a sum of names: `m-pad+1`.
+    pub sum_of_names: Option<Box<str>>,
     /// If the subscript has several values, its one [exact](crate::indices::Evaluator::exact) value.
     pub exact: Option<Box<Index>>,
     /// Whether the subscript is a section whose length differs from that of the left side, or seems to.
@@ -43,6 +47,8 @@ impl Subscript {
             span,
             constant_name: None,
             name_with_offset: None,
+            named_part: 0,
+            sum_of_names: None,
             exact: None,
             has_other_length: false,
             has_literal_bounds: false,

@@ -30,6 +30,8 @@ pub struct NamedWeights {
     pub plain: OperatorSum,
     /// The weights themselves, if the operator is one term that leaves them free.
     pub tuned_weights: Option<Weights>,
+    /// Whether the formula is nonlinear in the array, so that the weights hold only about a uniform state.
+    pub is_linearised: bool,
 }
 
 /// Returns a key by which the better of two true operators sorts first. It has fewer terms, or else more derivatives
@@ -172,6 +174,7 @@ impl<'f> ArrayWeights<'f> {
             sum: named.unwrap_or_else(|| plain.clone()),
             plain,
             tuned_weights: candidate.tuned_weights(),
+            is_linearised: self.structure.roles.last().is_some_and(|result| result.is_nonlinear),
         })
     }
 
@@ -263,9 +266,11 @@ impl<'f> ArrayWeights<'f> {
         budget: &mut Budget,
     ) -> Option<Candidate<'f>> {
         let (numerals, tunable_constants) = (self.structure.numerals(), self.structure.tunable_constants());
+        // The half in `0.5*(k(i) + k(i+1))` belongs to the coefficient, and not to the weights.
+        let evident = numerals | self.structure.means();
         let setting = self.setting(vocabulary);
         let mut first: Option<Candidate<'f>> = None;
-        for (index, reading) in self.structure.readings_from(base | numerals).into_iter().enumerate() {
+        for (index, reading) in self.structure.readings_from(base | evident).into_iter().enumerate() {
             // Replacing more scalars removes no obstacle.
             let Some(weights) = tried.weights(self, reading, &setting, budget) else { break };
             let Some(candidate) = self.candidate(vocabulary, reading, weights, budget) else { continue };
@@ -287,7 +292,7 @@ impl<'f> ArrayWeights<'f> {
 
             // Other fractions come from tuned constants, whose values a comment must not record.
             let is_simple =
-                reading & !numerals == 0 || terms.iter().all(|term| COMMON_DENOMINATOR % term.factor.denom() == 0);
+                reading & !evident == 0 || terms.iter().all(|term| COMMON_DENOMINATOR % term.factor.denom() == 0);
             if is_simple && first.is_none() {
                 first = Some(candidate);
             }

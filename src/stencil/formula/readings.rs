@@ -40,6 +40,11 @@ impl Structure {
         self.parts_with(|part| part.constant == Some(ConstantKind::Numeral))
     }
 
+    /// Returns the parts that are sums such as `k(i) + k(i+1)`, if the formula has a number that may make means of them.
+    pub(super) fn means(&self) -> Reading {
+        self.parts_with(|part| part.is_mean && self.has_numeric_factor)
+    }
+
     /// Returns the parts that are constants such as `dt = 0.5`: not numerals, and not derived from other names.
     pub(super) fn tunable_constants(&self) -> Reading {
         let derived = self.parts.iter().fold(0, |parents, part| parents | part.parents);

@@ -25,6 +25,8 @@ pub(super) struct Role {
     pub varies: bool,
     /// Whether it does so other than through products and powers.
     pub has_varying_sum: bool,
+    /// Whether the value has a product of two of the array's elements, a power of one, or a function of one.
+    pub is_nonlinear: bool,
     /// Whether the node is a scalar that the operator names. It is never replaced.
     pub is_stated: bool,
     /// Whether the node is a scalar that only copies such a name. It is never replaced either, because the two may
@@ -66,6 +68,7 @@ impl Role {
         Role {
             varies: any(|role| role.varies),
             has_varying_sum: any(|role| role.has_varying_sum),
+            is_nonlinear: any(|role| role.is_nonlinear) || is_nonlinear_operation(node, roles),
             stated_powers,
             fields: operands.iter().fold(0, |fields, &operand| fields | roles[operand].fields),
             has_difference: any(|role| role.has_difference),
@@ -102,6 +105,8 @@ pub(super) struct Part {
     /// Whether the part is a scalar or in the definition of one, and not a sum that the statement shows.
     pub is_scalar: bool,
     pub has_stated_name: bool,
+    /// Whether the part is a sum of the elements of one array that is [a multiple of a mean](is_mean_or_spacing).
+    pub is_mean: bool,
     pub constant: Option<ConstantKind>,
 }
 
@@ -252,8 +257,8 @@ impl Structure {
                 && role.has_varying_sum
                 && matches!(&node.operation, Operation::Named(Symbol::TotalBeforeLoop, _));
             let is_evaluated = usage.is_outermost || usage.parents != 0;
-            let is_stencil = || !has_unknown_scalar && is_mean_or_spacing(formula, samples, node, usage);
-            if is_start || is_evaluated && self.is_part(formula, id, usage) && !is_stencil() {
+            let is_mean = || is_mean_or_spacing(formula, samples, node, usage);
+            if is_start || is_evaluated && self.is_part(formula, id, usage) && (has_unknown_scalar || !is_mean()) {
                 let key = self.part_key(formula, samples, id, values);
                 let is_scalar = matches!(key, PartKey::Scalar(..)) || role.is_number || usage.is_in_scalar;
                 let index = *indices.entry(key).or_insert(self.parts.len());
@@ -264,6 +269,7 @@ impl Structure {
                         is_outermost: is_start,
                         is_scalar,
                         has_stated_name: role.has_stated_name(),
+                        is_mean: is_mean(),
                         constant: node.constant,
                     });
                 }
@@ -431,6 +437,20 @@ impl Structure {
             | Operation::Element(_)
             | Operation::Opaque(..)
             | Operation::Named(..) => {}
+        }
+    }
+}
+
+/// Returns whether a node is not linear in those of its operands that depend on the array.
+fn is_nonlinear_operation(node: &Node, roles: &IndexSlice<NodeId, [Role]>) -> bool {
+    match &node.operation {
+        Operation::Product(factors) => {
+            let mut powers = factors.iter().filter(|&&(factor, _)| roles[factor].varies).map(|&(_, power)| power);
+            !matches!((powers.next(), powers.next()), (None | Some(1), None))
+        }
+        Operation::Opaque(_, operands) => operands.iter().any(|&operand| roles[operand].varies),
+        Operation::Number | Operation::Symbol(_) | Operation::Element(_) | Operation::Sum(_) | Operation::Named(..) => {
+            false
         }
     }
 }

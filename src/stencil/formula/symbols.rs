@@ -109,6 +109,8 @@ pub enum Function {
     Operands,
     /// An element that is read after a change of its array, while another is read before.
     ChangedElement,
+    /// The operand, which also depends on its own value in earlier iterations.
+    RunningTotal,
 }
 
 impl Function {
@@ -157,6 +159,7 @@ impl fmt::Display for Function {
             Function::AssociateName => f.write_str("an associate name"),
             Function::Operands => f.write_str("the operands"),
             Function::ChangedElement => f.write_str("a formula whose steps also modify the array"),
+            Function::RunningTotal => f.write_str("a total that the loop does not reset"),
         }
     }
 }

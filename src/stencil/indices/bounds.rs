@@ -53,7 +53,7 @@ pub struct LowerBounds<'t> {
     with_unknown_bounds: FxHashSet<TrackedArrayKey>,
     /// The bounds from assignments to allocatable variables.
     assigned: FxHashMap<TrackedArrayKey, Vec<Vec<AssignedBound>>>,
-    /// For each array with non-constant bounds, the declaring statement and the array specification.
+    /// For each array of a unit, the declaring statement and the array specification.
     declared: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
 }
 
@@ -61,9 +61,8 @@ impl<'t> LowerBounds<'t> {
     /// Collects the lower bounds of a file.
     pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let copies = BoundCopies::new(tree, resolved);
-        let declared = declared_arrays(tree, resolved).into_iter().filter(|&(_, (statement, array_spec))| {
+        let declared = declared_arrays(tree, resolved).into_iter().filter(|&(_, (statement, _))| {
             matches!(resolved.scope_kind(resolved.scope_of(statement)), ScopeKind::Unit(_))
-                && array_spec.dimensions.iter().any(|dimension| explicit_lower_bound(dimension).is_some())
         });
         let mut lower_bounds = LowerBounds { declared: declared.collect(), ..LowerBounds::default() };
         for (id, statement) in tree.statements.iter_enumerated() {
@@ -175,6 +174,12 @@ impl<'t> LowerBounds<'t> {
     pub fn declared_bound(&self, symbol: SymbolId, dimension: usize) -> Option<(StatementId, &'t Expression)> {
         let (statement, array_spec) = self.declared.get(&symbol)?;
         Some((*statement, explicit_lower_bound(array_spec.dimensions.get(dimension)?)?))
+    }
+
+    /// Returns the expression that declares the upper bound of one dimension of an array.
+    pub(super) fn declared_upper_bound(&self, symbol: SymbolId, dimension: usize) -> Option<&'t Expression> {
+        let (_, array_spec) = self.declared.get(&symbol)?;
+        if let DimensionSpec::Explicit(_, upper) = array_spec.dimensions.get(dimension)? { Some(upper) } else { None }
     }
 }
 

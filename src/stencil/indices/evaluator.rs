@@ -16,7 +16,7 @@ use camfort_syntax::{Argument, Expression, ExpressionKind, Reference, StatementK
 
 use super::bounded::TrackedArray;
 use super::context::ValueContext;
-use super::index::{Index, IndexSum, OpaqueDependencies, computed, scaled_sums};
+use super::index::{Derivation, Index, IndexSum, OpaqueDependencies, computed, scaled_sums};
 use super::opaque::{self, OpaqueKey, ReplacedValues};
 
 /// The maximum [size](opaque::size) of the values that are listed for a variable inside a non-linear part of an index.
@@ -68,13 +68,16 @@ impl<'a, 't> Evaluator<'a, 't> {
     /// many values.
     pub(super) fn linear_values(&self, expression: &Expression) -> Option<Vec<Index>> {
         let mut sum: Option<Vec<Index>> = None;
-        for (summand, coefficient) in summands(expression, &|operand| self.constant_operand(operand))? {
-            let values = self.summand(summand)?;
-            sum = match sum {
-                None if coefficient == 1 => Some(values),
-                None => Some(scaled_sums(&[Index::default()], &values, coefficient)?),
-                Some(sum) => Some(scaled_sums(&sum, &values, coefficient)?),
-            };
+        // The literals are taken out first, so that the summand of `2*pad` is the name.
+        for (term, number) in summands(expression, &integer_literal)? {
+            for (summand, coefficient) in summands(term, &|operand| self.constant_operand(operand))? {
+                let (values, coefficient) = (self.summand(summand)?, coefficient.checked_mul(number)?);
+                sum = match sum {
+                    None if coefficient == 1 => Some(values),
+                    None => Some(scaled_sums(&[Index::default()], &values, coefficient)?),
+                    Some(sum) => Some(scaled_sums(&sum, &values, coefficient)?),
+                };
+            }
         }
         sum
     }
@@ -116,7 +119,10 @@ impl<'a, 't> Evaluator<'a, 't> {
     /// Returns the value of an expression if it is constant, and otherwise the whole expression as one opaque atom.
     pub(super) fn constant_or_opaque(&self, expression: &Expression) -> Vec<Index> {
         match self.integer_constant(expression) {
-            Some(value) => vec![Index::constant(value)],
+            Some(value) => {
+                let named_part = if integer_literal(expression).is_some() { 0 } else { value };
+                vec![Index { derivation: Derivation { named_part, ..Derivation::default() }, ..Index::constant(value) }]
+            }
             None => self.opaque(expression),
         }
     }

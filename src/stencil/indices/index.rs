@@ -88,6 +88,8 @@ pub struct Derivation {
     /// The first scalar in the chain of copies that leads to the value, with the constant term of that scalar. After
     /// `c = int(x) + 1` and `next = c + 1`, the source of `next` is `c` with the constant 1.
     pub source: Option<(SymbolId, i64)>,
+    /// The part of the constant term that named constants give: -2 for `m - pad + 1` if `pad` is 2.
+    pub named_part: i64,
     /// The basic block in which a scalar got this value, if another basic block may have given the scalar a different
     /// value.
     pub origin: Option<BlockId>,
@@ -155,6 +157,7 @@ impl Index {
                 (Some(_), None) if factor == 1 => right.source,
                 (_, None) => None,
             },
+            named_part: left.named_part.saturating_add(right.named_part.saturating_mul(factor)),
             origin: left.origin.or(right.origin),
         };
         let guards = self.guards.iter().chain(&other.guards).cloned().collect();

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use camfort_semantics::flow::{FlowPosition, InductionVariable, LoopId};
 use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::ArrayKey;
 use camfort_source::limits::Cutoff;
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::intrinsics::Evaluation;
@@ -33,6 +34,22 @@ impl ValueContext<'_> {
     pub fn first_value(&self, id: LoopId, symbol: SymbolId) -> Option<IndexSum> {
         let (first, _) = self.loop_control(id, symbol)?;
         Some(Evaluator::new(self, self.flow.loops.loops[id].first_position).exact(first).form)
+    }
+
+    /// Returns the bounds at both ends of a variable, if it is that of a loop around a position.
+    pub fn loop_ends(&self, position: FlowPosition, symbol: SymbolId) -> Vec<IndexSum> {
+        let counter = self.counters(position).find(|(_, counter)| counter.symbol == symbol);
+        counter
+            .map(|(id, counter)| self.range(id, counter))
+            .map_or_default(|range| [&range.lower[..], &range.upper].concat())
+    }
+
+    /// Returns the value that the declared upper bound of a dimension (from 0) would have if it were written at a
+    /// position.
+    pub fn declared_end(&self, position: FlowPosition, array: &ArrayKey, dimension: usize) -> Option<IndexSum> {
+        let bound =
+            self.lower_bounds.declared_upper_bound(array.symbol, dimension).filter(|_| array.components.is_empty())?;
+        Some(Evaluator::new(self, position).exact(bound).form)
     }
 
     /// Returns the expressions for the first value and the limit of a loop's variable.

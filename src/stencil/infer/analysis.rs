@@ -234,7 +234,7 @@ impl Infer {
             let arrays = requests.get(texts.index_at(span.start)).copied().flatten();
             arrays.and_then(|arrays| arrays.get(&texts.locate(span).1.line)).cloned().unwrap_or_default()
         };
-        let coverage = if self.options.lists_schemes { Coverage::Schemes } else { (&self.options.stencils).into() };
+        let coverage = if self.options.lists_schemes { Coverage::Listing } else { (&self.options.stencils).into() };
         (file.inference.selected(coverage, &checked_file.covered, requested_arrays), checked_file)
     }
 

@@ -21,8 +21,8 @@ pub(super) struct ArraySource {
     pub reads_neighbour: bool,
     /// Whether such a read is on the line of the computation.
     pub shows_neighbour: bool,
-    /// Whether some offset is large, and far from the others.
-    pub is_far: bool,
+    /// Whether the array is read as a table, or is [displaced](Computation::is_displaced).
+    pub is_table: bool,
     /// Whether some offset is unknown.
     pub is_uncertain: bool,
     /// Whether some subscript cannot be described.
@@ -46,7 +46,7 @@ impl ArraySource {
             is_named: !direct.is_empty(),
             reads_neighbour: access.reads.iter().any(is_neighbour),
             shows_neighbour: direct.into_iter().any(is_neighbour),
-            is_far: access.has_far_offset(),
+            is_table: computation.tables.contains(&index) || computation.is_displaced(index),
             is_uncertain: computation.uncertain_arrays.iter().any(|array| array.index == index),
             is_open: !access.open_subscripts.is_empty(),
             has_unnamed_place: !access.reads_neighbour()

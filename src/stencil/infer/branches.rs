@@ -37,7 +37,10 @@ pub(super) fn merge_configurations(
     let views = view.configurations();
     let mut outcomes: Vec<&mut InferOutcome> = [&mut merged].into_iter().chain(&mut other_outcomes).collect();
     withdraw_disputed(&views, &mut outcomes, vote);
-    outcomes.iter_mut().for_each(|outcome| outcome.inference.omit_indicators());
+    for outcome in &mut outcomes {
+        outcome.inference.omit_indicators();
+        outcome.inference.omit_loads();
+    }
 
     // The first configuration that has comments for a line supplies them.
     let mut insertions = BTreeMap::new();

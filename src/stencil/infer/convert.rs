@@ -94,7 +94,9 @@ pub(crate) struct InferenceRequest<'r> {
 pub(crate) fn infer_demanded(tree: &Tree, computations: &[Computation], request: InferenceRequest<'_>) -> Inference {
     let points = InsertionPoints::new(tree);
     let mut weighed_later = WeighedParts::default();
-    let mut inference = Inference::default();
+    // A quick search for missing comments does not compare the builds.
+    let awaits_builds = request.has_builds && !matches!(request.demand, Demand::Missing(_));
+    let mut inference = Inference { awaits_builds, ..Inference::default() };
     for computation in computations.iter().rev().filter(|computation| computation.is_root || computation.is_part) {
         let infer = || infer_computation(tree, computation, &points, &weighed_later, request);
         let inferred = at_statement(tree, computation.statement, infer);
@@ -155,6 +157,7 @@ impl ReadPattern {
         Some(InferredSpecification {
             body: region_text(&region, &constant_names, &self.implied, language)?,
             states_read_once: read_once && language.read_once,
+            is_linearised: false,
             variables: Vec::new(),
             kind,
             read_once,
@@ -267,10 +270,12 @@ impl ArrayWriter<'_> {
             && !(language.paper || language.regions || language.fixed && region.has_fixed_index())
             && let Some(operator) = self.operator()
         {
-            let ArrayOperator { kind, sum, plain, tuned_weights, needs_region, allows_region } = operator;
+            let ArrayOperator { kind, sum, plain, tuned_weights, is_linearised, needs_region, allows_region } =
+                operator;
+            let stating = |sum| InferredSpecification { is_linearised, ..with_operator(region, kind, sum) };
             let mut alternatives = Vec::new();
             if has_builds {
-                alternatives.push(with_operator(region, kind, plain));
+                alternatives.push(stating(plain));
                 alternatives.extend(shows_neighbour.then(|| region.clone()));
             }
             // Only the region can name the row in `d(last,j) = f(inner,j) - f(inner,j-1)`.
@@ -281,7 +286,7 @@ impl ArrayWriter<'_> {
             };
             let needs_region = needs_region || shows_neighbour && access.constant_names.keys().any(is_named_row);
             let row = (needs_region && allows_region).then(|| region.clone());
-            let line = InferredSpecification { tuned_weights, ..with_operator(region, kind, sum) };
+            let line = InferredSpecification { tuned_weights, ..stating(sum) };
             return ([line].into_iter().chain(row).collect(), alternatives);
         }
         (regions, Vec::new())

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::array_source::ArraySource;
 use super::limited::LimiterFault;
+use super::loads::CoveredLoad;
 use super::protection::{HiddenNeighbour, OmittedArray, StatedArrays};
 use super::specification::{InferredSpecification, merged_lines};
 use crate::computations::{ComputationId, Reason};
@@ -21,9 +22,19 @@ pub struct Inference {
     /// The limited schemes that fail a test, from which the check of the file makes its notes.
     #[serde(skip)]
     pub(crate) faults: Vec<LimiterFault>,
+    /// Whether the builds must still agree on the specifications. Until then, none may replace another.
+    #[serde(skip)]
+    pub(super) awaits_builds: bool,
+    #[serde(skip)]
+    pub(super) covered_loads: Vec<CoveredLoad>,
 }
 
 impl Inference {
+    /// Returns the position of a computation in the list.
+    pub(super) fn position(&self, id: ComputationId) -> Option<usize> {
+        self.computations.binary_search_by_key(&id, InferredComputation::id).ok()
+    }
+
     /// Returns whether some specification has been replaced with a weaker one, whose text is not checked yet.
     pub(crate) fn is_weakened(&self) -> bool {
         self.computations.iter().any(|computation| computation.is_weakened)
@@ -90,6 +101,11 @@ impl InferredComputation {
     /// Returns the arrays whose inferred specifications `check` has rejected.
     pub fn rejected(&self) -> impl Iterator<Item = &UnspecifiedArray> {
         self.unspecified.iter().filter(|array| array.reason == Reason::RejectedByCheck)
+    }
+
+    /// Returns whether an array, given by its name in any letter case, has a specification.
+    pub(super) fn specifies(&self, array: &str) -> bool {
+        self.specifications.iter().any(|line| line.has_array(array))
     }
 
     /// Returns the operator of an array, given by its name in any letter case.

@@ -11,7 +11,6 @@ use camfort_syntax::{StatementId, Tree};
 
 use super::array_source::ArraySource;
 use super::convert::{InferenceRequest, Language, TextCheck, limited_line, unannotated};
-use super::demand::Demand;
 use super::operator::derived_operator;
 use super::place::InsertionPoints;
 use super::protection::Omission;
@@ -47,7 +46,7 @@ fn limited_scheme(
     let operator = derived_operator(computation, index, access, |formula, measured| {
         let scheme = scheme.insert(formula.limited(measured, &[]).ok()?.scheme(profiles)?);
         let sum = OperatorSum { terms: vec![scheme.term.clone()] };
-        Some(NamedWeights { plain: sum.clone(), sum, tuned_weights: None })
+        Some(NamedWeights { plain: sum.clone(), sum, tuned_weights: None, is_linearised: false })
     })?;
     Some((scheme?, limited_line(access, operator)?))
 }
@@ -147,8 +146,7 @@ impl Inference {
                 );
             }
         }
-        // Otherwise the builds must first agree on the schemes. A quick search for missing comments does not compare them.
-        if !request.has_builds || matches!(request.demand, Demand::Missing(_)) {
+        if !self.awaits_builds {
             self.omit_indicators();
         }
     }
@@ -190,8 +188,7 @@ impl Inference {
             indicators.extend(result.scheme_parts.iter().filter(|(_, array)| result.is_limited(array)).cloned());
         }
         for (statement, array) in indicators {
-            let id = ComputationId { statement, is_assignment: true };
-            if let Ok(index) = self.computations.binary_search_by_key(&id, InferredComputation::id) {
+            if let Some(index) = self.position(ComputationId { statement, is_assignment: true }) {
                 self.computations[index].omit_indicator(&array);
             }
         }

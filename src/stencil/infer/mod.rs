@@ -14,6 +14,8 @@ mod included;
 mod inference;
 mod insertions;
 mod limited;
+mod loads;
+mod named_schemes;
 mod narrowing;
 mod operator;
 mod outcome;

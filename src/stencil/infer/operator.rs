@@ -37,6 +37,8 @@ pub struct ArrayOperator {
     pub plain: OperatorSum,
     /// See [`NamedWeights::tuned_weights`].
     pub(super) tuned_weights: Option<Weights>,
+    /// See [`NamedWeights::is_linearised`].
+    pub(super) is_linearised: bool,
     /// Whether the operator would miss a slip in a subscript that the region catches.
     pub(super) needs_region: bool,
     /// Whether the region holds beside the operator.
@@ -210,7 +212,7 @@ pub(super) fn derived_operator(
     if measured.kind != access.kind && computation.contested_arrays.contains(&index) {
         return None;
     }
-    let NamedWeights { mut sum, mut plain, tuned_weights } = name(formula, measured)?;
+    let NamedWeights { mut sum, mut plain, tuned_weights, is_linearised } = name(formula, measured)?;
 
     // The region may take the numbers in a dimension for components. `v(i,2) - v(i,1)` is then not a derivative.
     let combines_components = |operator: &Operator| {
@@ -231,6 +233,7 @@ pub(super) fn derived_operator(
         for term in &mut sum.terms {
             term.names = term.names.powers().map(|(name, power)| (formula.spelling_of(name), power)).collect();
         }
+        sum.pair_elements();
         needs_region |= state_directions(sum, computation, access, measured)? == Directions::NeedRegion;
     }
     let text = sum.without_names().to_string();
@@ -242,7 +245,15 @@ pub(super) fn derived_operator(
         has_offset(measured) && !has_offset(access) && !access.interpretation.dimension(dimension).uses_fixed
     };
     let allows_region = !(0..access.default_dimensions.len()).any(is_left_open);
-    is_usable.then_some(ArrayOperator { kind: measured.kind, sum, plain, tuned_weights, needs_region, allows_region })
+    is_usable.then_some(ArrayOperator {
+        kind: measured.kind,
+        sum,
+        plain,
+        tuned_weights,
+        is_linearised,
+        needs_region,
+        allows_region,
+    })
 }
 
 /// Returns the reads of an array as `check` will measure them for its operator.

@@ -24,22 +24,38 @@ use super::{CoveredArrays, Inference, InferredComputation, Reason};
 use crate::StencilOptions;
 use crate::computations::ComputationId;
 
-/// The statements that get a comment. Each value includes the earlier ones.
+/// The statements that get a comment.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Coverage {
-    /// Those that show a neighbour.
+    /// Those that complete a [named scheme](super::named_schemes).
+    Schemes,
+    /// Those that show a neighbour, or stand in for a load that lacks its comment.
     Neighbours,
     /// Also those to which scalars bring a difference or an interpolation.
     Formulas,
-    /// Also those that a comment on a later statement of their formula covers.
-    Schemes,
+    /// Also those that a comment on a later statement of their formula covers. A list of operators needs these.
+    Listing,
     /// Also the pointwise ones.
     All,
 }
 
 impl From<&StencilOptions> for Coverage {
     fn from(options: &StencilOptions) -> Self {
-        if options.annotates_all { Coverage::All } else { Coverage::Formulas }
+        match options {
+            StencilOptions { annotates_all: true, .. } => Coverage::All,
+            StencilOptions { schemes: true, .. } => Coverage::Schemes,
+            _ => Coverage::Formulas,
+        }
+    }
+}
+
+impl Coverage {
+    /// Returns the statements on which `check --require` demands a comment.
+    pub(crate) fn required(options: &StencilOptions) -> Self {
+        match Coverage::from(options) {
+            Coverage::Formulas => Coverage::Neighbours,
+            written => written,
+        }
     }
 }
 
@@ -73,6 +89,11 @@ impl Inference {
             computation.is_pointwise &= coverage != Coverage::All;
         }
         self.forget_covered_neighbours();
+        match coverage {
+            Coverage::Schemes => self.keep_named_schemes(),
+            Coverage::Neighbours | Coverage::Formulas => self.find_covered_loads(),
+            Coverage::Listing | Coverage::All => {}
+        }
         self.computations.retain(|computation| {
             computation.is_root
                 || !computation.specifications.is_empty()
@@ -124,6 +145,7 @@ type AssignedArrays<'c> = BTreeSet<(StatementId, &'c str)>;
 /// The facts about a whole file that decide whether an array is specified at a statement.
 struct Placement<'c> {
     coverage: Coverage,
+    covered_arrays: &'c CoveredArrays,
     /// The computation of each statement. Of the two in a one-line IF, it is the assignment.
     by_statement: BTreeMap<StatementId, &'c InferredComputation>,
     /// The arrays of parts that have no specification, while a later statement of their formula has one.
@@ -143,7 +165,7 @@ impl<'c> Placement<'c> {
             }
             weighed_later.record(computation);
         }
-        if coverage == Coverage::Schemes {
+        if matches!(coverage, Coverage::Schemes | Coverage::Listing) {
             covered_later.clear();
         }
         covered_later.retain(|&(statement, name)| {
@@ -158,7 +180,7 @@ impl<'c> Placement<'c> {
                 in_formulas.extend(statements.map(|&statement| (statement, source.name.as_str())));
             }
         }
-        Placement { coverage, by_statement, covered_later, weighed_later, in_formulas }
+        Placement { coverage, covered_arrays, by_statement, covered_later, weighed_later, in_formulas }
     }
 
     /// Returns the arrays that are left out of the comment on a computation, each with the reason.
@@ -185,7 +207,7 @@ impl<'c> Placement<'c> {
             return (!is_written).then_some(Omission::Elsewhere);
         }
 
-        if source.is_far {
+        if source.is_table {
             Some(Omission::TableOffset)
         } else if source.reads_neighbour {
             Some(Omission::Elsewhere)
@@ -205,11 +227,17 @@ impl<'c> Placement<'c> {
     fn needs_comment(&self, computation: &InferredComputation, source: &ArraySource) -> bool {
         if computation.is_limited(&source.name) {
             return true;
-        } else if !source.reads_neighbour || source.is_far {
+        } else if !source.reads_neighbour || source.is_table {
             return false;
         }
         let is_last = || self.weighed_later.is_last_reader(computation.statement, source);
-        source.shows_neighbour || self.coverage != Coverage::Neighbours && computation.has_scheme(source) && is_last()
+        let is_bare_load = |part: &&InferredComputation| {
+            part.is_load(&source.name)
+                && !self.covered_arrays.get(&part.id()).is_some_and(|names| names.contains_key(&source.name))
+        };
+        let mut parts = source.other_statements.iter().filter_map(|part| self.by_statement.get(part));
+        let is_wanted = self.coverage != Coverage::Neighbours || parts.any(is_bare_load);
+        source.shows_neighbour || is_wanted && computation.has_scheme(source) && is_last()
     }
 
     /// Returns whether a root has reads of an array from a statement that has no computation, such as a CALL that
@@ -276,7 +304,7 @@ impl InferredComputation {
         match self.stated.get(&source.name) {
             Some(&stated) => stated,
             None if self.operator_of(&source.name).is_some() => Protection::Operator,
-            None if self.specifications.iter().any(|line| line.has_array(&source.name)) => Protection::Region,
+            None if self.specifies(&source.name) => Protection::Region,
             None => Protection::Nothing,
         }
     }

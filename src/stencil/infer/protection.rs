@@ -38,15 +38,22 @@ pub enum Omission {
     NoNeighbour,
     /// A subscript has an offset that is not known, and may be that of a neighbour.
     UnknownOffset,
-    /// An offset is too large for a neighbour.
+    /// The offsets select the entries of a table, or lead to another layout.
     TableOffset,
     /// The reads belong to the comment on another statement of the same formula.
     Elsewhere,
+    /// Only named schemes are written, and the array has none here.
+    NoScheme,
 }
 
 impl Omission {
-    pub const ALL: [Omission; 4] =
-        [Omission::NoNeighbour, Omission::UnknownOffset, Omission::TableOffset, Omission::Elsewhere];
+    pub const ALL: [Omission; 5] = [
+        Omission::NoNeighbour,
+        Omission::UnknownOffset,
+        Omission::TableOffset,
+        Omission::Elsewhere,
+        Omission::NoScheme,
+    ];
 
     /// Returns the name used in reports and JSON.
     pub fn name(self) -> &'static str {
@@ -55,6 +62,7 @@ impl Omission {
             Omission::UnknownOffset => "unknown-offset",
             Omission::TableOffset => "table-offset",
             Omission::Elsewhere => "other-statement",
+            Omission::NoScheme => "no-scheme",
         }
     }
 
@@ -63,8 +71,9 @@ impl Omission {
         match self {
             Omission::NoNeighbour => "no subscript in its statement has a known offset (--all covers it)",
             Omission::UnknownOffset => "it may be read at a neighbour, but the offset is not known",
-            Omission::TableOffset => "a lone offset beyond 4 counts as a table lookup (--all covers it)",
+            Omission::TableOffset => "its offsets are those of a table or of another layout (--all covers it)",
             Omission::Elsewhere => "the reads belong to another statement of the same formula",
+            Omission::NoScheme => "only named schemes are written, each once",
         }
     }
 }

@@ -17,6 +17,8 @@ pub struct InferredSpecification {
     pub(super) body: String,
     /// Whether the text says `readOnce`.
     pub(super) states_read_once: bool,
+    /// Whether the text says `linearised`.
+    pub(super) is_linearised: bool,
     /// The names of the arrays as spelt in the source, sorted.
     pub variables: Vec<String>,
     /// Whether this line is a `stencil` or an `access`.
@@ -41,12 +43,12 @@ pub struct InferredSpecification {
 impl InferredSpecification {
     /// Returns the text before the list of arrays: `stencil readOnce, pointed(dim=1)`.
     pub(super) fn head(&self) -> String {
-        spec::head(self.kind, self.states_read_once, self.approximation, &self.body)
+        spec::head(self.kind, self.states_read_once, self.is_linearised, self.approximation, &self.body)
     }
 
     /// Returns the parts of [`Self::head`], for comparisons.
-    pub(super) fn head_parts(&self) -> (ComputationKind, bool, Approximation, &str) {
-        (self.kind, self.states_read_once, self.approximation, &self.body)
+    pub(super) fn head_parts(&self) -> (ComputationKind, [bool; 2], Approximation, &str) {
+        (self.kind, [self.states_read_once, self.is_linearised], self.approximation, &self.body)
     }
 
     /// Returns the specification without comment sign and marker: `stencil readOnce, pointed(dim=1) :: a`.

@@ -7,15 +7,15 @@ use std::collections::BTreeSet;
 
 use super::protection::{Cause, HiddenNeighbour};
 use super::{Inference, InferredComputation, Omission, Protection, Reason};
-use crate::computations::{ArrayAccess, Computation, Description, parts_of};
+use crate::computations::{ArrayAccess, Computation, parts_of};
 
 impl Cause {
-    /// Returns the reason why the description of an array gives no comment on its places.
-    fn of_array(description: &Description) -> Self {
-        match description {
+    /// Returns the reason why the array at a position in a computation has no comment on its places.
+    fn of_array(computation: &Computation, index: usize) -> Self {
+        match &computation.arrays[index] {
             Err(undescribed) => Cause::Unspecifiable(undescribed.reason),
             Ok(access) if let Some(open) = access.open_subscripts.first() => Cause::Unspecifiable(open.reason),
-            Ok(access) if access.has_far_offset() => Cause::Omitted(Omission::TableOffset),
+            Ok(_) if computation.is_displaced(index) => Cause::Omitted(Omission::TableOffset),
             Ok(access) if combines_iterations(access) => Cause::Omitted(Omission::NoNeighbour),
             Ok(_) => Cause::Unspecifiable(Reason::SymbolicOffset),
         }
@@ -34,12 +34,12 @@ pub(super) fn hidden_neighbours(computation: &Computation) -> Vec<HiddenNeighbou
         let mut uncertain = computation.uncertain_arrays.iter().filter(|uncertain| uncertain.index == index);
         let span = uncertain.find_map(|uncertain| uncertain.combined_read).or_else(|| {
             let &(_, span) = computation.combined_reads.iter().find(|(combined, _)| combined == array)?;
-            (!description.as_ref().is_ok_and(has_shown_neighbour)).then_some(span)
+            (computation.is_displaced(index) || !description.as_ref().is_ok_and(has_shown_neighbour)).then_some(span)
         });
         if let Some(span) = span {
             neighbours.push(HiddenNeighbour {
                 variable: spelling.to_string(),
-                cause: Cause::of_array(description),
+                cause: Cause::of_array(computation, index),
                 span,
             });
         }
@@ -53,7 +53,7 @@ pub(super) fn hidden_neighbours(computation: &Computation) -> Vec<HiddenNeighbou
 
 /// Returns whether some statement shows a neighbour of an array, and so is the one to be protected.
 fn has_shown_neighbour(access: &ArrayAccess) -> bool {
-    access.reads.iter().any(|read| read.is_neighbour && !read.is_carried) && !access.has_far_offset()
+    access.reads.iter().any(|read| read.is_neighbour && !read.is_carried)
 }
 
 /// Returns whether a scalar carries an element from an earlier iteration to one of this iteration.

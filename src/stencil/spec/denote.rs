@@ -285,11 +285,12 @@ fn denote_constant(
     let mut names = BTreeMap::new();
     let interval = match constant.index_name() {
         Some(name) => {
-            // `fixed(at=n-1, dim=1)` is a number if `n` has a known value. Otherwise only its text identifies the
-            // index.
-            let key = name.key();
-            let (base, offset) = key.split_at(key.find(['+', '-']).unwrap_or(key.len()));
-            let value = (environment.constants)(base).and_then(|value| value.checked_add(offset.parse().unwrap_or(0)));
+            // `fixed(at=n-pad+1, dim=1)` is a number if its names have known values. Otherwise only its text identifies
+            // the index.
+            let value = name.key().replace('-', "+-").split('+').try_fold(0_i64, |sum, term| {
+                let (sign, term) = term.strip_prefix('-').map_or((1, term), |term| (-1, term));
+                sum.checked_add(term.parse().ok().or_else(|| (environment.constants)(term))?.checked_mul(sign)?)
+            });
             let fixed_index = value.map(DecodedIndex::Fixed).filter(|index| index.encode().is_some());
             let index = fixed_index.unwrap_or_else(|| DecodedIndex::named(&name.text));
             names.extend(index.encode().map(|code| ((dimension, code), name.text.to_string())));

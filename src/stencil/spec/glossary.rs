@@ -22,7 +22,9 @@ impl Word {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WordKind {
     Keyword,
+    /// A modifier of regions.
     Modifier,
+    OperatorModifier,
     Region,
     Operator,
     /// An attribute of regions, and perhaps of operators too.
@@ -34,17 +36,18 @@ const fn word(kind: WordKind, word: &'static str, usage: &'static str, meaning: 
     Word { word, usage, meaning, kind }
 }
 
-use WordKind::{Attribute, Keyword, Modifier, Operator, OperatorAttribute, Region};
+use WordKind::{Attribute, Keyword, Modifier, Operator, OperatorAttribute, OperatorModifier, Region};
 
 /// All words of the language.
 #[rustfmt::skip]
-pub const WORDS: [Word; 29] = [
+pub const WORDS: [Word; 30] = [
     word(Keyword, "stencil", "stencil", "Describes the arrays that the next statement reads, relative to the element that it assigns. A scalar counts as the element that it feeds."),
     word(Keyword, "access", "access", "Like `stencil`, where no subscript on the left side gives the offsets an origin. Most such statements assign a scalar that feeds no array, such as a sum or a function's result, or an element such as `b(idx(i))` or `b(2*i)`. The others are conditions, masks, loop headers and calls. The offsets count from the loop variables, or from the common part of the subscripts. It does not say which loop variable indexes which dimension. An operator may have either word."),
     word(Keyword, "region", "region :: name =", "Gives a region a name, for the rest of the program unit and for the users of a module."),
     word(Modifier, "readOnce", "readOnce,", "No element is read twice. `infer` writes this only with `--regions` or `--paper`."),
     word(Modifier, "atMost", "atMost,", "The code reads no element outside the region, but may omit some."),
     word(Modifier, "atLeast", "atLeast,", "The code reads every element of the region, and may read others."),
+    word(OperatorModifier, "linearised", "linearised,", "The formula is nonlinear in the array, so the weights of the operator hold only about a uniform state: `2*diff(dim=1)` for `(q(i+1)**2 - q(i-1)**2)/2`. The word is optional."),
     word(Region, "pointed", "pointed", "Offset 0: `a(i,j)` for `b(i,j)`. With `dim=`, it concerns that dimension. Without arguments, it concerns every dimension that its product does not name."),
     word(Region, "forward", "forward(depth=1, dim=1)", "The offsets from 0 to `depth`: `a(i)` and `a(i+1)`."),
     word(Region, "backward", "backward(depth=1, dim=1)", "The offsets from `-depth` to 0: `a(i-1)` and `a(i)`."),
@@ -114,12 +117,17 @@ pub fn word_page(name: &str) -> Option<String> {
         format!("{text}\n\nEach of these words has its own entry: {}.", Vec::from_iter(words).join(", "))
     };
     if name.eq_ignore_ascii_case("operator") {
-        return Some(format!("## Operators\n\n{}", introduction(OPERATOR_TEXT, &[Operator, OperatorAttribute])));
+        return Some(format!(
+            "## Operators\n\n{}",
+            introduction(OPERATOR_TEXT, &[OperatorModifier, Operator, OperatorAttribute])
+        ));
     }
     let entry = find_word(name)?;
     let more = match entry.kind {
         _ if entry.word == "region" => introduction(REGION_TEXT, &[Modifier, Region, Attribute]),
-        Operator | OperatorAttribute => "`camfort-rs explain operator` introduces operators.".to_owned(),
+        OperatorModifier | Operator | OperatorAttribute => {
+            "`camfort-rs explain operator` introduces operators.".to_owned()
+        }
         Keyword | Modifier | Region | Attribute => "`camfort-rs explain region` introduces regions.".to_owned(),
     };
     Some(format!("## `{}`\n\n{}\n\n{more}", entry.usage.trim_end_matches(','), entry.meaning))

@@ -12,7 +12,7 @@ use nom::branch::alt;
 use nom::bytes::complete::{tag, take_while, take_while1};
 use nom::combinator::{cut, opt, peek, recognize, verify};
 use nom::error::{ErrorKind, ParseError};
-use nom::multi::separated_list1;
+use nom::multi::{many0_count, separated_list1};
 use nom::sequence::{delimited, preceded};
 use nom::{IResult, Parser};
 
@@ -211,10 +211,13 @@ impl SpecificationParser {
         Ok((input, SpecificationLine::Declaration(RegionDeclaration { name, region })))
     }
 
-    /// specification-declaration = kind ( { modifier [","] } region | operator-sum ) "::" variable { [","] variable }
+    /// specification-declaration = kind ( { modifier [","] } region | [ "linearised" "," ] operator-sum ) "::" variables
     fn specification<'a>(&self, kind: ComputationKind, input: Remaining<'a>) -> Parse<'a, SpecificationLine> {
         let in_access = kind == ComputationKind::Access;
-        let (input, (read_once, approximation), region) = if self.has_operators && is_operator(input) {
+        // The comma tells the modifier from a factor or a region variable of that name.
+        let modifier = (verify(word, |word: &[u8]| word.eq_ignore_ascii_case(b"linearised")), sign(","));
+        let (input, is_linearised) = opt(modifier).map(|modifier| modifier.is_some()).parse(input)?;
+        let (input, (read_once, approximation), region) = if is_linearised || self.has_operators && is_operator(input) {
             let (input, (sum, highest_dimension)) = operator_sum(input, in_access)?;
             // The points are an upper bound: `diff(dim=1)` includes `a(i)`, but gives it the weight 0.
             let operator = Region::Operator { sum, dimension_offset: self.offset(highest_dimension) };
@@ -236,7 +239,7 @@ impl SpecificationParser {
             input = rest;
         }
         let (input, ()) = end(input, "',', ';', another variable or the end of the line")?;
-        let specification = Specification { kind, read_once, approximation, region, variables };
+        let specification = Specification { kind, read_once, is_linearised, approximation, region, variables };
         Ok((input, SpecificationLine::Specification(specification)))
     }
 
@@ -365,9 +368,10 @@ impl SpecificationParser {
                 attributes.dimension.get_or_insert((1, self.offset(start)));
                 rest
             }
-            At if let Ok((after_name, name)) = word(input) => {
-                let (rest, shift) = added_number(after_name)?;
-                let text = shifted_name(&String::from_utf8_lossy(name), shift);
+            At if word(input).is_ok() => {
+                let names = recognize((word, many0_count((alt((sign("+"), sign("-"))), word))));
+                let (rest, (names, shift)) = (names, added_number).parse(input)?;
+                let text = shifted_name(&String::from_utf8_lossy(names).replace([' ', '\t'], ""), shift);
                 attributes.index_name = Some(self.name(input, text.as_bytes()));
                 rest
             }

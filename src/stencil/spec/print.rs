@@ -116,19 +116,26 @@ impl Specification {
     pub(crate) fn head(&self) -> String {
         // The points of an operator are always an upper bound, so the language has no modifier for it.
         let approximation = if self.operator().is_some() { Approximation::Exact } else { self.approximation };
-        head(self.kind, self.read_once, approximation, &self.region)
+        head(self.kind, self.read_once, self.is_linearised, approximation, &self.region)
     }
 }
 
 /// Returns the text of a specification before `::`, given its region or operator.
-pub(crate) fn head(kind: ComputationKind, read_once: bool, approximation: Approximation, body: &dyn Display) -> String {
+pub(crate) fn head(
+    kind: ComputationKind,
+    read_once: bool,
+    is_linearised: bool,
+    approximation: Approximation,
+    body: &dyn Display,
+) -> String {
+    let linearity = if is_linearised { "linearised, " } else { "" };
     let multiplicity = if read_once { "readOnce, " } else { "" };
     let bound = match approximation {
         Approximation::Exact => "",
         Approximation::AtLeast => "atLeast, ",
         Approximation::AtMost => "atMost, ",
     };
-    format!("{kind} {multiplicity}{bound}{body}")
+    format!("{kind} {multiplicity}{linearity}{bound}{body}")
 }
 
 impl Display for Specification {

@@ -207,6 +207,8 @@ pub struct Specification {
     pub kind: ComputationKind,
     /// Whether `readOnce` is given.
     pub read_once: bool,
+    /// Whether `linearised` is given. It tells the reader how an operator holds, and no verdict depends on it.
+    pub is_linearised: bool,
     /// Whether the specification is exact, an upper bound or a lower bound. The points of an operator are an upper
     /// bound, because some of them may have the weight 0.
     pub approximation: Approximation,

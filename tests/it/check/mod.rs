@@ -14,3 +14,4 @@ mod replacements;
 mod rounding;
 mod schemes;
 mod step_limits;
+mod unproved;

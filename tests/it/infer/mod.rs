@@ -1,6 +1,7 @@
 //! The tests of `infer`.
 
 mod boundaries_oracle;
+mod brevity;
 mod command;
 mod fragments;
 mod functions;

@@ -33,7 +33,7 @@ fn clause(Gap { cause, path, first_line, .. }: &Gap) -> String {
     let place = format!("line {first_line} of '{}'", paths::text(path));
     match cause {
         GapCause::Unparsed => format!("{place} could not be parsed"),
-        GapCause::Unexpanded => format!("the macro at {place} is not defined"),
+        GapCause::Unexpanded => format!("the macro at {place} was not expanded"),
         GapCause::Unbalanced => format!("the nesting at {place} is not balanced"),
         GapCause::NoUnit => format!("the unit at {place} has no opening statement"),
         _ => cause.to_string(),

@@ -211,6 +211,7 @@ impl<'p> Slice<'_, 'p> {
     fn run(&mut self, attachment: &AttachedSpecification, claim: Option<Claim<'_>>) -> ControlFlow<Gap> {
         let file = self.search.checked_file();
         let tree = file.view.tree();
+        stop_at(unexpanded_template(tree, attachment.statement))?;
         if let Some(claim) = claim {
             self.visit_reads(file, claim)?;
         }
@@ -236,6 +237,7 @@ impl<'p> Slice<'_, 'p> {
         }
 
         while let Some((file, statement, interest)) = self.pending.pop() {
+            stop_at(unexpanded_template(file.view.tree(), statement))?;
             for (reference, access) in references(file.view.tree(), statement) {
                 self.visit_reference(&file, statement, reference, access, interest)?;
             }
@@ -460,6 +462,13 @@ fn unread_allocation(file: &IndexedFile<'_>, reference: &Reference, symbol: &Sym
     }
     let name = reference.parts.last()?.name.name;
     file.gaps.iter().find(|placed| file.mentions(placed, name)).map(|placed| placed.gap.clone())
+}
+
+/// Returns the gap of an executable statement with an expression of fypp, which may hide any read.
+fn unexpanded_template(tree: &Tree, id: StatementId) -> Option<Gap> {
+    let statement = &tree.statements[id];
+    let is_gap = tree.is_fypp_generated(id) && !matches!(statement.kind, declarative!());
+    is_gap.then(|| gap_at(tree, GapCause::Unexpanded, statement.span))
 }
 
 fn stop_at(gap: Option<Gap>) -> ControlFlow<Gap> {

@@ -110,7 +110,14 @@ impl Lowering<'_, '_> {
             (key, spelling, self.subscripts(dimensions, alignments))
         });
         let subscripts = self.subscripts(dimensions, alignments.unwrap_or(&left_alignments));
-        let read = ArrayReference { is_known_array: !has_unknown, ..self.new_read(key, spelling, span, subscripts) };
+        // A generated file that is missing may declare the components.
+        let is_known = |(position, (part, class)): (usize, (&Part, &PartClass))| {
+            unknown_list((part, class)).is_none()
+                || position > 0
+                    && self.unit.functions.library.is_array_component(context.tree.names.text(part.name.name))
+        };
+        let is_known_array = reference.parts.iter().zip(&classes).enumerate().all(is_known);
+        let read = ArrayReference { is_known_array, ..self.new_read(key, spelling, span, subscripts) };
         if let Some((array, spelling, subscripts)) = alias {
             self.reads.push(ArrayReference { array, spelling, subscripts, is_alias: true, ..read });
         }

@@ -3,7 +3,7 @@
 use camfort_semantics::flow::{FlowPosition, canonical_symbol};
 use camfort_semantics::names::{ExpressionContext, PartClass, Shape};
 use camfort_source::Span;
-use camfort_syntax::forms::{ShiftedExpression, terms};
+use camfort_syntax::forms::{ShiftedExpression, as_reference, terms};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{ArgumentValue, Expression, ExpressionKind, Reference, Section, StatementId};
 use smallvec::SmallVec;
@@ -19,6 +19,7 @@ use crate::indices::{
     Bindings, Evaluator, Index, IndexAtom, IndexSum, LowerBound, OpaqueDependencies, OpaqueKey, TrackedArray,
     TrackedArrayKey, computed,
 };
+use crate::spec::shifted_name;
 
 impl Lowering<'_, '_> {
     /// Returns the array dimensions of all parts of a reference, in order. The parts must already be classified.
@@ -82,12 +83,33 @@ impl Lowering<'_, '_> {
         {
             constant_name = Some((*spelling(context, &reference.parts)).into());
         }
+        let named_part = if let [value] = &values[..] { value.derivation.named_part } else { 0 };
+        let is_sum = named_part != 0 && name.is_none();
         Subscript {
             constant_name,
+            named_part,
+            sum_of_names: if is_sum { self.sum_of_names(index, values[0].form.as_constant().is_some()) } else { None },
             name_with_offset: name.map(|name| (name, offset)),
             exact: (values.len() > 1).then(|| self.evaluator.exact(index).into()),
             ..Subscript::new(SubscriptKind::Index(values), span)
         }
+    }
+
+    /// Returns the text of a sum of names and literals, with the literals added up at its end. A comment has the value
+    /// of a sum that `is_constant` only if each of its names is a constant.
+    fn sum_of_names(&self, sum: &Expression, is_constant: bool) -> Option<Box<str>> {
+        let context = self.context();
+        let mut text = String::new();
+        for (is_subtracted, term) in
+            terms(sum).into_iter().filter(|(_, term)| !matches!(term.kind, ExpressionKind::Literal(_)))
+        {
+            let reference = as_reference(term).filter(|reference| reference.as_name().is_some())?;
+            if is_constant && context.integer_constant(term).is_none() {
+                return None;
+            }
+            text.extend([if is_subtracted { "-" } else { "+" }, &spelling(context, &reference.parts)]);
+        }
+        Some(shifted_name(text.strip_prefix('+')?, ShiftedExpression::new(sum).offset).into())
     }
 
     fn section_range(&self, section: &Section, whole: SectionRange) -> SectionRange {
@@ -211,6 +233,7 @@ impl Lowering<'_, '_> {
                 return Subscript {
                     has_literal_bounds: range.has_literal_bounds || left.is_ok_and(|left| left.has_literal_bounds),
                     has_other_length: self.has_other_length(axis, range),
+                    named_part: range.lower.as_ref().map_or(0, |lower| lower.derivation.named_part),
                     ..Subscript::new(kind, span)
                 };
             }

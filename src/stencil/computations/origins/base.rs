@@ -55,11 +55,15 @@ impl Classifier<'_, '_> {
             .or(source.map(|(symbol, _)| (symbol, index.offset())));
 
         let text = |(symbol, offset)| shifted_name(&self.spelling(symbol, subscript.span), offset).into();
+        let sum = subscript.sum_of_names.clone().filter(|_| is_written);
+        let is_number = index.form.as_constant().is_some();
+        let from_constant = if is_written { self.text_from_constant(index, subscript) } else { None };
         BasedIndex {
             kind,
             name: base.map(|(symbol, _)| self.spelling(symbol, subscript.span).into()),
-            written: if written == base { None } else { written.map(text) },
-            from_constant: if is_written { self.text_from_constant(index, subscript) } else { None },
+            written: written.filter(|_| written != base).map(text).or_else(|| sum.clone().filter(|_| !is_number)),
+            hides_constant: !is_number && index.derivation.named_part != 0,
+            from_constant: from_constant.or(sum.filter(|_| is_number)),
             form: index.form.clone(),
             offset: base.map_or(index.form.constant_term(), |(_, offset)| offset),
             value_of_name: written.and_then(|(_, offset)| index.form.as_constant()?.checked_sub(offset)),

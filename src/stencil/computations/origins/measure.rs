@@ -233,7 +233,11 @@ fn fixed_name(index: &BasedIndex, listed_indices: &[i64]) -> Option<(i64, Box<st
 
     // If a specification lists both, the written name is meant for another read, at which it has another value.
     match written_name {
-        Some((code, _)) if listed_indices.contains(&code) && !listed_indices.contains(&usual_code) => written_name,
+        Some((code, _))
+            if (index.hides_constant || listed_indices.contains(&code)) && !listed_indices.contains(&usual_code) =>
+        {
+            written_name
+        }
         _ => base_name,
     }
 }

@@ -209,6 +209,8 @@ struct Splice<'a, 't> {
     array_versions: FxHashMap<ArrayKey, Option<FlowPosition>>,
     /// The statements that are being inlined.
     open_statements: Vec<FlowPosition>,
+    /// The statements whose value returns to them in a later iteration of a loop around the root.
+    running_totals: Vec<FlowPosition>,
     following: Following,
 }
 
@@ -241,6 +243,7 @@ impl<'a, 't> Splice<'a, 't> {
             has_empty_entries: false,
             array_versions: FxHashMap::default(),
             open_statements: Vec::new(),
+            running_totals: Vec::new(),
             following: Following::default(),
         }
     }
@@ -333,8 +336,13 @@ impl<'a, 't> Splice<'a, 't> {
         let value = self.outside_iteration(|splice| splice.statement(&statement, position, &key.1));
         self.is_in_table = was_in_table;
 
-        self.assigned_values.insert(key, value?);
-        value
+        let mut value = value?;
+        if self.running_totals.contains(&position) && self.facts[value].is_varying {
+            let Node { span, is_integer, .. } = self.nodes[value];
+            value = self.push(Node::new(Operation::Opaque(Function::RunningTotal, vec![value]), span, is_integer))?;
+        }
+        self.assigned_values.insert(key, value);
+        Some(value)
     }
 
     /// Inlines the value that the CALL at a position gives to a variable, if the callee has a summary.

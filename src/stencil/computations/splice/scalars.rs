@@ -192,7 +192,14 @@ impl Splice<'_, '_> {
     /// Returns the values that flow through one of several definitions of a scalar.
     fn inputs(&mut self, source: &Source, distance: Distance) -> Option<Vec<NodeId>> {
         let (values, position) = (self.values, source.position);
-        if !self.is_near_root(position) || self.open_statements.contains(&position) {
+        if self.open_statements.contains(&position) {
+            // Only a comparison may ignore the earlier iterations, because both versions have them.
+            let is_carried_to_root = source.distance.iter().any(|&(id, _)| values.begins_in(id, Some(self.root)));
+            if is_carried_to_root && position != self.root && !values.is_comparing {
+                self.running_totals.push(position);
+            }
+            return Some(Vec::new());
+        } else if !self.is_near_root(position) {
             return Some(Vec::new());
         } else if source.is_assignment {
             self.has_detail |= !values.is_in_nest_of(self.root, position);

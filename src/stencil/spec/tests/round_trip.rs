@@ -97,7 +97,15 @@ fn line() -> impl Strategy<Value = SpecificationLine> {
         .prop_map(|parts| SpelledName { text: parts.iter().map(|part| &*part.text).collect(), offset: 0 });
     let specification = (kind_and_region, any::<bool>(), approximation, prop::collection::vec(variable, 1..4))
         .prop_map(|((kind, region), read_once, approximation, variables)| {
-            SpecificationLine::Specification(Specification { kind, read_once, approximation, region, variables })
+            let is_linearised = false;
+            SpecificationLine::Specification(Specification {
+                kind,
+                read_once,
+                is_linearised,
+                approximation,
+                region,
+                variables,
+            })
         });
     let declaration = (name(), region(true))
         .prop_map(|(name, region)| SpecificationLine::Declaration(RegionDeclaration { name, region }));
@@ -140,6 +148,14 @@ fn any_spelling_is_printed_in_its_normal_form() {
         (
             "stencil centered(nonpointed free dim=1 depth=1)*fixed(dim=2) :: a",
             "stencil centered(depth=1, dim=1, free, nonpointed)*fixed(dim=2) :: a",
+        ),
+        ("stencil LINEARISED,2*diff(dim=1) :: q", "stencil linearised, 2*diff(dim=1) :: q"),
+        ("stencil linearised*diff(dim=1) :: q", "stencil linearised*diff(dim=1) :: q"),
+        ("stencil linearised :: q", "stencil linearised :: q"),
+        ("stencil fixed(at=m - pad + 1, dim=1) :: q", "stencil fixed(at=m-pad+1, dim=1) :: q"),
+        (
+            "stencil w*value(dim=1, at=2)/h - w*value(dim=1, at=-1)/h - 3*value(dim=1, at=3) - 3*value :: p",
+            "stencil w*(value(dim=1, at=2) - value(dim=1, at=-1))/h - 3*(value(dim=1, at=3) + value) :: p",
         ),
         ("region::Cross=((along+across))*x", "region :: Cross = (along + across)*x"),
         ("region :: r = a + (b + c)*d", "region :: r = a + (b + c)*d"),
