@@ -37,19 +37,19 @@ program gaussian_blur
   ! Both at once.
   do y = 3, h - 2
     do x = 3, w - 2
-      != stencil (6*value + value(dim=1, at=-2) + 4*value(dim=1, at=-1) + 4*value(dim=1, at=1) + value(dim=1, at=2))* &
+      != stencil (6*value + value(dim=1, at=-2) + value(dim=1, at=2) + 4*(value(dim=1, at=-1) + value(dim=1, at=1)))* &
       != & value(dim=2, at=-2) :: image
       r1 = image(x-2, y-2) + 4.0*image(x-1, y-2) + 6.0*image(x, y-2) + 4.0*image(x+1, y-2) + image(x+2, y-2)
-      != stencil (6*value + value(dim=1, at=-2) + 4*value(dim=1, at=-1) + 4*value(dim=1, at=1) + value(dim=1, at=2))* &
+      != stencil (6*value + value(dim=1, at=-2) + value(dim=1, at=2) + 4*(value(dim=1, at=-1) + value(dim=1, at=1)))* &
       != & value(dim=2, at=-1) :: image
       r2 = image(x-2, y-1) + 4.0*image(x-1, y-1) + 6.0*image(x, y-1) + 4.0*image(x+1, y-1) + image(x+2, y-1)
-      != stencil 6*value + value(dim=1, at=-2) + 4*value(dim=1, at=-1) + 4*value(dim=1, at=1) + &
-      != & value(dim=1, at=2) :: image
+      != stencil 6*value + value(dim=1, at=-2) + value(dim=1, at=2) + 4*(value(dim=1, at=-1) + &
+      != & value(dim=1, at=1)) :: image
       r3 = image(x-2, y) + 4.0*image(x-1, y) + 6.0*image(x, y) + 4.0*image(x+1, y) + image(x+2, y)
-      != stencil (6*value + value(dim=1, at=-2) + 4*value(dim=1, at=-1) + 4*value(dim=1, at=1) + value(dim=1, at=2))* &
+      != stencil (6*value + value(dim=1, at=-2) + value(dim=1, at=2) + 4*(value(dim=1, at=-1) + value(dim=1, at=1)))* &
       != & value(dim=2, at=1) :: image
       r4 = image(x-2, y+1) + 4.0*image(x-1, y+1) + 6.0*image(x, y+1) + 4.0*image(x+1, y+1) + image(x+2, y+1)
-      != stencil (6*value + value(dim=1, at=-2) + 4*value(dim=1, at=-1) + 4*value(dim=1, at=1) + value(dim=1, at=2))* &
+      != stencil (6*value + value(dim=1, at=-2) + value(dim=1, at=2) + 4*(value(dim=1, at=-1) + value(dim=1, at=1)))* &
       != & value(dim=2, at=2) :: image
       r5 = image(x-2, y+2) + 4.0*image(x-1, y+2) + 6.0*image(x, y+2) + 4.0*image(x+1, y+2) + image(x+2, y+2)
       full(x, y) = (r1 + 4.0*r2 + 6.0*r3 + 4.0*r4 + r5)/256.0

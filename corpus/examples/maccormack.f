@@ -43,7 +43,7 @@ c= stencil shifted(by=1, dim=1) :: RHO; value(dim=1, at=1) :: RM
 c= stencil -diff(dim=1, at=1/2) :: RM; pointed :: RHO
             RHOP(I) = RHO(I) - C*(RM(I+1) - RM(I))
 c= stencil -diff(dim=1, at=1/2) :: P
-c= stencil value - 2*C*RM*diff(dim=1, at=1/2)/RHO :: RM
+c= stencil linearised, value - 2*C*RM*diff(dim=1, at=1/2)/RHO :: RM
             RMP(I) = RM(I) - C*(RM(I+1)*UR + P(I+1) - RM(I)*U - P(I))
 c= stencil value - C*RM*diff(dim=1, at=1/2)/RHO :: EN
 c= stencil -diff(dim=1, at=1/2) :: P, RM
@@ -77,7 +77,7 @@ c= stencil -1/2*diff(dim=1, at=-1/2) :: RMP; pointed :: RHO, RHOP, SR
             RHO(I) = 0.5D0*(RHO(I) + RHOP(I)
      1             - C*(RMP(I) - RMP(I-1))) + SR(I)
 c= stencil -1/2*diff(dim=1, at=-1/2) :: PP; pointed :: RM, SM
-c= stencil 1/2*value - C*RMP*diff(dim=1, at=-1/2)/RHOP :: RMP
+c= stencil linearised, 1/2*value - C*RMP*diff(dim=1, at=-1/2)/RHOP :: RMP
             RM(I) = 0.5D0*(RM(I) + RMP(I) - C*(RMP(I)*U + PP(I)
      1            - RMP(I-1)*UR - PP(I-1))) + SM(I)
 c= stencil 1/2*value - 1/2*C*RMP*diff(dim=1, at=-1/2)/RHOP :: ENP

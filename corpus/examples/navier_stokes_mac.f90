@@ -34,7 +34,7 @@ program navier_stokes_mac
 
     do j = 1, n
       do i = 1, n - 1
-        != stencil 2*diff(dim=1)/dx :: u
+        != stencil linearised, 2*diff(dim=1)/dx :: u
         duu = 0.25d0*((u(i, j) + u(i+1, j))**2 - (u(i-1, j) + u(i, j))**2)/dx
         != stencil diff(dim=2)/dx :: u; interp(dim=1, at=1/2)*diff(dim=2, at=-1/2)/dx :: v
         duv = 0.25d0*((v(i, j) + v(i+1, j))*(u(i, j) + u(i, j+1)) &
@@ -51,7 +51,7 @@ program navier_stokes_mac
         != stencil diff(dim=1, at=-1/2)*interp(dim=2, at=1/2)/dx :: u; diff(dim=1)/dx :: v
         duv = 0.25d0*((u(i, j) + u(i, j+1))*(v(i, j) + v(i+1, j)) &
             - (u(i-1, j) + u(i-1, j+1))*(v(i-1, j) + v(i, j)))/dx
-        != stencil 2*diff(dim=2)/dx :: v
+        != stencil linearised, 2*diff(dim=2)/dx :: v
         dvv = 0.25d0*((v(i, j) + v(i, j+1))**2 - (v(i, j-1) + v(i, j))**2)/dx
         != stencil diff2(dim=1)/dx**2 + diff2(dim=2)/dx**2 :: v
         lap = (v(i+1, j) + v(i-1, j) + v(i, j+1) + v(i, j-1) - 4d0*v(i, j))/dx**2

@@ -24,7 +24,7 @@ program periodic_ghosts
       mean = (u(i+1) + u(i) + u(i-1))/3d0
       != stencil diff3(dim=1)/dx**3 :: u
       third = (u(i+2) - 2d0*u(i+1) + 2d0*u(i-1) - u(i-2))/(2d0*dx**3)
-      != stencil -2*dt*u*diff(dim=1)/dx - 2*delta2*dt*diff3(dim=1)/dx**3 :: u; pointed :: u_old
+      != stencil linearised, -2*dt*u*diff(dim=1)/dx - 2*delta2*dt*diff3(dim=1)/dx**3 :: u; pointed :: u_old
       u_new(i) = u_old(i) - 2d0*dt*(mean*(u(i+1) - u(i-1))/(2d0*dx) + delta2*third)
     end do
     ! Ghost cells one by one, at fixed indices.

@@ -25,8 +25,9 @@ impl SpecificationOutcome {
     /// Returns every outcome, in the order in which tables list them.
     pub fn all() -> impl Iterator<Item = SpecificationOutcome> {
         let outcomes = Bound::ALL.iter().copied().map(Self::Single).chain([Self::Both]);
-        // The survey writes no comments, and so checks none.
-        let reasons = Reason::ALL.into_iter().filter(|&reason| reason != Reason::RejectedByCheck);
+        // The survey writes no comments, and so checks none. A foreign clamp only leaves a subscript open.
+        let reasons =
+            Reason::ALL.into_iter().filter(|reason| !matches!(reason, Reason::RejectedByCheck | Reason::ForeignClamp));
         outcomes.chain(reasons.map(SpecificationOutcome::Nothing))
     }
 

@@ -359,9 +359,12 @@ pub(super) fn not_checked_finding(input: CheckInput<'_>, claim: &Claim<'_>, expl
 
 /// Reports an array whose reads no specification can describe (S015), or that cannot be checked (S018).
 pub(super) fn not_specifiable_finding(input: CheckInput<'_>, claim: Claim<'_>, reason: Reason, span: Span) -> Finding {
-    use Reason::{ConfigurationsDiffer, InsideMacro, MissingInclude, SectionLength, UnknownAge};
+    use Reason::{ConfigurationsDiffer, ForeignClamp, InsideMacro, MissingInclude, SectionLength, UnknownAge};
     // With these reasons the reads are unknown, so the specification may be right.
-    let is_unknown = matches!(reason, UnknownAge | MissingInclude | SectionLength | ConfigurationsDiffer | InsideMacro);
+    let is_unknown = matches!(
+        reason,
+        UnknownAge | MissingInclude | SectionLength | ConfigurationsDiffer | InsideMacro | ForeignClamp
+    );
     let doubt = if is_unknown {
         Some(reason.explanation().to_owned())
     } else {

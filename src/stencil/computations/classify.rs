@@ -184,8 +184,8 @@ impl Classifier<'_, '_> {
         reads.into_iter()
     }
 
-    /// Returns whether a subscript is clamped at an end of another dimension, and at none of its own. `min(i+1, ny)` may
-    /// then replace the neighbour anywhere.
+    /// Returns whether a subscript is clamped at an end of another dimension, and at none of its own. `min(i+1, ny)`
+    /// may then replace the neighbour anywhere.
     fn has_foreign_clamp(&self, read: &ArrayReference, dimension: usize, candidates: &SubscriptValues) -> bool {
         let values = &self.unit.values;
         let ends_of = |axis: usize| {

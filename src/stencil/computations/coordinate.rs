@@ -112,7 +112,7 @@ pub struct BasedIndex {
     pub name: Option<Box<str>>,
     /// The subscript as written, if it is another name, or a sum of names, plus a constant.
     pub written: Option<Box<str>>,
-    /// Whether the `offset` has the value of a named constant, so that only the written text stays true if that changes.
+    /// Whether the `offset` has the value of a named constant, so that only the written text stays true.
     pub hides_constant: bool,
     /// The subscript as a named constant plus a number, if its name is that constant or was computed from it.
     pub from_constant: Option<Box<str>>,

@@ -10,7 +10,9 @@
 use std::rc::Rc;
 
 use camfort_math::region::DecodedIndex;
+use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::values::ArrayKey;
+use camfort_syntax::StatementKind;
 
 use super::ArrayAccess;
 use super::contribution::{Contribution, Root};
@@ -21,7 +23,9 @@ use crate::indices::{Index, IndexAtom, OpaqueKey, ValueContext};
 
 /// Returns whether the `reads` of an array that has neighbours are those of a table.
 pub(super) fn is_table(unit: &UnitContext<'_>, root: &Root, reads: &[&Contribution]) -> bool {
-    is_index_table(&unit.values, root, reads) || is_looked_up(&unit.values, root, reads)
+    // The argument of a statement function is a point.
+    let is_function = unit.values.equation(root.position).is_some() && unit.values.assignment(root.position).is_none();
+    is_index_table(&unit.values, root, reads) || !is_function && is_looked_up(&unit.values, root, reads)
 }
 
 /// Returns whether the description of an array would change with a named constant, such as the width of a halo.
@@ -46,16 +50,25 @@ fn records_constant(root: &Root, reads: &[&Contribution], access: &ArrayAccess, 
         (SubscriptKind::Aligned { axis, .. }, SubscriptKind::Aligned { axis: other, .. }) => axis == other,
         _ => left.values().iter().zip(first.values()).any(|(left, read)| left.form.has_same_terms(&read.form)),
     };
-    let origin = root.statement.written.iter().flat_map(|target| &target.subscripts).find(is_origin);
-    first.as_constant().is_none()
-        && first.named_part != origin.map_or(0, |origin| origin.named_part)
+    let origins = root.statement.written.iter().flat_map(|target| &target.subscripts).filter(is_origin);
+    let parts = Vec::from_iter(origins.map(|origin| origin.named_part));
+    // The offsets of `u(nz-1)` count from that name.
+    (first.as_constant().is_none() || first.name_with_offset.is_none())
+        && if parts.is_empty() { first.named_part != 0 } else { !parts.contains(&first.named_part) }
         && subscripts.all(|other| other.named_part == first.named_part)
         && offsets.any(|offset| offset != 0)
 }
 
-/// Returns whether an array is a list of integers, such as counts or pointers. One that only gives the elements of
-/// another array is a field, as an image is.
+/// Returns whether an array is a list of integers, such as counts or pointers. One whose elements give those of another
+/// array directly is a field, as an image is.
 fn is_index_table(values: &ValueContext<'_>, root: &Root, reads: &[&Contribution]) -> bool {
+    let references = || root.contributions.iter().map(|site| &site.read).chain(&root.statement.written);
+    let is_operand = |site: &&Contribution| {
+        values.statement(root.position).span.encloses(site.read.span)
+            && !references()
+                .flat_map(|other| &other.subscripts)
+                .any(|subscript| subscript.span.encloses(site.read.span) && subscript.span != site.read.span)
+    };
     let is_recurrence = |target: &Rc<ArrayReference>| {
         let mut own_reads = root.contributions.iter().map(|site| &site.read).filter(|read| read.array == target.array);
         own_reads
@@ -63,7 +76,7 @@ fn is_index_table(values: &ValueContext<'_>, root: &Root, reads: &[&Contribution
     };
     reads[0].read.subscripts.len() == 1
         && has_integers(values, &reads[0].read.array)
-        && root.statement.written.as_ref().is_none_or(is_recurrence)
+        && (root.statement.written.as_ref().is_none_or(is_recurrence) || !reads.iter().all(is_operand))
 }
 
 fn has_integers(ValueContext { tree, resolved, .. }: &ValueContext<'_>, array: &ArrayKey) -> bool {
@@ -85,13 +98,16 @@ fn is_looked_up(values: &ValueContext<'_>, root: &Root, reads: &[&Contribution])
     };
     let varies = |dimension| indices(dimension).any(|index| index.form.as_constant().is_none());
     let dimensions = (0..reads[0].read.subscripts.len()).filter(|&dimension| varies(dimension));
-    // Beside a loop variable, the result of a call is more often a row. Beside any other subscript that varies, an index
-    // from a list is a cell or a level of the grid, as in `u(i,j,bottom(i,j))`.
+    // Beside a loop variable, the result of a call is more often a row. Beside any other subscript that varies, an
+    // index from a list is a cell or a level of the grid, as in `u(i,j,bottom(i,j))`.
     let is_counter = |atom: &IndexAtom| matches!(*atom, IndexAtom::Variable(symbol) if values.is_loop_counter(root.position, symbol));
     let is_in_sweep = dimensions.clone().flat_map(indices).flat_map(|index| index.form.atoms()).any(is_counter);
     let is_list = dimensions.clone().count() == 1;
     let is_selected = |index: &Index| {
-        (is_from_reals(values, index) || !is_in_sweep && is_result(values, index) || is_list && index.inside.indirect)
+        (is_from_reals(values, index)
+            || is_found(values, root.position, index)
+            || !is_in_sweep && is_result(values, index)
+            || is_list && index.inside.indirect)
             && !on_left().any(|origin| origin.form.has_same_terms(&index.form))
     };
     let has_offsets = |&dimension: &usize| {
@@ -105,6 +121,19 @@ fn is_looked_up(values: &ValueContext<'_>, root: &Root, reads: &[&Contribution])
 fn is_from_reals(values: &ValueContext<'_>, index: &Index) -> bool {
     let mut symbols = index.inside.variables.iter().chain(&index.inside.arrays);
     symbols.any(|&symbol| values.resolved.symbol(symbol).type_.is_some_and(|type_| type_.is_real()))
+}
+
+/// Returns whether an index has the variable of a loop that ends after the assignments from a position on.
+fn is_found(values: &ValueContext<'_>, position: FlowPosition, index: &Index) -> bool {
+    let mut kinds = values.flow.statements[position..].iter().map(|&id| &values.tree.statements[id].kind);
+    values
+        .counters(position)
+        .next()
+        .is_some_and(|(_, counter)| index.variables().any(|symbol| symbol == counter.symbol))
+        && matches!(
+            kinds.find(|kind| !matches!(kind, StatementKind::Assignment { .. })),
+            Some(StatementKind::Exit(_) | StatementKind::Return(_))
+        )
 }
 
 /// Returns whether an index is the result of a function, or is left by a search or a call.

@@ -40,7 +40,7 @@ impl Structure {
         self.parts_with(|part| part.constant == Some(ConstantKind::Numeral))
     }
 
-    /// Returns the parts that are sums such as `k(i) + k(i+1)`, if the formula has a number that may make means of them.
+    /// Returns the parts that are sums such as `k(i) + k(i+1)`, if a number in the formula may make means of them.
     pub(super) fn means(&self) -> Reading {
         self.parts_with(|part| part.is_mean && self.has_numeric_factor)
     }

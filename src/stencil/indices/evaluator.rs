@@ -10,7 +10,7 @@ use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, SymbolKin
 use camfort_semantics::sums::{integer_literal, summands};
 use camfort_source::Span;
 use camfort_source::limits::Cutoff;
-use camfort_syntax::forms::as_name;
+use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Argument, Expression, ExpressionKind, Reference, StatementKind};
 
@@ -120,7 +120,9 @@ impl<'a, 't> Evaluator<'a, 't> {
     pub(super) fn constant_or_opaque(&self, expression: &Expression) -> Vec<Index> {
         match self.integer_constant(expression) {
             Some(value) => {
-                let named_part = if integer_literal(expression).is_some() { 0 } else { value };
+                let mut has_name = false;
+                walk_subexpressions(expression, &mut |operand| has_name |= as_reference(operand).is_some());
+                let named_part = if has_name { value } else { 0 };
                 vec![Index { derivation: Derivation { named_part, ..Derivation::default() }, ..Index::constant(value) }]
             }
             None => self.opaque(expression),

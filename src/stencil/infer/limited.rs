@@ -151,7 +151,7 @@ impl Inference {
         }
     }
 
-    /// Records a scheme that fails a test. The calls of one function, and the copies of one formula, count as one fault.
+    /// Records a scheme that fails a test. The calls of one function, and the copies of one formula, count as one.
     fn add_fault(&mut self, found: &Found<'_>) {
         let (Some(operator), Some(failure)) = (found.operator(), &found.scheme.failure) else { return };
         let statement = found.computation.statement;

@@ -21,7 +21,7 @@ pub(super) struct CoveredLoad {
 }
 
 impl Inference {
-    /// Finds the loads that the selected specifications cover, and omits them unless builds may still disagree on these.
+    /// Finds the loads that the selected specifications cover, and omits them unless the builds may still disagree.
     pub(super) fn find_covered_loads(&mut self) {
         let mut loads = Vec::new();
         for reader in &self.computations {

@@ -18,31 +18,45 @@ const MIN_POINTS: Threshold = 3;
 /// The lower-case names of some arrays.
 type Arrays = BTreeSet<String>;
 
+/// The named scheme of a statement that does not merely repeat an earlier one.
+struct Scheme {
+    arrays: Arrays,
+    /// The arrays that no later statement has made part of a larger scheme.
+    written: Arrays,
+    /// The statement, and those whose schemes are part of this one.
+    statements: BTreeSet<StatementId>,
+}
+
 impl Inference {
     /// Removes all specifications but those of the named schemes.
     pub(super) fn keep_named_schemes(&mut self) {
-        let mut schemes = BTreeMap::<StatementId, Arrays>::new();
+        let mut schemes = BTreeMap::<StatementId, Scheme>::new();
         for computation in self.computations.iter().filter(|computation| computation.is_assignment) {
             let arrays = computation.scheme_arrays();
             if arrays.is_empty() {
                 continue;
             }
             let parts = computation.parts.iter().chain(computation.scheme_parts.iter().map(|(part, _)| part));
-            let has_array = |part: &&StatementId| schemes.get(part).is_some_and(|other| !other.is_disjoint(&arrays));
-            let parts = BTreeSet::from_iter(parts.filter(has_array));
-            let is_repetition = parts.len() == 1
-                && parts.iter().all(|&part| schemes[part].is_superset(&arrays))
-                && !arrays.iter().any(|array| computation.shows_scheme(array));
-            if !is_repetition {
-                for &part in parts {
-                    schemes.entry(part).and_modify(|other| other.retain(|array| !arrays.contains(array)));
-                }
-                schemes.insert(computation.statement, arrays);
+            let has_array =
+                |part: &StatementId| schemes.get(part).is_some_and(|other| !other.arrays.is_disjoint(&arrays));
+            let mut parts = BTreeSet::from_iter(parts.copied().filter(has_array));
+            let is_source = |last: &StatementId| {
+                let other = &schemes[last];
+                other.arrays.is_superset(&arrays) && other.statements.is_superset(&parts)
+            };
+            if parts.last().is_some_and(is_source) && !arrays.iter().any(|array| computation.shows_scheme(array)) {
+                continue;
             }
+            for &part in &parts {
+                schemes.entry(part).and_modify(|other| other.written.retain(|array| !arrays.contains(array)));
+            }
+            parts.insert(computation.statement);
+            schemes.insert(computation.statement, Scheme { written: arrays.clone(), arrays, statements: parts });
         }
 
         for computation in &mut self.computations {
-            let kept = schemes.get(&computation.statement).filter(|_| computation.is_assignment);
+            let kept =
+                schemes.get(&computation.statement).filter(|_| computation.is_assignment).map(|scheme| &scheme.written);
             let names = computation.sources.iter().map(|source| &source.name);
             for name in Vec::from_iter(names.filter(|&name| kept.is_none_or(|kept| !kept.contains(name))).cloned()) {
                 computation.omit(&name, Omission::NoScheme);

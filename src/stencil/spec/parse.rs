@@ -211,7 +211,7 @@ impl SpecificationParser {
         Ok((input, SpecificationLine::Declaration(RegionDeclaration { name, region })))
     }
 
-    /// specification-declaration = kind ( { modifier [","] } region | [ "linearised" "," ] operator-sum ) "::" variables
+    /// specification-declaration = kind ( modifiers region | [ "linearised" "," ] operator-sum ) "::" variables
     fn specification<'a>(&self, kind: ComputationKind, input: Remaining<'a>) -> Parse<'a, SpecificationLine> {
         let in_access = kind == ComputationKind::Access;
         // The comma tells the modifier from a factor or a region variable of that name.

@@ -211,7 +211,7 @@ fn infer_states_the_spacing_or_nothing() {
         ("d(i) = (q(i+1) - q(i))/n", "diff(dim=1, at=1/2) :: q"),
         ("e(i,j) = (p(i+1,j) - p(i,j))/h(j)", "diff(dim=1, at=1/2) :: p"),
         ("e(i,j) = (p(i+1,j) - p(i,j))*u(j)/h(i)", "diff(dim=1, at=1/2)/h :: p"),
-        ("k = int(u(i))\nd(i) = q(k) + c*(q(k+1) - q(k))", "value + c*diff(dim=1, free, at=1/2) :: q"),
+        ("d(i) = q(j) + c*(q(j+1) - q(j))", "value + c*diff(dim=1, free, at=1/2) :: q"),
         ("e(i,j) = p(j+1,i) - p(j,i)", "diff(dim=1, along=2, at=1/2)*value(dim=2, along=1) :: p"),
         ("d(i) = p(i,n) - p(i,n-1)", "diff(dim=2, free, at=-1/2) :: p"),
         ("d(i) = 2*u(i)*q(i) + 4*c*dy*(q(i+1) - q(i-1))", "2*u*value + 8*c*dy*diff(dim=1) :: q"),

@@ -168,7 +168,7 @@ fn infer_names_the_scheme_of_a_statement() {
         ("d(i) = (q(i+1) - q(i))/(c*dx)", "diff(dim=1, at=1/2) :: q"),
         ("d(i) = c*(q(i+1) + q(i))", "2*c*interp(dim=1, at=1/2) :: q"),
         ("d(i) = max(q(i-1), q(i), q(i+1))", "centered(depth=1, dim=1) :: q"),
-        ("d(i) = q(i)*(q(i+1) - q(i-1))", "2*diff(dim=1) :: q"),
+        ("d(i) = q(i)*(q(i+1) - q(i-1))", "linearised, 2*diff(dim=1) :: q"),
         ("d(i) = k(i)*(q(i+1) - q(i)) - k(i-1)*(q(i) - q(i-1))", "diff2(dim=1) :: q"),
         (
             "e = (k(i+1) + k(i))/2\nw = (k(i) + k(i-1))/2\nd(i) = e*(q(i+1) - q(i)) - w*(q(i) - q(i-1))",

@@ -54,6 +54,9 @@ fn tables_get_no_comment() {
         "l = int(t/dx)\nr(i,j) = u(i,l) + t*(u(i,l+1) - u(i,l))",
         "l = minloc(abs(table - t), 1)\nif (table(l) > t) l = l - 1\nr(i,j) = table(l) + table(l+1)",
         "count = first(rank+1) - first(rank)\nprint *, count",
+        "do l = 1, 199\nif (t < table(l+1)) then\nr(i,j) = table(l) + table(l+1)\nexit\nend if\nend do",
+        "r(i,j) = sum(table(first(i):first(i+1)-1))",
+        "associate (part => table(first(i):first(i+1)-1))\nr(i,j) = sum(part)\nend associate",
         "first(i) = first(i-1) + slot(i-1)",
     ] {
         assert_eq!(comments(body), [""; 0], "{body}");
@@ -75,7 +78,7 @@ fn weights_that_need_a_uniform_state_say_so() {
     let squares = "r(i,j) = (u(i+1,j)**2 - u(i-1,j)**2)/(2*dx)";
     assert_eq!(comments(squares), ["r: stencil linearised, 2*diff(dim=1)/dx :: u"]);
     assert_eq!(comments(&format!("!= stencil 2*diff(dim=1)/dx :: u\n{squares}")), ["r: stencil 2*diff(dim=1)/dx :: u"]);
-    let advection = comments("r(i,j) = u(i,j)*(u(i+1,j) - u(i-1,j) + v(i+1,j) - v(i-1,j))/2");
+    let advection = comments("r(i,j) = u(i,j)*(u(i+1,j) - u(i-1,j))/2 + (v(i+1,j) - v(i-1,j))/2");
     assert_eq!(advection, ["r: stencil linearised, diff(dim=1) :: u; diff(dim=1) :: v"]);
 }
 
@@ -133,7 +136,7 @@ fn a_component_that_is_assigned_by_element_is_an_array() {
         f%slope(i) = f%level(i+1) - f%level(i) + f%wind(i+1)\nend do\nend\n";
     let start = "subroutine start(f)\nuse state\ntype(fields) f\nf%level(1) = 0\nend\n";
     let folder = Folder::with(&[("types.f90", types), ("steps.f90", steps), ("start.f90", start)]);
-    folder.run(&["infer", "steps.f90"]);
+    folder.run(&["infer"]);
     assert!(folder.text("steps.f90").contains("!= stencil diff(dim=1, at=1/2) :: f%level\n"));
 }
 
@@ -160,6 +163,8 @@ fn a_scheme_stands_once_for_its_formula() {
     let flux = "f = (9*(k(i,j) + k(i+1,j)) - k(i-1,j) - k(i+2,j))/16*(u(i+1,j) - u(i,j))\n";
     assert_eq!(schemes(&format!("{flux}r(i,j) = f + u(i,j+1) - u(i,j)")).len(), 1);
     let divergence = schemes(&format!("{slope}rise = (v(i,j+1) - v(i,j))/dy\nr(i,j) = slope + rise"));
+    let with_use = schemes(&format!("{slope}rise = (v(i,j+1) - v(i,j))/dy\nr(i,j) = slope + rise\nk(i,j) = t*slope"));
+    assert_eq!(divergence, with_use);
     assert_eq!(divergence, ["r: stencil diff(dim=1, order=4)/dx :: u; diff(dim=2, at=1/2)/dy :: v"]);
 }
 
@@ -186,7 +191,7 @@ fn upkeep_and_guard_follow_the_key() {
 fn an_option_overrides_the_key_for_another_kind_of_comment() {
     let run = |settings: &str, option: &str| {
         let folder = Folder::with(&[("a.f90", &file(&format!("r(i,j) = {FOURTH_ORDER}"))), ("camfort.toml", settings)]);
-        folder.run(&["infer", "--report", option])
+        folder.run(&["infer", "--report", option, "a.f90"])
     };
     assert!(run("schemes = true", "--regions").output.contains("centered"));
     assert!(run("regions = true", "--schemes").output.contains("diff"));

@@ -92,8 +92,7 @@ fn the_last_statement_repeats_a_difference_or_an_interpolation() {
         "!= stencil diff(dim=1, at=1/2) :: a\nt = a(i+1) - a(i)\n!= stencil -diff(dim=1, at=1/2) :: a\nb(i) = b(i) - t",
         "!= stencil diff(dim=1, at=1/2) :: a\nx = a(i+1) - a(i)\ny = 2*x\n\
          != stencil 2*diff(dim=1, at=1/2) :: a\nb(i) = y",
-        "!= stencil value(dim=1, at=-1) :: a\nx = a(i-1)\n!= stencil value(dim=1, at=1) :: a\ny = a(i+1)\n\
-         != stencil diff(dim=1) :: a\nb(i) = (y - x)/2",
+        "x = a(i-1)\ny = a(i+1)\n!= stencil diff(dim=1) :: a\nb(i) = (y - x)/2",
         "x = a(i)\n!= stencil diff(dim=1, at=-1/2) :: a\nb(i) = x - y\ny = x",
         "!= stencil diff(dim=1, at=1/2) :: a\nx = a(i+1) - a(i)\n!= stencil diff(dim=1, at=-1/2) :: a\n\
          y = a(i) - a(i-1)\n!= stencil diff2(dim=1) :: a\nb(i) = x - y",
@@ -270,7 +269,7 @@ fn weights_are_named_one_by_one_if_a_name_would_be_contrived() {
         ("value + value(dim=1, at=-1) :: b", "b(i) = b(i) + b(i-1)"),
         ("(value + h*diff2(dim=1))*value(dim=2, at=-1) :: p", "p(i,j+1) = p(i,j) + h*(p(i-1,j) - 2*p(i,j) + p(i+1,j))"),
         ("interp(dim=1, order=2, points=-2..-1) :: a", "b(i) = 2*a(i-1) - a(i-2)"),
-        ("1/2*value + 1/2*value(dim=1, at=2) :: a", "b(i) = (a(i) + a(i+2))/2"),
+        ("1/2*(value + value(dim=1, at=2)) :: a", "b(i) = (a(i) + a(i+2))/2"),
         ("value + 1/2*value(dim=1, at=1) :: a", "b(i) = a(i) + a(i+1)/2"),
         ("value(dim=1, at=1) :: a", "b(i) = a(i+1)"),
         ("shifted(by=1, dim=1) :: a", "b(i) = 1 + h/a(i+1)"),
@@ -345,7 +344,7 @@ fn outside_loops_a_comment_keeps_the_names_and_the_offsets_that_the_statement_sh
         ("10 i = i + 1\nif (x(i) < t) go to 10\nt = x(i+1) - x(i)", "diff(dim=1, at=1/2)"),
     ] {
         let text = format!("subroutine s(i, j, f, x, t)\nreal :: f(:,:), x(:)\n{body}\nend\n");
-        let diff = Folder::with(&[("a.f90", &text)]).run(&["infer", "--diff"]).output;
+        let diff = Folder::with(&[("a.f90", &text)]).run(&["infer", "--all", "--diff"]).output;
         assert!(diff.contains(expected), "{diff}");
     }
 }

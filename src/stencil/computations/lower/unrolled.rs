@@ -85,8 +85,8 @@ impl Lowering<'_, '_> {
         id
     }
 
-    /// Lowers a short SUM or DOT_PRODUCT as its terms, or one element of a RESHAPE. A followed formula also has the terms
-    /// of MAXVAL and MINVAL. Returns `None` for anything else.
+    /// Lowers a short SUM or DOT_PRODUCT as its terms, or one element of a RESHAPE. A followed formula also has the
+    /// terms of MAXVAL and MINVAL. Returns `None` for anything else.
     pub(super) fn lower_by_elements(
         &mut self,
         whole: &Expression,

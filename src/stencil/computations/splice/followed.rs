@@ -25,7 +25,7 @@ use crate::formula::{Function, Node, NodeId, Operation, Symbol};
 use crate::indices::{Distance, ValueContext};
 
 /// Returns the followed formula of a statement at a position, and the positions of the statements that flow into it.
-/// The local `arrays` are not followed. Returns `None` if the formula is too large, or if a GO TO may pass the statement.
+/// The local `arrays` are not followed. Returns `None` if the formula is too large, or a GO TO may pass the statement.
 pub(in crate::computations) fn follow_statement(
     unit: &UnitContext<'_>,
     root: FlowPosition,

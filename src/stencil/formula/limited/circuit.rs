@@ -126,7 +126,7 @@ struct Compiler<'f> {
 }
 
 impl Compiled {
-    /// Compiles a formula, given the reads of an array along a dimension (from 0) and the factors that an operator names.
+    /// Compiles a formula, given the reads of an array along a dimension (from 0) and the factors of an operator.
     pub(super) fn new(
         formula: &Formula,
         samples: &IndexSlice<ElementId, [Sample]>,

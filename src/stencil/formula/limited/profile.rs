@@ -36,7 +36,7 @@ pub(super) struct Profile {
     pub cases: Vec<Case>,
     /// For each named factor, the numbers by which the result is multiplied if the factor is multiplied by 2 and by -2.
     pub responses: Vec<[f64; 2]>,
-    /// Another array that moves the result on a slope if it is as large as the data, as one that holds their slopes does.
+    /// Another array that moves the result on a slope if it is as large as the data, as an array of slopes does.
     pub other_source: Option<GateId>,
 }
 

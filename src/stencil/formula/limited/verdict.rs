@@ -1,12 +1,13 @@
 //! Judges a profile by the three tests of a `limited` operator, and finds the operator that it has.
 
 use camfort_math::operator::{MAX_POINTS, Operator, OperatorSum, Rational, Term, as_float, simple_rational};
+use camfort_source::limits::Threshold;
 
 use super::profile::{Case, Jump, Linearity, Profile, Slope, TOLERANCE, is_close};
 use crate::formula::without_magnitude;
 
 /// The overshoot that the jump test allows, as a part of the jump.
-const MAX_OVERSHOOT: f64 = 1e-3;
+const MAX_OVERSHOOT: Threshold<f64> = 1e-3;
 /// The lowest order that `infer` states. Any mean of the elements has order 1.
 const MIN_ORDER: u32 = 2;
 
