@@ -62,12 +62,11 @@ fn records_constant(root: &Root, reads: &[&Contribution], access: &ArrayAccess, 
 /// Returns whether an array is a list of integers, such as counts or pointers. One whose elements give those of another
 /// array directly is a field, as an image is.
 fn is_index_table(values: &ValueContext<'_>, root: &Root, reads: &[&Contribution]) -> bool {
-    let references = || root.contributions.iter().map(|site| &site.read).chain(&root.statement.written);
-    let is_operand = |site: &&Contribution| {
-        values.statement(root.position).span.encloses(site.read.span)
-            && !references()
-                .flat_map(|other| &other.subscripts)
-                .any(|subscript| subscript.span.encloses(site.read.span) && subscript.span != site.read.span)
+    // The reads in the selector of an associate name have the span of that name.
+    let is_operand = |Contribution { read, .. }: &&Contribution| {
+        let mut others = root.contributions.iter().map(|site| &site.read).filter(|other| other.array != read.array);
+        values.assignment(root.position).is_some_and(|(_, value)| value.span.encloses(read.span))
+            && !others.any(|other| other.span.encloses(read.span))
     };
     let is_recurrence = |target: &Rc<ArrayReference>| {
         let mut own_reads = root.contributions.iter().map(|site| &site.read).filter(|read| read.array == target.array);

@@ -54,9 +54,9 @@ fn tables_get_no_comment() {
         "l = int(t/dx)\nr(i,j) = u(i,l) + t*(u(i,l+1) - u(i,l))",
         "l = minloc(abs(table - t), 1)\nif (table(l) > t) l = l - 1\nr(i,j) = table(l) + table(l+1)",
         "count = first(rank+1) - first(rank)\nprint *, count",
-        "do l = 1, 199\nif (t < table(l+1)) then\nr(i,j) = table(l) + table(l+1)\nexit\nend if\nend do",
+        "do l = 1, 199\nif (t > table(l)) then\nr(i,j) = table(l) + table(l+1)\nexit\nend if\nend do",
         "r(i,j) = sum(table(first(i):first(i+1)-1))",
-        "associate (part => table(first(i):first(i+1)-1))\nr(i,j) = sum(part)\nend associate",
+        "associate (part => table(first(i):first(i+1)-1))\nr(i,j) = sum(part)\npart(1) = u(i,j)\nend associate",
         "first(i) = first(i-1) + slot(i-1)",
     ] {
         assert_eq!(comments(body), [""; 0], "{body}");
