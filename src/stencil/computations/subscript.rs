@@ -21,7 +21,7 @@ pub struct Subscript {
     /// The name and the number, if the subscript is written as their sum: `m` and -1 for `m-1`.
     pub name_with_offset: Option<(Name, i64)>,
     /// The [named part](crate::indices::Derivation::named_part) of its only value, or of the first index of a section.
-    pub named_part: i64,
+    pub named_part: i32,
     /// If there is such a part, the text by which `fixed` can state a subscript that is a sum of names: `m-pad+1`.
     pub sum_of_names: Option<Box<str>>,
     /// If the subscript has several values, its one [exact](crate::indices::Evaluator::exact) value.

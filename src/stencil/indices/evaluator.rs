@@ -122,7 +122,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             Some(value) => {
                 let mut has_name = false;
                 walk_subexpressions(expression, &mut |operand| has_name |= as_reference(operand).is_some());
-                let named_part = if has_name { value } else { 0 };
+                let named_part = if has_name { value as i32 } else { 0 };
                 vec![Index { derivation: Derivation { named_part, ..Derivation::default() }, ..Index::constant(value) }]
             }
             None => self.opaque(expression),

@@ -88,8 +88,9 @@ pub struct Derivation {
     /// The first scalar in the chain of copies that leads to the value, with the constant term of that scalar. After
     /// `c = int(x) + 1` and `next = c + 1`, the source of `next` is `c` with the constant 1.
     pub source: Option<(SymbolId, i64)>,
-    /// The part of the constant term that named constants give: -2 for `m - pad + 1` if `pad` is 2.
-    pub named_part: i64,
+    /// The part of the constant term that named constants give: -2 for `m - pad + 1` if `pad` is 2. It is only
+    /// compared, and so may wrap around.
+    pub named_part: i32,
     /// The basic block in which a scalar got this value, if another basic block may have given the scalar a different
     /// value.
     pub origin: Option<BlockId>,
@@ -157,7 +158,7 @@ impl Index {
                 (Some(_), None) if factor == 1 => right.source,
                 (_, None) => None,
             },
-            named_part: left.named_part.saturating_add(right.named_part.saturating_mul(factor)),
+            named_part: left.named_part.wrapping_add(right.named_part.wrapping_mul(factor as i32)),
             origin: left.origin.or(right.origin),
         };
         let guards = self.guards.iter().chain(&other.guards).cloned().collect();
