@@ -129,7 +129,7 @@ fn shifts_and_fixed_indices_say_by_and_at_what() {
     assert_error("!= stencil shifted(by=2, by=3, dim=1) :: a", 26, repeated_attribute);
     assert_error("!= stencil fixed(at=1) :: a", 22, "Expected ',' and 'dim=' but found ')'");
     assert_error("!= stencil fixed(at=, dim=1) :: a", 21, "Expected an integer or a name but found ','");
-    assert_error("!= stencil fixed(at=n-m, dim=1) :: a", 23, "Expected a positive integer but found 'm'");
+    assert_error("!= stencil fixed(at=n-0, dim=1) :: a", 23, "Expected a positive integer but found '0'");
     assert_error("!= stencil fixed(dim=1, at=n-1-1) :: a", 31, "Expected ')' but found '-'");
     assert_error("!= stencil fixed(dim=1, depth=1) :: a", 25, "Expected 'at=' but found 'depth'");
     let overflow_message = "Expected an integer of less than 17 digits but found '36028797018963968'";
