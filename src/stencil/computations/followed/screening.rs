@@ -1,20 +1,22 @@
 //! Finds the statements that may be limited schemes, from the text alone and in one pass.
 //!
-//! Such a statement depends nonlinearly on three or more elements of an array that lie on one line. Few statements do,
-//! so this spares almost all of them a followed formula. A statement that is missed here only gets no inferred
+//! Such a statement depends nonlinearly on three or more elements of a real array that lie on one line. Few statements
+//! do, so this spares almost all of them a followed formula. A statement that is missed here only gets no inferred
 //! `limited` operator.
 
 use std::hash::BuildHasher;
 
 use camfort_semantics::flow::assignment_of;
-use camfort_semantics::names::ExpressionContext;
+use camfort_semantics::names::{BaseType, ExpressionContext};
 use camfort_semantics::procedures::FileProcedures;
-use camfort_syntax::forms::{ShiftedExpression, as_name};
+use camfort_source::limits::Threshold;
+use camfort_syntax::forms::{ShiftedExpression, as_name, as_reference};
+use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{
-    Argument, ArgumentValue, BinaryOperator, ConstructKind, Expression, ExpressionKind, Name, Reference, StatementId,
-    StatementKind, UnitId,
+    Argument, ArgumentValue, BinaryOperator, ConstructKind, DoControl, Expression, ExpressionKind, Name, Reference,
+    Section, StatementId, StatementKind, UnitId,
 };
-use rustc_hash::{FxBuildHasher, FxHashMap};
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
 use crate::computations::splice::is_small_local;
@@ -22,6 +24,11 @@ use crate::formula::MIN_SCHEME_POINTS;
 
 /// The subscripts of a reference that stands for several neighbours.
 const SEVERAL: u32 = (1 << MIN_SCHEME_POINTS) - 1;
+/// The number of bits for subscripts that may move over a grid. The higher bits are for those that select a
+/// component, as in `q(i,1)/q(i,4)`, or come from a list of vertices.
+const MOVING_BITS: u32 = 24;
+/// The most arguments of a subroutine that computes one value of a scheme.
+const MAX_ARGUMENTS: Threshold = 24;
 
 /// The elements of one array on which a value depends.
 #[derive(Clone)]
@@ -55,8 +62,9 @@ impl Uses {
 
     fn may_be_scheme(&self) -> bool {
         self.0.iter().filter(|used| used.is_nonlinear).any(|used| {
-            let mut counts = used.subscripts.iter().map(|bits| bits.count_ones()).filter(|&count| count > 1);
-            counts.next().is_some_and(|count| count as usize >= MIN_SCHEME_POINTS) && counts.next().is_none()
+            let is_line = |bits: &u32| (bits % (1 << MOVING_BITS)).count_ones() as usize >= MIN_SCHEME_POINTS;
+            let mut varying = used.subscripts.iter().filter(|bits| bits.count_ones() > 1);
+            varying.next().is_some_and(is_line) && varying.next().is_none()
         })
     }
 }
@@ -68,6 +76,8 @@ struct Pass<'t> {
     context: ExpressionContext<'t>,
     /// The values of each scalar and small local array so far.
     variables: FxHashMap<Name, SmallVec<Value, 1>>,
+    /// The scalars whose last value is an element of an array.
+    looked_up: FxHashSet<Name>,
 }
 
 /// The last value of a variable, or of some of its elements.
@@ -82,11 +92,13 @@ struct Value {
 pub(super) fn possible_schemes<'t>(procedures: &'t FileProcedures<'t>, unit: UnitId) -> Vec<StatementId> {
     let FileProcedures { tree, resolved, .. } = *procedures;
     let context = ExpressionContext { tree, resolved, statement: tree.units[unit].first };
-    let mut pass = Pass { procedures, unit, context, variables: FxHashMap::default() };
+    let mut pass = Pass { procedures, unit, context, variables: FxHashMap::default(), looked_up: FxHashSet::default() };
     let mut statements = Vec::new();
     for &statement in procedures.statements(unit) {
         pass.context.statement = statement;
-        if pass.execute(&tree.statements[statement].kind).may_be_scheme() {
+        let kind = &tree.statements[statement].kind;
+        if pass.execute(kind).may_be_scheme() && assignment_of(kind).is_none_or(|(target, ..)| pass.may_be_real(target))
+        {
             statements.push(statement);
         }
     }
@@ -99,16 +111,24 @@ impl Pass<'_> {
         if let Some((target, value, _)) = assignment_of(kind) {
             let uses = self.uses(value, self.is_followed(target));
             self.assign(target, uses.clone());
+            if let Some(scalar) = target.as_name() {
+                self.looked_up.remove(&scalar.name);
+                let is_element = as_reference(value).is_some_and(|value| self.is_array(value));
+                self.looked_up.extend(is_element.then_some(scalar.name));
+            }
             return uses;
         }
-        let StatementKind::Call { procedure, .. } = kind.executed_statement() else { return Uses::default() };
         let mut uses = Uses::default();
-        // A subroutine that gets a whole field has its own loops.
+        let StatementKind::Call { procedure, .. } = kind.executed_statement() else { return uses };
+        if procedure.arguments().count() > MAX_ARGUMENTS {
+            return uses;
+        }
         for argument in procedure.arguments().filter_map(Argument::expression) {
-            uses.add(&self.uses(argument, as_name(argument).is_none() && !is_field(argument)).nonlinear());
+            uses.add(&self.uses(argument, true).nonlinear());
         }
         if uses.may_be_scheme() {
-            let is_unset = |name: &&Reference| name.as_name().is_some() && !self.is_array(name);
+            let is_unset =
+                |name: &&Reference| name.as_name().is_some() && !self.is_array(name) && self.may_be_real(name);
             let results = Vec::from_iter(procedure.arguments().filter_map(Argument::reference).filter(is_unset));
             results.into_iter().for_each(|result| self.assign(result, uses.clone()));
         }
@@ -154,6 +174,23 @@ impl Pass<'_> {
                     .context
                     .first_symbol(reference)
                     .is_some_and(|symbol| is_small_local(self.procedures, self.unit, symbol))
+    }
+
+    fn may_be_real(&self, reference: &Reference) -> bool {
+        self.context.declared_type(reference).is_none_or(|type_| type_.is_real() || type_.base == BaseType::Unknown)
+    }
+
+    /// Returns whether an argument is the counter of a loop around the statement, or is near it.
+    fn is_counter(&self, argument: &Expression) -> bool {
+        let (tree, Some(name)) = (self.context.tree, ShiftedExpression::new(argument).name) else { return false };
+        tree.constructs_around(self.context.statement).any(|construct| {
+            let StatementKind::Do { control, .. } = &tree.statements[construct.headers[0]].kind else { return false };
+            match control {
+                DoControl::Counted { variable, .. } => variable.parts[0].name.name == name,
+                DoControl::Concurrent(header) => header.controls.iter().any(|control| control.variable.name == name),
+                DoControl::Forever | DoControl::While(_) => false,
+            }
+        })
     }
 
     fn is_array(&self, reference: &Reference) -> bool {
@@ -204,24 +241,38 @@ impl Pass<'_> {
         let is_array = self.is_array(reference) || reference.parts.len() > 1;
         if !is_array {
             // This is a scalar, or a function with its arguments.
-            let intrinsic = self.context.intrinsic(reference).map(|(function, _)| function.name);
-            let is_sum = matches!(intrinsic, Some("sum" | "dot_product"));
+            let intrinsic = self.context.intrinsic(reference).map(|(function, _)| function);
+            if intrinsic.is_some_and(|function| function.is_inquiry()) {
+                return uses;
+            }
+            let is_sum = intrinsic.is_some_and(|function| matches!(function.name, "sum" | "dot_product"));
             let is_gathered = is_gathered || is_sum || intrinsic.is_none();
-            for argument in reference.arguments().filter_map(Argument::expression) {
-                let operand = self.uses(argument, is_gathered);
+            let arguments = || reference.arguments().filter_map(Argument::expression);
+            for argument in arguments() {
+                let mut operand = self.uses(argument, is_gathered);
+                // A function that gets a whole field and a place may read around that place.
+                if let Some(field) = as_reference(argument).filter(|field| field.as_name().is_some())
+                    && operand.0.is_empty()
+                    && intrinsic.is_none()
+                    && self.is_array(field)
+                    && arguments().any(|other| self.is_counter(other))
+                {
+                    operand = self.elements(field, SmallVec::from([SEVERAL]));
+                }
                 uses.add(&if is_sum { operand } else { operand.nonlinear() });
             }
         } else if uses.0.is_empty() {
-            let mut subscripts = SmallVec::from_iter(reference.arguments().map(|index| self.bits(index, is_gathered)));
-            if subscripts.is_empty() && is_gathered && reference.parts.len() == 1 {
-                subscripts.push(SEVERAL);
-            }
-            if !subscripts.is_empty() {
-                let array = FxBuildHasher.hash_one(reference.names());
-                uses.0.push(Use { array, subscripts, is_nonlinear: false });
-            }
+            return self
+                .elements(reference, reference.arguments().map(|index| self.bits(index, is_gathered)).collect());
         }
         uses
+    }
+
+    fn elements(&self, array: &Reference, subscripts: SmallVec<u32, 4>) -> Uses {
+        if subscripts.is_empty() || !self.may_be_real(array) {
+            return Uses::default();
+        }
+        Uses(SmallVec::from([Use { array: FxBuildHasher.hash_one(array.names()), subscripts, is_nonlinear: false }]))
     }
 
     /// Returns the bit of a subscript, or several bits if it may stand for several neighbours.
@@ -229,7 +280,7 @@ impl Pass<'_> {
         let index = match &subscript.value {
             ArgumentValue::Expression(index) => index,
             ArgumentValue::Section(section) if let Some(lower) = &section.lower => {
-                if is_gathered {
+                if is_gathered && self.is_window(section) {
                     return SEVERAL;
                 }
                 lower
@@ -239,19 +290,27 @@ impl Pass<'_> {
             | ArgumentValue::AlternateReturn(_)
             | ArgumentValue::Omitted => return 1,
         };
-        let ShiftedExpression { base, offset, .. } = ShiftedExpression::new(index);
-        1_u32.rotate_left((FxBuildHasher.hash_one(base) as u32).wrapping_add(offset as u32))
+        let ShiftedExpression { base, name, offset } = ShiftedExpression::new(index);
+        let place = FxBuildHasher.hash_one(base).wrapping_add_signed(offset);
+        let is_selector =
+            name.is_some_and(|name| self.looked_up.contains(&name)) || self.context.integer_constant(index).is_some();
+        if is_selector && subscript.expression().is_some() {
+            return 1 << MOVING_BITS << (place % u64::from(u32::BITS - MOVING_BITS));
+        }
+        1 << (place % u64::from(MOVING_BITS))
     }
-}
 
-/// Returns whether an argument is a section that spans a grid, as `u(:,1:n)` does, and not a few neighbours.
-fn is_field(argument: &Expression) -> bool {
-    let ExpressionKind::Reference(reference) = &argument.kind else { return false };
-    reference.arguments().any(|subscript| {
-        let ArgumentValue::Section(section) = &subscript.value else { return false };
-        let bounds = section.lower.as_ref().zip(section.upper.as_ref());
-        bounds
-            .and_then(|(lower, upper)| ShiftedExpression::new(upper).distance_from(ShiftedExpression::new(lower)))
-            .is_none()
-    })
+    /// Returns whether both bounds of a section move with one variable, as in `i-r:i+r`. Other sections span a grid.
+    fn is_window(&self, section: &Section) -> bool {
+        let [lower, upper] = [&section.lower, &section.upper].map(|bound| {
+            let mut names = Vec::new();
+            if let Some(bound) = bound {
+                walk_subexpressions(bound, &mut |operand| {
+                    names.extend(as_name(operand).filter(|_| self.context.integer_constant(operand).is_none()));
+                });
+            }
+            names
+        });
+        lower.iter().any(|name| upper.contains(name))
+    }
 }

@@ -27,7 +27,9 @@ impl Splice<'_, '_> {
             let nest = values.flow.loops.around(self.reader).last().map(|id| values.flow.positions_of(id));
             let range = nest.map_or(position..=self.reader, |nest| position.min(*nest.start())..=*nest.end());
             return changes.next().is_some()
-                || position != self.reader && !self.unit.hidden_definitions(symbol, range, is_between).is_empty();
+                || position != self.reader
+                    && !self.following.omits_set_up
+                    && !self.unit.hidden_definitions(symbol, range, is_between).is_empty();
         };
         // A structure is passed to many procedures that change only its other components.
         let is_assigned = |part: &Part| values.tree.names.text(part.name.name).eq_ignore_ascii_case(component);

@@ -66,7 +66,7 @@ struct Counter {
 pub(super) struct Following {
     /// The small local arrays that are not followed.
     pub kept_arrays: BTreeSet<SymbolId>,
-    /// Whether the values of shared variables are left unknown, which saves a search of all files.
+    /// Whether shared variables count as unknown and as unchanged by calls, which saves a search of all files.
     pub omits_set_up: bool,
     /// The assignments and calls that have been inlined.
     pub parts: BTreeSet<FlowPosition>,
