@@ -24,8 +24,8 @@ use crate::formula::MIN_SCHEME_POINTS;
 
 /// The subscripts of a reference that stands for several neighbours.
 const SEVERAL: u32 = (1 << MIN_SCHEME_POINTS) - 1;
-/// The number of bits for subscripts that may move over a grid. The higher bits are for those that select a
-/// component, as in `q(i,1)/q(i,4)`, or come from a list of vertices.
+/// The number of bits for subscripts that may move over a grid. The higher bits are for the constants that select
+/// components, as in `(q(i,2) + q(i,3))/q(i,1)`.
 const MOVING_BITS: u32 = 24;
 /// The most arguments of a subroutine that computes one value of a scheme.
 const MAX_ARGUMENTS: Threshold = 24;
@@ -76,7 +76,7 @@ struct Pass<'t> {
     context: ExpressionContext<'t>,
     /// The values of each scalar and small local array so far.
     variables: FxHashMap<Name, SmallVec<Value, 1>>,
-    /// The scalars whose last value is an element of an array.
+    /// The scalars whose last value is an element of an array. As subscripts, they are not neighbours of each other.
     looked_up: FxHashSet<Name>,
 }
 
@@ -140,7 +140,7 @@ impl Pass<'_> {
             return;
         }
         let (tree, statement) = (self.context.tree, self.context.statement);
-        let elements = SmallVec::from_iter(target.arguments().map(|subscript| self.bits(subscript, false)));
+        let elements = self.subscripts(target, false);
         let values = self.variables.entry(target.parts[0].name.name).or_default();
         let earlier = values.iter().position(|value| value.elements == elements).map(|index| values.swap_remove(index));
         if elements.is_empty() {
@@ -262,8 +262,7 @@ impl Pass<'_> {
                 uses.add(&if is_sum { operand } else { operand.nonlinear() });
             }
         } else if uses.0.is_empty() {
-            return self
-                .elements(reference, reference.arguments().map(|index| self.bits(index, is_gathered)).collect());
+            return self.elements(reference, self.subscripts(reference, is_gathered));
         }
         uses
     }
@@ -275,8 +274,15 @@ impl Pass<'_> {
         Uses(SmallVec::from([Use { array: FxBuildHasher.hash_one(array.names()), subscripts, is_nonlinear: false }]))
     }
 
+    /// Returns the bits of each subscript of a reference.
+    fn subscripts(&self, array: &Reference, is_gathered: bool) -> SmallVec<u32, 4> {
+        // The constant subscripts of a small array, such as the argument `q(-2:2)`, may be places.
+        let may_select = !self.is_followed(array);
+        array.arguments().map(|subscript| self.bits(subscript, is_gathered, may_select)).collect()
+    }
+
     /// Returns the bit of a subscript, or several bits if it may stand for several neighbours.
-    fn bits(&self, subscript: &Argument, is_gathered: bool) -> u32 {
+    fn bits(&self, subscript: &Argument, is_gathered: bool, may_select: bool) -> u32 {
         let index = match &subscript.value {
             ArgumentValue::Expression(index) => index,
             ArgumentValue::Section(section) if let Some(lower) = &section.lower => {
@@ -291,10 +297,9 @@ impl Pass<'_> {
             | ArgumentValue::Omitted => return 1,
         };
         let ShiftedExpression { base, name, offset } = ShiftedExpression::new(index);
+        let base = base.filter(|_| !name.is_some_and(|name| self.looked_up.contains(&name)));
         let place = FxBuildHasher.hash_one(base).wrapping_add_signed(offset);
-        let is_selector =
-            name.is_some_and(|name| self.looked_up.contains(&name)) || self.context.integer_constant(index).is_some();
-        if is_selector && subscript.expression().is_some() {
+        if may_select && subscript.expression().is_some() && self.context.integer_constant(index).is_some() {
             return 1 << MOVING_BITS << (place % u64::from(u32::BITS - MOVING_BITS));
         }
         1 << (place % u64::from(MOVING_BITS))
