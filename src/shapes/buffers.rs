@@ -4,6 +4,7 @@ use camfort_math::symbolic::{Condition, constant};
 use camfort_project::program::calls::{CallForm, CallResolution};
 use camfort_semantics::names::external::MPI_DATATYPES;
 use camfort_semantics::names::{BaseType, SymbolType};
+use camfort_syntax::intrinsics::{is_mpi_name, library_routine, work_position};
 use camfort_syntax::{Expression, ExpressionKind};
 
 use super::collect::ObligationCollector;
@@ -27,43 +28,12 @@ type BufferArguments = (usize, usize, CountUnit);
 
 /// Returns the argument positions of the buffers that the MPI or BLAS procedure `name` certainly accesses up to their
 /// counts. A buffer that only the root process uses is omitted, because the other processes may pass a placeholder.
-fn buffer_arguments(name: &str) -> &'static [BufferArguments] {
-    use CountUnit::{Datatype, Increment};
-    let blas_name = name.strip_prefix('i').filter(|rest| rest.ends_with("amax")).unwrap_or(name);
-    match (name.strip_prefix("mpi_"), blas_name.strip_prefix(['s', 'd', 'c', 'z'])) {
-        (Some("bcast" | "ibcast" | "send" | "bsend" | "rsend" | "ssend" | "isend" | "issend"), _)
-        | (Some("sendrecv" | "sendrecv_replace" | "gather" | "gatherv" | "allgatherv"), _) => &[(0, 1, Datatype(2))],
-        (Some("allgather" | "alltoall"), _) => &[(0, 1, Datatype(2)), (3, 4, Datatype(5))],
-        (Some("allreduce" | "iallreduce" | "scan" | "exscan"), _) => &[(0, 2, Datatype(3)), (1, 2, Datatype(3))],
-        (Some("reduce" | "ireduce"), _) => &[(0, 2, Datatype(3))],
-        (Some("scatter"), _) => &[(3, 4, Datatype(5))],
-        (_, Some("asum" | "nrm2" | "amax")) => &[(1, 0, Increment(2))],
-        (_, Some("scal")) => &[(2, 0, Increment(3))],
-        (_, Some("copy" | "swap" | "dot" | "dotc" | "dotu" | "rot")) => &[(1, 0, Increment(2)), (3, 0, Increment(4))],
-        (_, Some("axpy")) => &[(2, 0, Increment(3)), (4, 0, Increment(5))],
-        _ => &[],
-    }
-}
-
-/// LAPACK procedures without their type letter. Each group has the number of arguments after LWORK in its real and in
-/// its complex versions.
-const ARGUMENTS_AFTER_LWORK: &[(&str, [usize; 2])] = &[
-    ("gebrd gehrd gelqf gels geqlf geqrf gerqf getri ggglm gglse hesv hetrd hetrf hseqr sysv sytrd sytrf", [1, 1]),
-    ("orgbr orghr orglq orgqr orgtr ormbr ormlq ormqr ormtr ungbr unghr unglq ungqr ungtr unmlq unmqr unmtr", [1, 1]),
-    ("geev gelss gelsy geqp3 gesvd ggev heev hegv syev sygv", [1, 2]),
-    ("geevx hesvx sysvx", [2, 2]),
-    ("gees gelsd gesdd gesvdx gges", [2, 3]),
-    ("ggevx heevx hegvx syevx sygvx", [3, 4]),
-    ("hbevd heevd heevr hegvd hpevd hpgvd sbevd spevd spgvd stedc stevd stevr syevd syevr sygvd", [3, 5]),
-];
-
-/// Returns the positions of WORK and LWORK in a call of the LAPACK procedure `name` with `count` arguments.
-fn work_array(name: &str, count: usize) -> Option<BufferArguments> {
-    let stem = name.strip_prefix(['s', 'd', 'c', 'z'])?;
-    let (_, trailing_counts) =
-        ARGUMENTS_AFTER_LWORK.iter().find(|(names, _)| names.split(' ').any(|routine| routine == stem))?;
-    let work = count.checked_sub(trailing_counts[usize::from(name.starts_with(['c', 'z']))] + 2)?;
-    Some((work, work + 1, CountUnit::Element))
+fn buffer_arguments(name: &str) -> impl Iterator<Item = BufferArguments> {
+    let unit = if is_mpi_name(name) { CountUnit::Datatype } else { CountUnit::Increment };
+    let buffers = library_routine(name).into_iter().flat_map(|routine| &routine.buffers);
+    buffers
+        .filter(|buffer| buffer.is_certain)
+        .filter_map(move |buffer| Some((buffer.position, buffer.count?, unit(buffer.unit?))))
 }
 
 /// Tests whether LAPACK is called for an empty matrix, which needs no work space. The sizes are the first run of
@@ -93,10 +63,10 @@ impl ObligationCollector {
         }
         let arguments: Vec<&Expression> =
             call.site.arguments.iter().map_while(|argument| argument.expression()).collect();
-        let work = work_array(name, arguments.len()).filter(|&(_, lwork, _)| {
-            !is_empty_problem(point, &arguments) && !is_work_size_query(point, &arguments[lwork..])
-        });
-        for &buffer in buffer_arguments(name).iter().chain(&work) {
+        let work = work_position(name, arguments.len()).map(|work| (work, work + 1, CountUnit::Element)).filter(
+            |&(_, lwork, _)| !is_empty_problem(point, &arguments) && !is_work_size_query(point, &arguments[lwork..]),
+        );
+        for buffer in buffer_arguments(name).chain(work) {
             self.check_buffer(point, name, &arguments, buffer);
         }
     }

@@ -3,7 +3,7 @@
 
 use camfort_interpreter::value::{Data, Integer, Number, Type};
 use camfort_interpreter::whole_program::{
-    Files, GroupValue, IoFailure, IoResult, Item, Member, OpenRequest, Output, STANDARD_INPUT, Source,
+    Files, GroupValue, IoFailure, IoResult, Item, Member, OpenRequest, Output, RankFact, STANDARD_INPUT, Source,
 };
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
@@ -38,6 +38,7 @@ pub(super) enum Input {
     Missing(String),
     /// A fault in a string that is not part of a file.
     Internal,
+    Ranks(RankFact),
 }
 
 /// The files and the command line of one run.
@@ -185,6 +186,11 @@ impl Files for Units {
     fn arguments(&mut self) -> &[String] {
         self.has_asked_for_names = true;
         if self.arguments.iter().all(String::is_empty) { &[] } else { &self.arguments }
+    }
+
+    fn rank_input(&mut self, fact: RankFact) -> u32 {
+        self.inputs.push(Input::Ranks(fact));
+        self.inputs.len() as u32 - 1
     }
 
     fn open(&mut self, request: &OpenRequest) -> IoResult<()> {

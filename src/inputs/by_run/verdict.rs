@@ -4,6 +4,7 @@ use camfort_diagnostics::{Finding, Location};
 use camfort_interpreter::HaltKind;
 use camfort_interpreter::program::{File, Program, Site};
 use camfort_interpreter::trace::{Step, Trace};
+use camfort_interpreter::whole_program::{ProgramRun, RankFact};
 use camfort_semantics::procedures::{announces_normal_end, mentions_end_of_file};
 use camfort_source::LineColumn;
 
@@ -51,7 +52,8 @@ impl HaltedRun<'_> {
         if self.missing_file().is_some() || end != End::Failure && (inputs.is_empty() || is_at_end && !complains) {
             return None;
         }
-        if inputs.iter().any(|input| matches!(input, Input::Internal)) {
+        if inputs.iter().any(|input| matches!(input, Input::Internal | Input::Ranks(_))) || self.depends_on_rank_count()
+        {
             return None;
         }
 
@@ -84,6 +86,15 @@ impl HaltedRun<'_> {
             finding.lower_severity(InputReason::PlainStop);
         }
         Some(Verdict { finding, statements, values })
+    }
+
+    /// Returns whether the run may have ended otherwise with more ranks.
+    fn depends_on_rank_count(&self) -> bool {
+        let (ProgramRun { traces, crash_control, has_broken_bound, .. }, inputs) = (self.run, &self.units.inputs);
+        let is_count = |input: &Input| matches!(input, Input::Ranks(RankFact::Count));
+        let is_cause = |trace| matches!(*traces.step(trace), Step::Input(input) if is_count(&inputs[input as usize]));
+        inputs.iter().any(is_count)
+            && (*has_broken_bound || traces.slice([self.halt.trace, *crash_control]).into_iter().any(is_cause))
     }
 
     /// Returns the cause of the end, unless that is a STOP after the program's work.
@@ -165,7 +176,7 @@ impl HaltedRun<'_> {
                 (file, position, text_for_message(text.trim_ascii_start()), text.len())
             }
             Input::Fault(file, position, text, _) => (*file, *position, text.clone(), text.len()),
-            Input::Missing(_) | Input::Internal => return None,
+            Input::Missing(_) | Input::Internal | Input::Ranks(_) => return None,
         };
         let (start, end) = (LineColumn { line, column }, LineColumn { line, column: column + length as u32 });
         Some((Location { path: self.units.store.files[file].path.clone(), start, end }, text))

@@ -1,6 +1,6 @@
 //! An actual argument after its evaluation.
 
-use camfort_syntax::{Expression, Part};
+use camfort_syntax::{Expression, Part, actual_index};
 
 use super::memory::Referent;
 use crate::trace::Trace;
@@ -22,6 +22,11 @@ pub(crate) struct Actual<'p> {
 }
 
 impl<'p> Actual<'p> {
+    /// Returns the argument for the dummy argument with a position and a name.
+    pub(crate) fn find<'a>(actuals: &'a [Self], position: usize, keyword: &str) -> Option<&'a Self> {
+        actual_index(&keyword, Some(position), actuals.iter().map(|actual| actual.keyword)).map(|index| &actuals[index])
+    }
+
     pub(crate) fn positional(referent: Referent<'p>) -> Self {
         let is_definable = matches!(referent, Referent::Whole(_) | Referent::Part(_));
         Actual {

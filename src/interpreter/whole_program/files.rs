@@ -74,6 +74,15 @@ pub struct GroupValue {
     pub item: Item,
 }
 
+/// A value that a run assumes for MPI.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RankFact {
+    /// The rank is 0. Every real run has such a rank.
+    Rank,
+    /// The number of ranks is 1. A real run may have any number.
+    Count,
+}
+
 /// The surroundings of a program. They number the *inputs*: the values that they supply, and the causes of failures. A
 /// [trace](crate::trace::Step::Input) refers to these numbers.
 ///
@@ -85,6 +94,8 @@ pub trait Files {
     fn take_work(&mut self) -> usize;
     /// Returns the arguments on the command line. If there are any, a further one is unknown, and not blank.
     fn arguments(&mut self) -> &[String];
+    /// Returns the number of a new input that stands for a value of MPI.
+    fn rank_input(&mut self, fact: RankFact) -> u32;
     /// Connects a unit to a file.
     fn open(&mut self, request: &OpenRequest) -> IoResult<()>;
     /// Disconnects a unit. `deletes` says whether its file is deleted, if that is known.

@@ -1,6 +1,7 @@
 //! Runs a whole program, and evaluates the values with which it starts.
 
 mod files;
+mod mpi;
 mod output;
 mod system;
 mod transfers;
@@ -13,7 +14,7 @@ use camfort_source::limits::Cutoff;
 use camfort_syntax::{Expression, InputOutput, UnitId, UnitKind};
 
 pub use self::files::{
-    Files, GroupValue, IoFailure, IoResult, Item, Member, OpenRequest, Output, STANDARD_INPUT, Source,
+    Files, GroupValue, IoFailure, IoResult, Item, Member, OpenRequest, Output, RankFact, STANDARD_INPUT, Source,
 };
 use crate::execution::{Budget, Fault, Halt, HaltKind};
 use crate::format;
@@ -48,6 +49,10 @@ pub struct ProgramRun {
     /// Whether the halt is an unhandled failure of input/output, a broken bound or an integer division by zero. Its
     /// trace is then that of the cause.
     pub has_crashed: bool,
+    /// Whether the halt is a broken bound. Its trace lacks the values from which that bound was computed.
+    pub has_broken_bound: bool,
+    /// The decisions that led to a crash.
+    pub crash_control: Trace,
     /// The dependences of all values on the inputs.
     pub traces: Traces,
     /// The latest texts that the program has written or stopped with, each with the decisions that led to it.
@@ -62,9 +67,16 @@ pub fn run_on_files<'p>(
     budget: Budget,
 ) -> Option<ProgramRun> {
     let (machine, halt) = run_main(program, file, Console::new(Some(files)), Traces::recording(), budget)?;
-    let Machine { world: Console { messages, crash, .. }, traces, .. } = machine;
+    let Machine { world: Console { messages, crash, crash_control, has_broken_bound, .. }, traces, .. } = machine;
     let messages = messages.iter().map(|message| (message.control, message.text())).collect();
-    Some(ProgramRun { has_crashed: crash.is_some(), halt: crash.or(halt), traces, messages })
+    Some(ProgramRun {
+        has_crashed: crash.is_some(),
+        halt: crash.or(halt),
+        has_broken_bound,
+        crash_control,
+        traces,
+        messages,
+    })
 }
 
 fn run_main<'p, 'f>(
@@ -168,11 +180,24 @@ struct Console<'f> {
     last_new_unit: i64,
     /// The first failure that ends a compiled program too, if that checks its bounds.
     crash: Option<Halt>,
+    crash_control: Trace,
+    has_broken_bound: bool,
+    /// Whether MPI has been initialised.
+    has_mpi: bool,
 }
 
 impl<'f> Console<'f> {
     fn new(files: Option<&'f mut dyn Files>) -> Self {
-        Console { files, printed: Vec::new(), messages: VecDeque::new(), last_new_unit: -9, crash: None }
+        Console {
+            files,
+            printed: Vec::new(),
+            messages: VecDeque::new(),
+            last_new_unit: -9,
+            crash: None,
+            crash_control: Trace::NONE,
+            has_broken_bound: false,
+            has_mpi: false,
+        }
     }
 
     fn remember(&mut self, mut message: Message) {
@@ -205,6 +230,7 @@ impl<'p> World<'p> for Console<'_> {
         // The subscript that broke its bound is the latest selector, and so becomes the nearest cause.
         let cause = machine.join_all(machine.selectors.clone());
         let cause = if cause == Trace::NONE { machine.control } else { cause };
+        machine.world.has_broken_bound = true;
         Err(machine.crash(fault, cause))
     }
 
@@ -254,6 +280,7 @@ impl<'p> Machine<'p, Console<'_>> {
     /// Records a failure that ends a compiled program too, and returns the halt.
     fn crash(&mut self, fault: Fault, cause: Trace) -> Box<Halt> {
         let halt = Halt { trace: cause, ..*self.halt(HaltKind::Fault(fault)) };
+        self.world.crash_control = self.join(self.world.crash_control, self.control);
         Box::new(self.world.crash.get_or_insert(halt).clone())
     }
 

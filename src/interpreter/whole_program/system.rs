@@ -1,6 +1,8 @@
 //! The intrinsic procedures through which a whole program asks about its command line, the time, its machine and
 //! its arithmetic.
 
+use camfort_syntax::intrinsics::{is_mpi_name, library_routine};
+
 use super::Console;
 use crate::machine::actual::Actual;
 use crate::machine::callee::Callee;
@@ -38,7 +40,8 @@ const UNPREDICTABLE: &[&str] = &[
     "time",
 ];
 
-/// Returns a constant of an intrinsic module that is not an integer. A class of IEEE numbers has the bits of one.
+/// Returns a constant of MPI, or one of an intrinsic module that is not an integer. A class of IEEE numbers has the
+/// bits of one.
 pub(super) fn module_constant(name: &str) -> Option<Data> {
     Some(match name {
         "c_null_char" => Data::Text([0].into()),
@@ -46,6 +49,10 @@ pub(super) fn module_constant(name: &str) -> Option<Data> {
         "ieee_quiet_nan" => Data::Token(f64::NAN.to_bits()),
         "ieee_positive_inf" => Data::Token(f64::INFINITY.to_bits()),
         "ieee_negative_inf" => Data::Token(f64::NEG_INFINITY.to_bits()),
+        "mpi_success" => Data::integer(0),
+        // These only size variables that MPI fills.
+        "mpi_status_size" | "mpi_max_processor_name" | "mpi_max_error_string" => Data::integer(256),
+        _ if is_mpi_name(name) => Data::Undefined(Type::Integer(4)),
         _ => return None,
     })
 }
@@ -72,6 +79,9 @@ impl<'p> Machine<'p, Console<'_>> {
                     self.assign_data(actual, Data::Undefined(Type::Unknown))?;
                 }
             }
+            name if let Some(routine) = library_routine(name).filter(|_| is_mpi_name(name)) => {
+                self.call_mpi(name, routine, actuals)?
+            }
             name => return self.not_modelled(format!("the procedure '{name}'")),
         }
         Ok(value.map(|value| Referent::Value(value.into())))
@@ -97,10 +107,7 @@ impl<'p> Machine<'p, Console<'_>> {
 
     /// Executes GET_COMMAND_ARGUMENT. The argument 0, which is the name of the program, is unknown.
     fn get_argument(&mut self, actuals: &[Actual<'p>]) -> Result<()> {
-        let named = |position: usize, keyword: &str| {
-            let by_keyword = actuals.iter().find(|actual| actual.keyword == Some(keyword));
-            by_keyword.or(actuals.get(position).filter(|actual| actual.keyword.is_none()))
-        };
+        let named = |position, keyword| Actual::find(actuals, position, keyword);
         let Some(number) = named(0, "number") else { return self.not_modelled("this GET_COMMAND_ARGUMENT") };
         let number = self.value_of(number.referent.clone())?.element(0);
         let number = self.as_integer(&number)?.value;
@@ -121,7 +128,7 @@ impl<'p> Machine<'p, Console<'_>> {
     }
 
     /// Gives every element of an argument one value.
-    fn assign_data(&mut self, actual: &Actual<'p>, data: Data) -> Result<()> {
+    pub(super) fn assign_data(&mut self, actual: &Actual<'p>, data: Data) -> Result<()> {
         if !self.is_present(&actual.referent) {
             return Ok(());
         }

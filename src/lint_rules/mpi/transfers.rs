@@ -5,29 +5,13 @@ use std::collections::BTreeSet;
 use camfort_semantics::names::external::MPI_DATATYPES;
 use camfort_semantics::names::{SymbolType, TypeCategory};
 use camfort_syntax::actual_index;
+use camfort_syntax::intrinsics::mpi_routines;
 use rustc_hash::FxHashMap;
 
 use super::facts::{Call, Key, ProcedureFacts, key};
 
 /// The maximum number of wrappers around an MPI call, and of copies of a datatype, that are followed.
 const MAX_WRAPPER_DEPTH: usize = 4;
-
-/// MPI procedures with their first dummy arguments. A nonblocking version has the same ones.
-const SIGNATURES: &[(&str, &str)] = &[
-    ("bcast", "buffer count datatype"),
-    ("send bsend rsend ssend recv send_init recv_init sendrecv_replace", "buf count datatype"),
-    ("sendrecv", "sendbuf sendcount sendtype dest sendtag recvbuf recvcount recvtype"),
-    ("reduce allreduce scan exscan", "sendbuf recvbuf count datatype op"),
-    ("reduce_scatter", "sendbuf recvbuf recvcounts datatype op"),
-    ("gather allgather scatter alltoall", "sendbuf sendcount sendtype recvbuf recvcount recvtype"),
-    ("gatherv allgatherv", "sendbuf sendcount sendtype recvbuf recvcounts displs recvtype"),
-    ("scatterv", "sendbuf sendcounts displs sendtype recvbuf recvcount recvtype"),
-    ("alltoallv", "sendbuf sendcounts sdispls sendtype recvbuf recvcounts rdispls recvtype"),
-    ("pack", "inbuf incount datatype"),
-    ("unpack", "- insize position outbuf outcount datatype"),
-    ("file_read file_write file_read_all file_write_all", "fh buf count datatype"),
-    ("file_read_at file_write_at file_read_at_all file_write_at_all", "fh offset buf count datatype"),
-];
 
 /// A predefined datatype: its name, its type, and the bytes in one number, or in one part of a complex number.
 pub(super) type Datatype = (&'static str, TypeCategory, i64);
@@ -80,23 +64,18 @@ pub(super) struct Transfer {
 /// Returns the buffers of the MPI procedures, each with the key of its procedure.
 fn library_transfers() -> Vec<(Key, Transfer)> {
     let mut transfers = Vec::new();
-    for (name, dummies) in
-        SIGNATURES.iter().flat_map(|(names, dummies)| names.split(' ').map(move |name| (name, dummies)))
-    {
-        let operand = |specific_name: &str, shared_name: &str| {
-            let matching_dummy =
-                dummies.split(' ').enumerate().find(|(_, dummy)| [specific_name, shared_name].contains(dummy));
-            matching_dummy.map_or(Operand::Unknown, |(position, dummy)| Operand::Argument(position, key(dummy)))
-        };
-        for (side, _) in dummies.split(' ').filter_map(|dummy| dummy.split_once("buf")) {
+    for (name, routine) in mpi_routines() {
+        let operand = |position: usize| Operand::Argument(position, key(&routine.dummies[position]));
+        for buffer in &routine.buffers {
+            let Some(datatype) = buffer.unit.map(operand) else { continue };
             let transfer = Transfer {
-                buffer: operand(&format!("{side}buf"), "buffer"),
-                count: operand(&format!("{side}count"), "count"),
-                datatype: operand(&format!("{side}type"), "datatype"),
-                is_reduced: dummies.ends_with(" op"),
+                buffer: operand(buffer.position),
+                count: buffer.count.map_or(Operand::Unknown, operand),
+                datatype,
+                is_reduced: routine.position("op").is_some(),
                 is_type_checked: false,
             };
-            transfers.extend(["mpi_", "mpi_i"].map(|prefix| (key(format!("{prefix}{name}")), transfer)));
+            transfers.push((key(name), transfer));
         }
     }
     transfers

@@ -1,5 +1,153 @@
 //! Procedures of common libraries whose source is usually absent: BLAS, the main LAPACK drivers, MPI, NetCDF and
 //! OpenMP. A library is compiled without its callers' modules, so its procedures can change only their arguments.
+//!
+//! `grammar/libraries.toml` has the facts, and explains its notation.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use rustc_hash::FxHashMap;
+use serde::Deserialize;
+
+/// A routine that the table describes. Positions count from 0.
+#[derive(Debug)]
+pub struct LibraryRoutine {
+    /// The names of the dummy arguments.
+    pub dummies: Vec<String>,
+    /// The positions of the arguments that the routine may change.
+    pub outputs: Vec<usize>,
+    /// The arguments that are buffers.
+    pub buffers: Vec<Buffer>,
+    /// What the routine does beyond the call.
+    pub effect: Option<LastingEffect>,
+}
+
+/// An argument that is the start of some elements.
+#[derive(Clone, Copy, Debug)]
+pub struct Buffer {
+    /// The position of the argument.
+    pub position: usize,
+    /// The position of its count, unless it has several.
+    pub count: Option<usize>,
+    /// The position of its MPI datatype or its BLAS increment, if it has one.
+    pub unit: Option<usize>,
+    /// Whether every call, on every rank, uses at least as many elements as the count says.
+    pub is_certain: bool,
+}
+
+/// The effect of a routine on the operations that outlast a call.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum LastingEffect {
+    /// It begins an operation on its buffers, which lasts until its request is ended.
+    Starts,
+    /// It binds its buffers to a persistent request.
+    Prepares,
+    /// It begins the operations of persistent requests.
+    Activates,
+    /// It waits for all its requests.
+    Ends,
+    /// It waits for one of its requests.
+    EndsOne,
+    /// It ends any number of its requests.
+    MayEnd,
+    /// It keeps the addresses of its arguments, without a request.
+    Keeps,
+}
+
+impl LibraryRoutine {
+    /// Parses a list of arguments in the notation of the table.
+    fn new<'a>(arguments: impl Iterator<Item = &'a str> + Clone, effect: Option<LastingEffect>) -> Self {
+        let name = |argument: &str| argument.split(['<', '>', '[']).find(|part| !part.is_empty()).map(str::to_owned);
+        let dummies = arguments.clone().filter_map(name).collect();
+        let mut routine = LibraryRoutine { dummies, outputs: Vec::new(), buffers: Vec::new(), effect };
+        for (position, argument) in arguments.enumerate() {
+            routine.outputs.extend(argument.contains('>').then_some(position));
+            if let [_, count, unit, mark] = Vec::from_iter(argument.split(['[', ',', ']']))[..] {
+                let [count, unit] = [count, unit].map(|name| {
+                    (!name.is_empty()).then(|| routine.position(name).expect("a buffer names arguments of its routine"))
+                });
+                routine.buffers.push(Buffer { position, count, unit, is_certain: mark.is_empty() });
+            }
+        }
+        routine
+    }
+
+    /// Returns the position of the dummy argument with a name.
+    pub fn position(&self, dummy: &str) -> Option<usize> {
+        self.dummies.iter().position(|name| name == dummy)
+    }
+
+    /// Returns whether the routine may use the addresses of its arguments after it has returned.
+    pub fn keeps_addresses(&self) -> bool {
+        matches!(self.effect, Some(LastingEffect::Starts | LastingEffect::Prepares | LastingEffect::Keeps))
+    }
+}
+
+/// The table as it is written.
+#[derive(Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+struct Table {
+    family: Vec<Family>,
+    after_lwork: BTreeMap<String, [usize; 2]>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Family {
+    forms: Vec<Form>,
+    routines: BTreeMap<String, String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Form {
+    names: String,
+    #[serde(default)]
+    last: String,
+    effect: Option<LastingEffect>,
+}
+
+static TABLE: LazyLock<Table> =
+    LazyLock::new(|| toml::from_str(include_str!("../../../grammar/libraries.toml")).expect("the table is valid"));
+
+static ROUTINES: LazyLock<FxHashMap<String, LibraryRoutine>> = LazyLock::new(|| {
+    let mut routines = FxHashMap::default();
+    for family in &TABLE.family {
+        for (stems, arguments) in &family.routines {
+            for Form { names, last, effect } in &family.forms {
+                let arguments = arguments.split_whitespace().chain(last.split_whitespace());
+                let names = stems.split(' ').flat_map(|stem| names.split(' ').map(move |name| name.replace('*', stem)));
+                routines.extend(names.map(|name| (name, LibraryRoutine::new(arguments.clone(), *effect))));
+            }
+        }
+    }
+    routines
+});
+
+/// Returns the description of the library routine with a lower-case name, if the table has one.
+pub fn library_routine(name: &str) -> Option<&'static LibraryRoutine> {
+    // The profiling interface of MPI repeats every routine.
+    ROUTINES.get(if name.starts_with("pmpi_") { &name[1..] } else { name })
+}
+
+/// Returns all routines of MPI with their names, in no particular order.
+pub fn mpi_routines() -> impl Iterator<Item = (&'static str, &'static LibraryRoutine)> {
+    ROUTINES.iter().map(|(name, routine)| (name.as_str(), routine)).filter(|(name, _)| is_mpi_name(name))
+}
+
+/// Returns the position of WORK in a call of a LAPACK routine with `count` arguments. LWORK follows it.
+pub fn work_position(name: &str, count: usize) -> Option<usize> {
+    let stem = name.strip_prefix(['s', 'd', 'c', 'z'])?;
+    let (_, trailing_counts) =
+        TABLE.after_lwork.iter().find(|(stems, _)| stems.split(' ').any(|other| other == stem))?;
+    count.checked_sub(trailing_counts[usize::from(name.starts_with(['c', 'z']))] + 2)
+}
+
+/// Returns whether a lower-case name belongs to MPI.
+pub fn is_mpi_name(name: &str) -> bool {
+    MPI_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
+}
 
 /// The arguments that a library procedure may change.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -13,9 +161,7 @@ pub enum LibraryProcedure {
 /// Returns the arguments that the library procedure with this lower-case name may change, or `None` if no known library
 /// has the procedure.
 pub fn library_procedure(name: &str) -> Option<LibraryProcedure> {
-    let procedure =
-        blas_or_lapack_outputs(name).or_else(|| look_up(OTHER_PROCEDURES, name)).map(LibraryProcedure::ChangesOnly);
-    procedure.or_else(|| {
+    library_routine(name).map(|routine| LibraryProcedure::ChangesOnly(&routine.outputs)).or_else(|| {
         let mut prefixes = [MPI_PREFIXES, NETCDF_PREFIXES, OPENMP_PREFIXES].into_iter().flatten();
         (prefixes.any(|prefix| name.starts_with(prefix)) || is_lapack_name(name))
             .then_some(LibraryProcedure::ChangesAnyArgument)
@@ -29,13 +175,6 @@ pub const NETCDF_PREFIXES: &[&str] = &["nf90_", "nf_", "nf90mpi_", "nfmpi_"];
 /// The prefixes of OpenMP names.
 pub const OPENMP_PREFIXES: &[&str] = &["omp_", "kmp_", "openmp_"];
 
-/// Returns the positions of the arguments that a BLAS or LAPACK procedure changes. `name` starts with a type letter, as
-/// in `daxpy` or `zgemm`.
-fn blas_or_lapack_outputs(name: &str) -> Option<&'static [usize]> {
-    let rest = name.strip_prefix(['s', 'd', 'c', 'z'])?;
-    look_up(BLAS, rest).or_else(|| look_up(LAPACK, rest))
-}
-
 /// Returns whether a name follows the naming scheme of LAPACK and ScaLAPACK: a type, a kind of matrix and a computation
 /// (LAPACK Users' Guide, "Naming Scheme"). Computations that take a callback (`es`, `esx`) are excluded.
 fn is_lapack_name(name: &str) -> bool {
@@ -48,58 +187,24 @@ fn is_lapack_name(name: &str) -> bool {
         .is_some_and(|(matrix, computation)| is_among(matrix, MATRICES) && is_among(computation, COMPUTATIONS))
 }
 
-fn look_up(table: &'static [(&'static str, &'static [usize])], name: &str) -> Option<&'static [usize]> {
-    table.binary_search_by_key(&name, |(procedure_name, _)| procedure_name).ok().map(|index| table[index].1)
-}
-
-/// The BLAS procedures, without their type letter, each with the positions of the arguments that it changes.
-#[rustfmt::skip]
-const BLAS: &[(&str, &[usize])] = &[
-    ("asum", &[]), ("axpy", &[4]), ("copy", &[3]), ("dot", &[]), ("dotc", &[]), ("dotu", &[]), ("gbmv", &[11]),
-    ("gemm", &[11]), ("gemv", &[9]), ("ger", &[7]), ("gerc", &[7]), ("geru", &[7]), ("hbmv", &[9]), ("hemm", &[10]),
-    ("hemv", &[8]), ("her", &[5]), ("her2", &[7]), ("her2k", &[10]), ("herk", &[8]), ("hpmv", &[7]), ("hpr", &[5]),
-    ("hpr2", &[7]), ("nrm2", &[]), ("rot", &[1, 3]), ("rotg", &[0, 1, 2, 3]), ("rotm", &[1, 3]),
-    ("rotmg", &[0, 1, 2, 4]), ("sbmv", &[9]), ("scal", &[2]), ("spmv", &[7]), ("spr", &[5]), ("spr2", &[7]),
-    ("swap", &[1, 3]), ("symm", &[10]), ("symv", &[8]), ("syr", &[5]), ("syr2", &[7]), ("syr2k", &[10]),
-    ("syrk", &[8]), ("tbmv", &[7]), ("tbsv", &[7]), ("tpmv", &[5]), ("tpsv", &[5]), ("trmm", &[9]), ("trmv", &[6]),
-    ("trsm", &[9]), ("trsv", &[6]),
-];
-
-/// Drivers and computational procedures of LAPACK whose arguments are the same for all types.
-#[rustfmt::skip]
-const LAPACK: &[(&str, &[usize])] = &[
-    ("gels", &[4, 6, 8, 10]), ("gesv", &[2, 4, 5, 7]), ("getrf", &[2, 4, 5]), ("getri", &[1, 4, 6]),
-    ("getrs", &[6, 8]), ("gtsv", &[2, 3, 4, 5, 7]), ("heev", &[3, 5, 6, 8, 9]), ("lacpy", &[5]), ("laset", &[5]),
-    ("posv", &[3, 5, 7]), ("potrf", &[2, 4]), ("potri", &[2, 4]), ("potrs", &[5, 7]), ("syev", &[3, 5, 6, 8]),
-    ("sytrf", &[2, 4, 5, 7]), ("trtrs", &[7, 9]),
-];
-
-/// The library procedures that no other table covers, each with the positions of the arguments that it changes.
-#[rustfmt::skip]
-const OTHER_PROCEDURES: &[(&str, &[usize])] = &[
-    ("csrot", &[1, 3]), ("csscal", &[2]), ("dcabs1", &[]), ("dsdot", &[]), ("dzasum", &[]), ("dznrm2", &[]),
-    ("icamax", &[]), ("idamax", &[]), ("ilaenv", &[]), ("isamax", &[]), ("izamax", &[]), ("lsame", &[]),
-    ("mpi_allgather", &[3, 7]), ("mpi_allgatherv", &[3, 8]), ("mpi_allreduce", &[1, 6]), ("mpi_alltoall", &[3, 7]),
-    ("mpi_alltoallv", &[4, 9]), ("mpi_barrier", &[1]), ("mpi_bcast", &[0, 5]), ("mpi_bsend", &[6]),
-    ("mpi_comm_dup", &[1, 2]), ("mpi_comm_rank", &[1, 2]), ("mpi_comm_size", &[1, 2]), ("mpi_comm_split", &[3, 4]),
-    ("mpi_finalize", &[0]), ("mpi_gather", &[3, 8]), ("mpi_gatherv", &[3, 9]), ("mpi_get_count", &[2, 3]),
-    ("mpi_init", &[0]), ("mpi_irecv", &[0, 6, 7]), ("mpi_isend", &[6, 7]), ("mpi_recv", &[0, 6, 7]),
-    ("mpi_reduce", &[1, 7]), ("mpi_rsend", &[6]), ("mpi_scatter", &[3, 8]), ("mpi_scatterv", &[4, 9]),
-    ("mpi_send", &[6]), ("mpi_sendrecv", &[5, 11, 12]), ("mpi_ssend", &[6]), ("mpi_wait", &[0, 1, 2]),
-    ("mpi_waitall", &[1, 2, 3]), ("mpi_wtime", &[]), ("nf90_def_dim", &[3]), ("nf90_put_att", &[]),
-    ("nf90_put_var", &[]), ("nf_def_dim", &[3]), ("scabs1", &[]), ("scasum", &[]), ("scnrm2", &[]),
-    ("sdsdot", &[]), ("zdrot", &[1, 3]), ("zdscal", &[2]),
-];
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn tables_are_in_order() {
-        for table in [BLAS, LAPACK, OTHER_PROCEDURES] {
-            assert!(table.is_sorted_by_key(|(name, _)| name), "{table:?}");
-        }
+    fn each_form_has_its_buffers_and_its_request() {
+        let buffers = |name| {
+            let routine = library_routine(name).expect("the table has the routine");
+            (
+                Vec::from_iter(routine.buffers.iter().map(|buffer| (buffer.position, buffer.count, buffer.unit))),
+                routine.position("request"),
+            )
+        };
+        let gathered = vec![(0, Some(1), Some(2)), (3, None, Some(6))];
+        assert_eq!(buffers("mpi_allgatherv"), (gathered.clone(), None));
+        assert_eq!(buffers("pmpi_iallgatherv"), (gathered.clone(), Some(8)));
+        assert_eq!(buffers("mpi_allgatherv_init"), (gathered, Some(9)));
+        assert_eq!(buffers("mpi_recv_init").1, Some(6));
     }
 
     #[test]

@@ -170,7 +170,7 @@ fn the_run_gives_up_where_it_would_have_to_guess() {
     for (statements, reason) in [
         ("call cpu_time(t)\nif (t > 1) read (10, *) k", "a condition depends on an undefined value"),
         ("call cpu_time(t)\nif (t > 1) k = 2\nif (k > 1) stop", "a condition depends on an undefined value"),
-        ("call mpi_init(k)", "the procedure 'mpi_init' is not modelled"),
+        ("call start_up(k)", "the procedure 'start_up' is not modelled"),
         ("call execute_command_line('touch made')", "is not modelled"),
         ("open (11, file='made', form='unformatted')\nwrite (11) 1\nrewind (11)\nread (11) k", "unformatted"),
         ("open (11, file='other', status='old')", "'other' is not beside the data"),
@@ -311,4 +311,18 @@ fn a_deck_passes_only_if_one_of_its_values_was_tested() {
             assert_eq!(printed.contains("no test of a value"), status == 2, "{source}{printed}");
         }
     }
+}
+
+#[test]
+fn an_mpi_program_runs_as_one_rank_whose_number_and_count_cause_no_finding() {
+    let start = "call mpi_init(ierr)\ncall mpi_comm_rank(mpi_comm_world, me, ierr)\n\
+                 call mpi_comm_size(mpi_comm_world, np, ierr)\nif (me == 0) read (10, *) n\n\
+                 call mpi_bcast(n, 1, mpi_integer, 0, mpi_comm_world, ierr)";
+    let source = |test: &str| program("use mpi", &format!("{start}\nif ({test}) error stop 'invalid'"));
+    assert_checks(
+        &source("n < 1"),
+        &[("4\n", "ended normally"), ("0\n", "in.dat:1:1: I002 error"), ("x\n", "in.dat:1:1: I001 error")],
+    );
+    assert_checks(&source("n /= np"), &[("4\n", "")]);
+    assert_checks(&source("n > me"), &[("4\n", "")]);
 }

@@ -19,6 +19,7 @@ mod owners;
 mod queues;
 mod reductions;
 mod regions;
+mod requests;
 mod teams;
 mod touch;
 mod unseen;

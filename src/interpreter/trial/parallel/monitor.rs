@@ -11,6 +11,7 @@ use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use super::touch::{Touch, Worker};
+use crate::machine::Use;
 use crate::machine::memory::{SlotId, View};
 use crate::parallel::DirectivePlace;
 use crate::program::directives::plan::{DataItem, Division, Plan, PrivateVariable, Reduction};
@@ -318,6 +319,18 @@ pub(super) struct Queues {
     pub(super) numbers: FxHashMap<Rc<str>, Option<i64>>,
     /// Whether the accesses are those of a procedure of MPI. Two messages may use different parts of one array.
     pub(super) is_in_mpi: bool,
+    /// The buffers of each persistent request, by the address of its handle.
+    pub(super) prepared: BTreeMap<usize, Vec<HeldElement>>,
+    /// The number of waits that have each ended an unknown one of the pending requests.
+    pub(super) single_waits: usize,
+}
+
+/// An element of the buffer of a request.
+#[derive(Clone, Copy)]
+pub(super) struct HeldElement {
+    pub(super) address: usize,
+    pub(super) kind: Use,
+    pub(super) doubt: Option<&'static str>,
 }
 
 impl Queues {

@@ -2,38 +2,16 @@
 //! input/output.
 
 use std::ops::Range;
-use std::rc::Rc;
 
 use smallvec::SmallVec;
 
 use super::monitor::{Pending, Queue, Queues};
 use super::touch::{Touch, Worker};
 use super::{Machine, Suspicion};
-use crate::machine::actual::Actual;
-use crate::machine::memory::{Referent, View};
-use crate::machine::{Result, Use};
+use crate::machine::Use;
+use crate::machine::memory::Referent;
 use crate::parallel::{DirectivePlace, FlawKind};
 use crate::program::directives::plan::Plan;
-use crate::value::{Data, Integer};
-
-/// The nonblocking procedures of MPI. Each has its buffers, and the position of its request.
-const REQUESTS: [(&str, &[Buffer], usize); 12] = [
-    ("mpi_iallgather", &[(0, Use::Read, 1), (3, Use::Write, 4)], 7),
-    ("mpi_iallreduce", &[(0, Use::Read, 2), (1, Use::Write, 2)], 6),
-    ("mpi_ialltoall", &[(0, Use::Read, 1), (3, Use::Write, 4)], 7),
-    ("mpi_ibcast", &[(0, Use::Write, 1)], 5),
-    ("mpi_ibsend", &[(0, Use::Read, 1)], 6),
-    ("mpi_igather", &[(0, Use::Read, 1), (3, Use::Write, 4)], 8),
-    ("mpi_irecv", &[(0, Use::Write, 1)], 6),
-    ("mpi_ireduce", &[(0, Use::Read, 2), (1, Use::Write, 2)], 7),
-    ("mpi_irsend", &[(0, Use::Read, 1)], 6),
-    ("mpi_iscatter", &[(0, Use::Read, 1), (3, Use::Write, 4)], 8),
-    ("mpi_isend", &[(0, Use::Read, 1)], 6),
-    ("mpi_issend", &[(0, Use::Read, 1)], 6),
-];
-
-/// The position of a buffer, its use, and the position of its count, which the type follows.
-type Buffer = (usize, Use, usize);
 
 impl<'p> Machine<'p> {
     /// Executes the ASYNC clause of a directive, and its wait. With ASYNC, only that queue waits.
@@ -125,72 +103,6 @@ impl<'p> Machine<'p> {
         });
     }
 
-    /// Ends the requests that a procedure gets, unless it starts one. A wait that gets none of them ends all.
-    pub(super) fn end_requests(&mut self, callee: &str, actuals: &[Actual<'p>]) -> Result<()> {
-        if self.world.monitor.queues.is_empty() || REQUESTS.iter().any(|(name, ..)| *name == callee) {
-            return Ok(());
-        }
-        // The first argument of MPI_WAITALL counts the requests, and an element stands for the rest of its array.
-        let is_for_all = callee.ends_with("all");
-        let count = match actuals.first().filter(|_| is_for_all && callee.starts_with("mpi_")) {
-            Some(count) => self.count(count)?.filter(|count| !count.form.has_terms()),
-            None => None,
-        };
-        let handles = |view: Rc<View>| {
-            let span = view
-                .parent
-                .as_ref()
-                .filter(|_| is_for_all)
-                .map_or(view.span(), |parent| view.address(0)..parent.span().end);
-            span.start..count.map_or(span.end, |count| span.end.min(span.start + count.value.max(0) as usize))
-        };
-        let spans =
-            Vec::from_iter(actuals.iter().filter_map(|actual| self.memory.cells_of(&actual.referent)).map(handles));
-        let is_passed = |pending: &Pending| matches!(pending.queues[0], Queue::Request(handle) if spans.iter().any(|span| span.contains(&handle)));
-
-        let queues = &mut self.world.monitor.queues;
-        let ends_all = callee.contains("wait") && !queues.pending.values().flatten().any(is_passed);
-        queues.retain(|pending| {
-            let is_meant = is_passed(pending) || ends_all && matches!(pending.queues[0], Queue::Request(_));
-            let may_go_on = is_meant && callee.starts_with("mpi_test");
-            pending.doubt = may_go_on.then_some("a test may have ended the operation").or(pending.doubt);
-            !is_meant || may_go_on
-        });
-        Ok(())
-    }
-
-    /// Lets a nonblocking procedure of MPI hold its buffers.
-    pub(super) fn start_request(&mut self, callee: &str, actuals: &[Actual<'p>]) -> Result<()> {
-        let Some(&(_, buffers, position)) = REQUESTS.iter().find(|(name, ..)| *name == callee) else { return Ok(()) };
-        let handle = actuals.get(position).filter(|handle| handle.keyword.is_none());
-        let Some(handle) = handle.and_then(|handle| self.memory.cells_of(&handle.referent)) else { return Ok(()) };
-
-        for &(buffer, kind, count_position) in buffers {
-            let Some(mut view) = self.memory.cells_of(&actuals[buffer].referent) else { continue };
-            if view.parent.is_some() {
-                view = self.rest_of_array(&view);
-            }
-            // Any other type may select any elements of the buffer.
-            let is_basic = actuals[count_position + 1].name.is_some_and(|name| name.starts_with("mpi_"));
-            let count = self.count(&actuals[count_position])?.filter(|_| is_basic);
-            for index in 0..count.map_or(view.length(), |count| view.length().min(count.value.max(0) as usize)) {
-                // The count may be invented, so only the first element is certain to be in the message.
-                let is_certain = count.is_some_and(|count| index == 0 || !count.form.has_terms());
-                let doubt = (!is_certain).then_some("the element may not be part of the message");
-                self.hold(Queue::Request(handle.address(0)), view.address(index), kind, doubt);
-            }
-        }
-        Ok(())
-    }
-
-    fn count(&mut self, actual: &Actual<'p>) -> Result<Option<Integer>> {
-        let value = self.unwatched(|machine| machine.value_of(actual.referent.clone()))?;
-        Ok(match value.elements().first().map(|value| &value.data) {
-            Some(&Data::Integer(count, _)) => Some(count),
-            _ => None,
-        })
-    }
-
     /// Lets an asynchronous READ or WRITE hold an item.
     pub(in crate::trial) fn hold_item(&mut self, item: &Referent<'p>, kind: Use) {
         if let Some(view) = self.memory.cells_of(item) {
@@ -203,7 +115,7 @@ impl<'p> Machine<'p> {
         self.world.monitor.queues.retain(|pending| pending.queues[0] != Queue::Files);
     }
 
-    fn hold(&mut self, queue: Queue, address: usize, kind: Use, doubt: Option<&'static str>) {
+    pub(super) fn hold(&mut self, queue: Queue, address: usize, kind: Use, doubt: Option<&'static str>) {
         let touch = Touch { is_invented: false, ..self.touch(kind) };
         for is_on_device in [false, true] {
             let accesses = self.world.monitor.queues.pending.entry((address, is_on_device)).or_default();

@@ -4,7 +4,7 @@
 //! after one.
 
 use camfort_project::workspace::Side::New;
-use camfort_syntax::intrinsics::MPI_PREFIXES;
+use camfort_syntax::intrinsics::is_mpi_name;
 
 use crate::align::dimensions::element_count;
 use crate::layout::calls::ProceduresByName;
@@ -76,7 +76,7 @@ pub(crate) fn may_exceed_section<'s>(
 
 fn is_mpi_buffer(argument: &ArrayUse) -> bool {
     let UseKind::Argument(procedure, _) = &argument.role else { return false };
-    MPI_PREFIXES.iter().any(|prefix| procedure.text().starts_with(prefix))
+    is_mpi_name(procedure.text())
 }
 
 /// Returns whether a count is one inquiry, such as `size(u(:,1))`, without a factor or another term.
