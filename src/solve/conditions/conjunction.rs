@@ -1,5 +1,6 @@
 //! A conjunction of linear constraints, with the disjunctions that the search has not yet split into cases.
 
+use petgraph::unionfind::UnionFind;
 use smallvec::SmallVec;
 
 use super::linear::{LinearConstraint, Row, Variable};
@@ -42,10 +43,9 @@ impl<'p> Conjunction<'p> {
 
     /// Splits the conjunction into independent conjunctions that share no variables, ordered by their first constraint.
     pub(super) fn independent_parts(self, variable_count: usize) -> Vec<Self> {
-        let mut sets = UnionFind((0..variable_count as Variable).collect());
+        let mut sets = UnionFind::new(variable_count);
         for row in self.equalities.iter().chain(&self.inequalities) {
-            let first = row.atoms().next().copied();
-            row.atoms().for_each(|&variable| sets.unite(first, variable));
+            unite_atoms(&mut sets, row, &mut None);
         }
         for disjunction in &self.disjunctions {
             let mut first = None;
@@ -55,7 +55,7 @@ impl<'p> Conjunction<'p> {
         // Constraints without variables go to the first part.
         let mut part_numbers = vec![usize::MAX; variable_count.max(1)];
         let mut number_of = |variable: Option<Variable>, parts: &mut Vec<Self>| {
-            let number = &mut part_numbers[variable.map_or(0, |variable| sets.find(variable) as usize)];
+            let number = &mut part_numbers[variable.map_or(0, |variable| sets.find_mut(variable) as usize)];
             if *number == usize::MAX {
                 *number = parts.len();
                 parts.push(Conjunction::default());
@@ -78,37 +78,18 @@ impl<'p> Conjunction<'p> {
     }
 }
 
-/// A union-find structure over variables. Each entry is the variable's parent, or the variable itself.
-struct UnionFind(Vec<Variable>);
-
-impl UnionFind {
-    /// Returns the representative of a variable's set.
-    fn find(&mut self, variable: Variable) -> Variable {
-        let mut current = variable;
-        while self.0[current as usize] != current {
-            self.0[current as usize] = self.0[self.0[current as usize] as usize];
-            current = self.0[current as usize];
-        }
-        current
-    }
-
-    fn unite(&mut self, first: Option<Variable>, second: Variable) {
-        let Some(first) = first else { return };
-        let (first_root, second_root) = (self.find(first), self.find(second));
-        self.0[second_root as usize] = first_root;
-    }
-}
-
 /// Merges all variables of a constraint into one union-find set, the set of the variable `first`.
-fn unite_variables(sets: &mut UnionFind, constraint: &LinearConstraint, first: &mut Option<Variable>) {
+fn unite_variables(sets: &mut UnionFind<Variable>, constraint: &LinearConstraint, first: &mut Option<Variable>) {
     match constraint {
         LinearConstraint::All(operands) | LinearConstraint::Any(operands) => {
             operands.iter().for_each(|part| unite_variables(sets, part, first))
         }
-        LinearConstraint::NotNegative(row) | LinearConstraint::Zero(row) => {
-            for &variable in row.atoms() {
-                sets.unite(Some(*first.get_or_insert(variable)), variable);
-            }
-        }
+        LinearConstraint::NotNegative(row) | LinearConstraint::Zero(row) => unite_atoms(sets, row, first),
+    }
+}
+
+fn unite_atoms(sets: &mut UnionFind<Variable>, row: &Row, first: &mut Option<Variable>) {
+    for &variable in row.atoms() {
+        sets.union(*first.get_or_insert(variable), variable);
     }
 }

@@ -1,7 +1,7 @@
 //! The conditions around a statement. A test of a loop counter, such as `if (k > 1)`, narrows the counter's range.
 
 use camfort_semantics::flow::FlowPosition;
-use camfort_source::limits::{Cutoff, Hint};
+use camfort_source::limits::Cutoff;
 use camfort_stencil::formula::seed;
 use camfort_syntax::forms::unparenthesised;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementKind, UnaryOperator};
@@ -13,8 +13,6 @@ use crate::snapshot::footprints::{contiguous_union, range_ends, triplet};
 
 /// The number of enclosing constructs, and of branches in each, that identify a region.
 const MAX_CONTEXT: Cutoff = Cutoff::new(16, "constructs or branches around a statement");
-/// The number of attempts to express a condition as a range, which is enough for four boundary rows in any order.
-const MAX_PASSES: Hint = 4;
 
 /// The conditions under which a statement is executed.
 #[derive(Default)]
@@ -55,18 +53,19 @@ impl GuardedRegion {
         }
 
         // A test such as `k /= n-1` narrows the range only after `k /= n` has done so.
-        for pass in 1..=MAX_PASSES {
-            for conjunct @ (test_position, condition, is_true) in std::mem::take(&mut conjuncts) {
-                let narrowed_range = region.restricted_range(values, test_position, condition, is_true);
-                if narrowed_range.is_none() && pass < MAX_PASSES {
-                    conjuncts.push(conjunct);
-                    continue;
-                }
-                let condition = values.scalars.expression_context(test_position).resolve(condition);
-                region.add_condition(seed(&(condition, is_true)), narrowed_range.is_some());
-                region.narrowed_ranges.extend(narrowed_range);
-            }
+        let hash = |(position, condition, is_true)| {
+            seed(&(values.scalars.expression_context(position).resolve(condition), is_true))
+        };
+        let mut open_count = None;
+        while open_count.replace(conjuncts.len()) != Some(conjuncts.len()) {
+            conjuncts.retain(|&conjunct @ (position, condition, is_true)| {
+                let Some(range) = region.restricted_range(values, position, condition, is_true) else { return true };
+                region.add_condition(hash(conjunct), true);
+                region.narrowed_ranges.extend([range]);
+                false
+            });
         }
+        conjuncts.into_iter().for_each(|conjunct| region.add_condition(hash(conjunct), false));
         region
     }
 
