@@ -201,7 +201,7 @@ fn a_scheme_is_found_on_a_window_and_at_an_index_from_a_table() {
         format!("dl = {centre} - {left}\ndr = {right} - {centre}\n{result} = {centre} + {KOREN}*dl/2")
     };
     let at_index = format!("k = places(i)\n{}", scheme(["q(k-1)", "q(k)", "q(k+1)"], "f(k)"));
-    let on_window = format!("function g(v)\nreal v(-1:1)\n{}\nend function", scheme(["v(-1)", "v(0)", "v(1)"], "g"));
+    let on_window = format!("function g(v)\nreal v(-2:2)\n{}\nend function", scheme(["v(-1)", "v(0)", "v(1)"], "g"));
     for text in [file(&at_index, "").replace("real shared", "integer places(9)"), file("", &on_window)] {
         let output = Folder::with(&[("a.f90", &text)]).run(&["infer", "--diff"]).output;
         assert_eq!(output.matches("limited)").count(), 1, "{output}");
