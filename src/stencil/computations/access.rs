@@ -152,7 +152,7 @@ impl ArrayAccess {
 
     /// Returns the meaning of `pointed` without arguments in each dimension. A dimension may be free or fixed only if
     /// the left side has no dimension left for it to follow, so that `a(i,1)` cannot pass for `a(i,j)`. Fixed
-    /// indices may differ only if they are numbers, like those of components.
+    /// indices may differ only if they are numbers or sums of names, like those of components.
     pub fn pointed_components(&self) -> Vec<Component<Interval>> {
         (0..self.default_dimensions.len()).map(|dimension| self.pointed_component(dimension)).collect()
     }
@@ -165,13 +165,22 @@ impl ArrayAccess {
         let indices = || self.reads.iter().map(|read| read.offsets[dimension].map(DecodedIndex::decode));
         let are_fixed = indices().all(|index| index.is_some_and(|index| index.direction().is_none()));
         if are_fixed {
-            let name = indices().flatten().find(|index| matches!(index, DecodedIndex::Named(_)));
+            let are_equal = indices().all(|index| Some(index) == indices().next());
+            let is_binding = |index: &DecodedIndex| are_equal || !self.is_sum_of_names(dimension, *index);
+            let name = indices().flatten().filter(|index| matches!(index, DecodedIndex::Named(_))).find(is_binding);
             name.map_or(Component::Unconstrained, |name| Component::Within(Interval::from_index(name)))
         } else if indices().flatten().any(|index| index.direction() == Some(Direction::Free)) {
             Component::Within(Interval::from_offsets(Direction::Free, 0, 0))
         } else {
             Component::Within(Interval::ORIGIN)
         }
+    }
+
+    /// Returns whether a fixed index is written as a sum of several names, such as `first+tracer`.
+    fn is_sum_of_names(&self, dimension: usize, index: DecodedIndex) -> bool {
+        let mut texts = self.classified.iter().filter_map(|read| read.based_index(dimension)?.written.as_deref());
+        let has_second_name = |text: &str| text.split(['+', '-']).skip(1).any(|term| term.parse::<u64>().is_err());
+        texts.any(|text| has_second_name(text) && DecodedIndex::named(text) == index)
     }
 }
 

@@ -197,3 +197,12 @@ fn an_option_overrides_the_key_for_another_kind_of_comment() {
     assert!(run("regions = true", "--schemes").output.contains("diff"));
     assert_eq!(run("regions = true\nschemes = true", "--list").status, 2);
 }
+
+#[test]
+fn a_bare_pointed_still_covers_components_that_are_sums_of_names() {
+    let text = "subroutine s(n, t, b, nnew, ntrc, jp, jq)\ninteger, parameter :: itemp = 1\nreal t(n,3,9), b(n)\n\
+                do i = 1, n - 1\nz = t(i,nnew,itemp)\n!= stencil readOnce, forward(depth=1, dim=1)*pointed :: t\n\
+                b(i) = z*t(i+1,nnew,itemp+ntrc+jp)/t(i+1,nnew,itemp+ntrc+jq)\nend do\nend\n";
+    let checked = Folder::with(&[("a.f90", text)]).run(&["check"]);
+    assert_eq!(checked.status, 0, "{}", checked.output);
+}
