@@ -18,7 +18,7 @@ pub struct LibraryRoutine {
     pub outputs: Vec<usize>,
     /// The arguments that are buffers.
     pub buffers: Vec<Buffer>,
-    /// What the routine does beyond the call.
+    /// The effect of the routine on operations that continue after it returns.
     pub effect: Option<LastingEffect>,
 }
 
