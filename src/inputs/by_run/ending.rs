@@ -42,10 +42,10 @@ impl HaltedRun<'_> {
         let calls = traces.decisions(self.halt.trace).filter(|&(trace, _)| !traces.is_test(trace));
         let mut callers = calls.map(|(_, site)| site).take(self.halt.callees.len());
         let may_be_skipped = |site| self.may_skip_operands(site);
-        if self.run.has_crashed && may_be_skipped(self.halt.site) || callers.any(may_be_skipped) {
+        if self.run.crash.is_some() && may_be_skipped(self.halt.site) || callers.any(may_be_skipped) {
             return None;
         }
-        if self.run.has_crashed || self.calls_fatal_procedure(file) {
+        if self.run.crash.is_some() || self.calls_fatal_procedure(file) {
             return Some(End::Failure);
         }
         let HaltKind::Stop(status) = self.halt.kind else { return None };

@@ -124,7 +124,7 @@ impl<'r> Runner<'r> {
             let place = location_text(program, halt.site);
             summary.verdict = halted.verdict();
             summary.is_complete = matches!(halt.kind, HaltKind::Stop(_)) && summary.verdict.is_none();
-            let is_unexplained = summary.verdict.is_none() && (run.has_crashed || summary.is_complete);
+            let is_unexplained = summary.verdict.is_none() && (run.crash.is_some() || summary.is_complete);
             summary.end = match is_unexplained.then(|| halted.missing_file()).flatten() {
                 Some(name) => {
                     summary.is_complete = false;

@@ -90,18 +90,19 @@ impl HaltedRun<'_> {
 
     /// Returns whether the run may have ended otherwise with more ranks.
     fn depends_on_rank_count(&self) -> bool {
-        let (ProgramRun { traces, crash_control, has_broken_bound, .. }, inputs) = (self.run, &self.units.inputs);
+        let (ProgramRun { traces, crash, .. }, inputs) = (self.run, &self.units.inputs);
         let is_count = |input: &Input| matches!(input, Input::Ranks(RankFact::Count));
         let is_cause = |trace| matches!(*traces.step(trace), Step::Input(input) if is_count(&inputs[input as usize]));
+        let causes = [self.halt.trace, crash.map_or(Trace::NONE, |crash| crash.control)];
         inputs.iter().any(is_count)
-            && (*has_broken_bound || traces.slice([self.halt.trace, *crash_control]).into_iter().any(is_cause))
+            && (crash.is_some_and(|crash| crash.is_broken_bound) || traces.slice(causes).into_iter().any(is_cause))
     }
 
     /// Returns the cause of the end, unless that is a STOP after the program's work.
     fn cause(&self, end: End) -> Option<Cause> {
         let last_test = self.last_test().unwrap_or_default();
         let cause = self.cause_of(self.halt.trace, &|site| end != End::Failure && self.ends_loop(site), last_test);
-        if cause.inputs.is_empty() && !self.run.has_crashed {
+        if cause.inputs.is_empty() && self.run.crash.is_none() {
             return Some(self.last_escape(end).map_or(cause, |test| self.cause_of(test, &|_| false, last_test)));
         }
         if end != End::Failure && self.works_after(last_test) {
@@ -193,7 +194,7 @@ impl HaltedRun<'_> {
             fault_message(kind, &text)
         } else {
             let subject = if text.is_empty() { "A blank field".to_owned() } else { quoted(&text) };
-            let verb = if self.run.has_crashed { "fail" } else { "stop" };
+            let verb = if self.run.crash.is_some() { "fail" } else { "stop" };
             (&rules::BREAKS_CONDITION, format!("{subject} makes the program {verb}"))
         };
         let mut finding = Finding::new(rule, location.clone(), message);

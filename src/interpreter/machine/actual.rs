@@ -1,5 +1,6 @@
 //! An actual argument after its evaluation.
 
+use camfort_syntax::intrinsics::LibraryRoutine;
 use camfort_syntax::{Expression, Part, actual_index};
 
 use super::memory::Referent;
@@ -25,6 +26,11 @@ impl<'p> Actual<'p> {
     /// Returns the argument for the dummy argument with a position and a name.
     pub(crate) fn find<'a>(actuals: &'a [Self], position: usize, keyword: &str) -> Option<&'a Self> {
         actual_index(&keyword, Some(position), actuals.iter().map(|actual| actual.keyword)).map(|index| &actuals[index])
+    }
+
+    /// Returns the argument for the dummy argument at a position of a library routine.
+    pub(crate) fn for_routine<'a>(actuals: &'a [Self], routine: &LibraryRoutine, position: usize) -> Option<&'a Self> {
+        Self::find(actuals, position, &routine.dummies[position])
     }
 
     pub(crate) fn positional(referent: Referent<'p>) -> Self {

@@ -46,17 +46,21 @@ pub fn run_program<'p>(program: &'p Program<'p>, file: &'p File) -> Option<(Vec<
 pub struct ProgramRun {
     /// The reason why the run ended before the end of the main program, if it did.
     pub halt: Option<Halt>,
-    /// Whether the halt is an unhandled failure of input/output, a broken bound or an integer division by zero. Its
-    /// trace is then that of the cause.
-    pub has_crashed: bool,
-    /// Whether the halt is a broken bound. Its trace lacks the values from which that bound was computed.
-    pub has_broken_bound: bool,
-    /// The decisions that led to a crash.
-    pub crash_control: Trace,
+    /// The failure that caused the halt, if one did. The trace of the halt is then that of the cause.
+    pub crash: Option<Crash>,
     /// The dependences of all values on the inputs.
     pub traces: Traces,
     /// The latest texts that the program has written or stopped with, each with the decisions that led to it.
     pub messages: Vec<(Trace, String)>,
+}
+
+/// An unhandled failure of input/output, a broken bound or an integer division by zero.
+#[derive(Clone, Copy, Debug)]
+pub struct Crash {
+    /// Whether it is a broken bound. The trace of the halt lacks the values from which that bound was computed.
+    pub is_broken_bound: bool,
+    /// The decisions that led to it.
+    pub control: Trace,
 }
 
 /// Runs a main program on some data files, and discards its output. Returns `None` if `file` has no main program.
@@ -67,16 +71,10 @@ pub fn run_on_files<'p>(
     budget: Budget,
 ) -> Option<ProgramRun> {
     let (machine, halt) = run_main(program, file, Console::new(Some(files)), Traces::recording(), budget)?;
-    let Machine { world: Console { messages, crash, crash_control, has_broken_bound, .. }, traces, .. } = machine;
+    let Machine { world: Console { messages, crash, .. }, traces, .. } = machine;
     let messages = messages.iter().map(|message| (message.control, message.text())).collect();
-    Some(ProgramRun {
-        has_crashed: crash.is_some(),
-        halt: crash.or(halt),
-        has_broken_bound,
-        crash_control,
-        traces,
-        messages,
-    })
+    let (crash_halt, crash) = crash.unzip();
+    Some(ProgramRun { halt: crash_halt.or(halt), crash, traces, messages })
 }
 
 fn run_main<'p, 'f>(
@@ -179,9 +177,7 @@ struct Console<'f> {
     /// The unit that NEWUNIT= gave last.
     last_new_unit: i64,
     /// The first failure that ends a compiled program too, if that checks its bounds.
-    crash: Option<Halt>,
-    crash_control: Trace,
-    has_broken_bound: bool,
+    crash: Option<(Halt, Crash)>,
     /// Whether MPI has been initialised.
     has_mpi: bool,
 }
@@ -194,8 +190,6 @@ impl<'f> Console<'f> {
             messages: VecDeque::new(),
             last_new_unit: -9,
             crash: None,
-            crash_control: Trace::NONE,
-            has_broken_bound: false,
             has_mpi: false,
         }
     }
@@ -230,8 +224,11 @@ impl<'p> World<'p> for Console<'_> {
         // The subscript that broke its bound is the latest selector, and so becomes the nearest cause.
         let cause = machine.join_all(machine.selectors.clone());
         let cause = if cause == Trace::NONE { machine.control } else { cause };
-        machine.world.has_broken_bound = true;
-        Err(machine.crash(fault, cause))
+        let halt = machine.crash(fault, cause);
+        if let Some((_, crash)) = &mut machine.world.crash {
+            crash.is_broken_bound = true;
+        }
+        Err(halt)
     }
 
     fn executes(_: &Machine<'p, Self>, unit: ProgramUnit<'p>) -> bool {
@@ -249,7 +246,7 @@ impl<'p> World<'p> for Console<'_> {
 
     /// Ends the run after a division by zero.
     fn replace_statement(machine: &mut Machine<'p, Self>) -> Result<Option<Flow>> {
-        machine.world.crash.clone().map_or(Ok(None), |halt| Err(Box::new(halt)))
+        machine.world.crash.clone().map_or(Ok(None), |(halt, _)| Err(Box::new(halt)))
     }
 
     fn recover(machine: &mut Machine<'p, Self>, halt: Box<Halt>) -> Result<Flow> {
@@ -280,8 +277,9 @@ impl<'p> Machine<'p, Console<'_>> {
     /// Records a failure that ends a compiled program too, and returns the halt.
     fn crash(&mut self, fault: Fault, cause: Trace) -> Box<Halt> {
         let halt = Halt { trace: cause, ..*self.halt(HaltKind::Fault(fault)) };
-        self.world.crash_control = self.join(self.world.crash_control, self.control);
-        Box::new(self.world.crash.get_or_insert(halt).clone())
+        let crash = Crash { is_broken_bound: false, control: self.control };
+        let (first_halt, _) = self.world.crash.get_or_insert((halt, crash));
+        Box::new(first_halt.clone())
     }
 
     /// Adds the hashes of the scalars in a variable, or only of those to which some components lead.

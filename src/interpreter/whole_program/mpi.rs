@@ -15,7 +15,7 @@ impl<'p> Machine<'p, Console<'_>> {
         self.world.has_mpi |= matches!(name, "mpi_init" | "mpi_init_thread");
         for &position in &routine.outputs {
             let dummy = routine.dummies[position].as_str();
-            let actual = Actual::find(actuals, position, dummy);
+            let actual = Actual::for_routine(actuals, routine, position);
             let Some(actual) = actual.filter(|actual| actual.is_definable && self.is_present(&actual.referent)) else {
                 continue;
             };

@@ -79,7 +79,7 @@ impl<'p> Machine<'p, Console<'_>> {
                     self.assign_data(actual, Data::Undefined(Type::Unknown))?;
                 }
             }
-            name if let Some(routine) = library_routine(name).filter(|_| is_mpi_name(name)) => {
+            name if is_mpi_name(name) && let Some(routine) = library_routine(name) => {
                 self.call_mpi(name, routine, actuals)?
             }
             name => return self.not_modelled(format!("the procedure '{name}'")),
@@ -128,7 +128,7 @@ impl<'p> Machine<'p, Console<'_>> {
     }
 
     /// Gives every element of an argument one value.
-    pub(super) fn assign_data(&mut self, actual: &Actual<'p>, data: Data) -> Result<()> {
+    fn assign_data(&mut self, actual: &Actual<'p>, data: Data) -> Result<()> {
         if !self.is_present(&actual.referent) {
             return Ok(());
         }

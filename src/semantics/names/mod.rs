@@ -31,6 +31,7 @@ mod constant;
 mod cuda;
 mod declare;
 mod declare_entities;
+mod declare_imports;
 pub mod declared;
 mod dispatch;
 mod doubt;

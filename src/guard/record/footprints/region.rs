@@ -56,14 +56,17 @@ impl GuardedRegion {
         let hash = |(position, condition, is_true)| {
             seed(&(values.scalars.expression_context(position).resolve(condition), is_true))
         };
-        let mut open_count = None;
-        while open_count.replace(conjuncts.len()) != Some(conjuncts.len()) {
+        loop {
+            let open_count = conjuncts.len();
             conjuncts.retain(|&conjunct @ (position, condition, is_true)| {
                 let Some(range) = region.restricted_range(values, position, condition, is_true) else { return true };
                 region.add_condition(hash(conjunct), true);
                 region.narrowed_ranges.extend([range]);
                 false
             });
+            if conjuncts.len() == open_count {
+                break;
+            }
         }
         conjuncts.into_iter().for_each(|conjunct| region.add_condition(hash(conjunct), false));
         region

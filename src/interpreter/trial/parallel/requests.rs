@@ -18,12 +18,13 @@ impl<'p> Machine<'p> {
         if self.world.monitor.queues.is_empty() {
             return Ok(());
         }
-        let effect = library_routine(callee).and_then(|routine| routine.effect);
+        let routine = library_routine(callee);
+        let effect = routine.and_then(|routine| routine.effect);
         if matches!(effect, Some(Starts | Prepares | Activates)) {
             return Ok(());
         }
 
-        let handles = self.passed_handles(callee, actuals)?;
+        let handles = self.passed_handles(callee, routine, actuals)?;
         let queues = &mut self.world.monitor.queues;
         let request =
             |pending: &Pending| if let Queue::Request(handle) = pending.queues[0] { Some(handle) } else { None };
@@ -45,24 +46,29 @@ impl<'p> Machine<'p> {
         }
         queues.retain(|pending| {
             let is_meant = request(pending).is_some_and(|handle| requests.contains(&handle));
-            pending.doubt = doubt.filter(|_| is_meant).or(pending.doubt);
+            if is_meant {
+                pending.doubt = doubt.or(pending.doubt);
+            }
             !is_meant || doubt.is_some()
         });
         Ok(())
     }
 
     /// Returns the addresses of the arguments of a call, among which are its requests.
-    fn passed_handles(&mut self, callee: &str, actuals: &[Actual<'p>]) -> Result<Vec<Range<usize>>> {
+    fn passed_handles(&mut self, callee: &str, routine: Option<&LibraryRoutine>, actuals: &[Actual<'p>]) -> Result<Vec<Range<usize>>> {
         // The first argument counts a list of requests, and an element stands for the rest of its array.
-        let has_list = library_routine(callee).is_some_and(|routine| routine.position("requests").is_some());
-        let count = match actuals.first().filter(|_| has_list) {
-            Some(count) => self.count(count)?.filter(|count| !count.form.has_terms()),
-            None => None,
+        let has_list = routine.is_some_and(|routine| routine.position("requests").is_some());
+        let count = match actuals.first() {
+            Some(count) if has_list => self.count(count)?.filter(|count| !count.form.has_terms()),
+            Some(_) | None => None,
         };
+        let takes_rest = has_list || callee.ends_with("all");
         let views = actuals.iter().filter_map(|actual| self.memory.cells_of(&actual.referent));
         let spans = views.map(|view| {
-            let array = view.parent.as_ref().filter(|_| has_list || callee.ends_with("all"));
-            let span = array.map_or(view.span(), |parent| view.address(0)..parent.span().end);
+            let span = match &view.parent {
+                Some(array) if takes_rest => view.address(0)..array.span().end,
+                Some(_) | None => view.span(),
+            };
             span.start..count.map_or(span.end, |count| span.end.min(span.start + count.value.max(0) as usize))
         });
         Ok(spans.collect())
@@ -72,7 +78,7 @@ impl<'p> Machine<'p> {
     pub(super) fn start_request(&mut self, callee: &str, actuals: &[Actual<'p>]) -> Result<()> {
         let Some(routine) = library_routine(callee) else { return Ok(()) };
         if routine.effect == Some(LastingEffect::Activates) {
-            let handles = self.passed_handles(callee, actuals)?;
+            let handles = self.passed_handles(callee, Some(routine), actuals)?;
             let prepared = self.world.monitor.queues.prepared.iter();
             let started = prepared.filter(|(handle, _)| handles.iter().any(|span| span.contains(*handle)));
             for (handle, elements) in Vec::from_iter(started.map(|(&handle, elements)| (handle, elements.clone()))) {
@@ -81,7 +87,7 @@ impl<'p> Machine<'p> {
             return Ok(());
         }
 
-        let handle = argument(routine, routine.position("request"), actuals);
+        let handle = routine.position("request").and_then(|position| Actual::for_routine(actuals, routine, position));
         let Some(handle) = handle.and_then(|handle| self.memory.cells_of(&handle.referent)) else { return Ok(()) };
         let elements = self.elements_of_buffers(routine, actuals)?;
         if routine.effect == Some(LastingEffect::Prepares) {
@@ -99,16 +105,17 @@ impl<'p> Machine<'p> {
     }
 
     fn elements_of_buffers(&mut self, routine: &LibraryRoutine, actuals: &[Actual<'p>]) -> Result<Vec<HeldElement>> {
+        let argument = |position| Actual::for_routine(actuals, routine, position);
         let mut elements = Vec::new();
         for buffer in &routine.buffers {
-            let actual = argument(routine, Some(buffer.position), actuals);
+            let actual = argument(buffer.position);
             let Some(mut view) = actual.and_then(|actual| self.memory.cells_of(&actual.referent)) else { continue };
             if view.parent.is_some() {
                 view = self.rest_of_array(&view);
             }
             // Any other type may select any elements of the buffer.
-            let datatype = argument(routine, buffer.unit, actuals).and_then(|datatype| datatype.name);
-            let count = match argument(routine, buffer.count, actuals) {
+            let datatype = buffer.unit.and_then(argument).and_then(|datatype| datatype.name);
+            let count = match buffer.count.and_then(argument) {
                 Some(count) if datatype.is_some_and(|name| name.starts_with("mpi_")) => self.count(count)?,
                 _ => None,
             };
@@ -134,13 +141,4 @@ impl<'p> Machine<'p> {
             _ => None,
         })
     }
-}
-
-/// Returns the actual argument for the dummy argument at a position.
-fn argument<'a, 'p>(
-    routine: &LibraryRoutine,
-    position: Option<usize>,
-    actuals: &'a [Actual<'p>],
-) -> Option<&'a Actual<'p>> {
-    Actual::find(actuals, position?, &routine.dummies[position?])
 }

@@ -13,7 +13,7 @@ use camfort_source::limits::Threshold;
 use camfort_syntax::forms::{ShiftedExpression, as_name, as_reference};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{
-    Argument, ArgumentValue, BinaryOperator, ConstructKind, DoControl, Expression, ExpressionKind, Name, Reference,
+    Argument, ArgumentValue, BinaryOperator, ConstructKind, Expression, ExpressionKind, Name, Reference,
     Section, StatementId, StatementKind, UnitId,
 };
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
@@ -183,14 +183,9 @@ impl Pass<'_> {
     /// Returns whether an argument is the counter of a loop around the statement, or is near it.
     fn is_counter(&self, argument: &Expression) -> bool {
         let (tree, Some(name)) = (self.context.tree, ShiftedExpression::new(argument).name) else { return false };
-        tree.constructs_around(self.context.statement).any(|construct| {
-            let StatementKind::Do { control, .. } = &tree.statements[construct.headers[0]].kind else { return false };
-            match control {
-                DoControl::Counted { variable, .. } => variable.parts[0].name.name == name,
-                DoControl::Concurrent(header) => header.controls.iter().any(|control| control.variable.name == name),
-                DoControl::Forever | DoControl::While(_) => false,
-            }
-        })
+        let headers = tree.constructs_around(self.context.statement).map(|construct| construct.headers[0]);
+        let mut controls = headers.flat_map(|header| tree.statements[header].kind.loop_controls());
+        controls.any(|(variable, ..)| variable.name == name)
     }
 
     fn is_array(&self, reference: &Reference) -> bool {
@@ -247,15 +242,11 @@ impl Pass<'_> {
             }
             let is_sum = intrinsic.is_some_and(|function| matches!(function.name, "sum" | "dot_product"));
             let is_gathered = is_gathered || is_sum || intrinsic.is_none();
-            let arguments = || reference.arguments().filter_map(Argument::expression);
-            for argument in arguments() {
+            for argument in reference.arguments().filter_map(Argument::expression) {
                 let mut operand = self.uses(argument, is_gathered);
-                // A function that gets a whole field and a place may read around that place.
-                if let Some(field) = as_reference(argument).filter(|field| field.as_name().is_some())
-                    && operand.0.is_empty()
+                if operand.0.is_empty()
                     && intrinsic.is_none()
-                    && self.is_array(field)
-                    && arguments().any(|other| self.is_counter(other))
+                    && let Some(field) = self.field_with_place(reference, argument)
                 {
                     operand = self.elements(field, SmallVec::from([SEVERAL]));
                 }
@@ -265,6 +256,14 @@ impl Pass<'_> {
             return self.elements(reference, self.subscripts(reference, is_gathered));
         }
         uses
+    }
+
+    /// Returns an argument that is a whole field, if the function also gets a place: `face(q, i)` may read around `i`.
+    fn field_with_place<'r>(&self, function: &Reference, argument: &'r Expression) -> Option<&'r Reference> {
+        let field = as_reference(argument)?;
+        let is_whole_field = field.as_name().is_some() && self.is_array(field);
+        let mut arguments = function.arguments().filter_map(Argument::expression);
+        (is_whole_field && arguments.any(|other| self.is_counter(other))).then_some(field)
     }
 
     fn elements(&self, array: &Reference, subscripts: SmallVec<u32, 4>) -> Uses {
@@ -297,7 +296,8 @@ impl Pass<'_> {
             | ArgumentValue::Omitted => return 1,
         };
         let ShiftedExpression { base, name, offset } = ShiftedExpression::new(index);
-        let base = base.filter(|_| !name.is_some_and(|name| self.looked_up.contains(&name)));
+        let is_looked_up = name.is_some_and(|name| self.looked_up.contains(&name));
+        let base = if is_looked_up { None } else { base };
         let place = FxBuildHasher.hash_one(base).wrapping_add_signed(offset);
         if may_select && subscript.expression().is_some() && self.context.integer_constant(index).is_some() {
             return 1 << MOVING_BITS << (place % u64::from(u32::BITS - MOVING_BITS));
@@ -311,7 +311,11 @@ impl Pass<'_> {
             let mut names = Vec::new();
             if let Some(bound) = bound {
                 walk_subexpressions(bound, &mut |operand| {
-                    names.extend(as_name(operand).filter(|_| self.context.integer_constant(operand).is_none()));
+                    if let Some(name) = as_name(operand)
+                        && self.context.integer_constant(operand).is_none()
+                    {
+                        names.push(name);
+                    }
                 });
             }
             names
