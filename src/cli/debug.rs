@@ -11,7 +11,7 @@ use camfort_lint_rules::axes::{self, Axes};
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
 use camfort_project::workspace::{Driver, OtherFiles, Project, discovery, files};
-use camfort_semantics::{flow, procedures};
+use camfort_semantics::flow;
 use camfort_shapes::Shapes;
 use camfort_stencil::computations::{self, Request};
 use camfort_syntax::print::{tree_text, unparse};
@@ -72,11 +72,9 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
         Phase::Tree => tree_text(tree),
         Phase::Names => resolved.dump(tree),
         Phase::Flow => {
-            let units = flow::own_statements(tree).into_iter_enumerated();
-            let text = units.map(|(unit, statements)| {
-                let effects = procedures::effects(tree, resolved, &statements);
-                let flow = flow::unit_flow(tree, resolved, unit, statements, effects);
-                format!("{}\n{}", tree.unit_path(unit), flow::dump(tree, resolved, &flow))
+            let procedures = view.procedures();
+            let text = tree.units.indices().map(|unit| {
+                format!("{}\n{}", tree.unit_path(unit), flow::dump(tree, resolved, &procedures.flow(unit)))
             });
             text.collect::<Vec<_>>().join("\n")
         }

@@ -40,7 +40,7 @@ use crate::layout::subscripts::setters::Setters;
 use crate::layout::{ChangedArrays, KeptArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, designators_in_sum, is_inquiry};
-use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot, share_configurable_constants};
 
 /// The result of comparing two programs.
 #[derive(Clone, Debug, Default)]
@@ -140,6 +140,7 @@ impl ProgramComparison {
 pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot, goal: Goal<'_>) -> ProgramComparison {
     let moved_types = types::unify_types(old, new);
     let correspondence = Correspondence::new([old, new], moved_types);
+    share_configurable_constants(old, new);
     substitute_widths(old, new);
     disambiguate::disambiguate_units(old, new);
     let units = matching::match_units(old, new, &correspondence);

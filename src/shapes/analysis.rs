@@ -85,10 +85,11 @@ impl Shapes {
     }
 
     /// Returns the whole-program facts that apply to a file. Derived facts depend on the constants of the primary
-    /// preprocessor configuration, so other configurations get only the facts that the user stated.
+    /// preprocessor configuration, so one that may have other constants gets only the facts that the user stated.
     fn facts(&self, view: &FileView<'_>) -> ProgramFacts<'_> {
         static EMPTY_PROGRAM: LazyLock<ProgramModel> = LazyLock::new(ProgramModel::default);
-        let program = if view.configuration().is_primary() { &*self.program } else { &*EMPTY_PROGRAM };
+        let program =
+            if view.project().only_selects_code(view.configuration()) { &*self.program } else { &*EMPTY_PROGRAM };
         ProgramFacts { derived: &program.data, effects: &program.effects, stated: &self.options.facts }
     }
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use camfort_math::region::RegionLanguage;
 use camfort_project::analysis::Context;
 use camfort_project::program::definitions::{Definitions, ExpressionClass};
-use camfort_project::workspace::{FileView, PerFile, Project, SummaryLookup};
+use camfort_project::workspace::{FileView, PerFile, Project, SummaryLookup, has_conditional_code};
 use camfort_solve::{AnswerCache, Solver};
 use camfort_source::limits::{self, ReachedCutoff, ReachedCutoffs};
 use camfort_syntax::StatementId;
@@ -321,7 +321,7 @@ impl Stencils {
         let scopes = file.scopes();
         let request = InferenceRequest {
             demand,
-            has_builds: builds::has_conditional_code(file.configured_view),
+            has_builds: has_conditional_code(file.configured_view),
             options: &self.options,
             cache: &self.facts.drafts,
             detailed: &file.detail.computations,

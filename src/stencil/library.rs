@@ -6,9 +6,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_project::program::definitions::{Definitions, Place, Relation};
+use camfort_project::program::effects::CalleeEffects;
 use camfort_project::workspace::{FileView, Memo, Project, SummaryLookup};
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::ImportOrigin;
+use camfort_semantics::procedures::FileProcedures;
 use camfort_source::dependencies::Traced;
 use camfort_source::limits::{self, Cutoff, ReachedCutoffs};
 
@@ -64,8 +66,8 @@ impl SummaryLibrary for ProgramLibrary<'_> {
         self.summaries.file_summaries(file)
     }
 
-    fn is_assigned_by(&self, variable: &EntityId, procedure: &str) -> bool {
-        self.definitions.is_assigned_by(self.project, variable, procedure)
+    fn callee_effects<'t>(&'t self, procedures: &'t FileProcedures<'t>) -> Option<CalleeEffects<'t>> {
+        Some(CalleeEffects::new(procedures, self.project, self.definitions))
     }
 
     fn is_array_component(&self, name: &str) -> bool {

@@ -181,7 +181,10 @@ impl<'a, 'p> Auditor<'a, 'p> {
                 } else {
                     let active = inclusions.iter().filter(|inclusion| inclusion.is_active(line));
                     let reasons = active.map(|inclusion| self.judge_item(inclusion, item));
-                    reasons.chain(fact_at(line)).max().unwrap_or(Reason::NoCode)
+                    match reasons.chain(fact_at(line)).max().unwrap_or(Reason::NoCode) {
+                        Reason::Verdict if self.lacks_builds(text, side, line) => Reason::Conditions,
+                        reason => reason,
+                    }
                 };
                 let unit = reason.cause().and_then(|_| inclusions.first()?.unit(line));
                 let unit = unit.map(|unit| self.primary.surroundings.old_path(side, unit.path()));
@@ -189,6 +192,15 @@ impl<'a, 'p> Auditor<'a, 'p> {
             }
         }
         entries
+    }
+
+    /// Returns whether the statement on a line needs more configurations than were compared.
+    fn lacks_builds(&self, text: &ChangedText, side: Side, line: u32) -> bool {
+        self.dependents.untried_statements.iter().any(|(version, statement)| {
+            *version == side
+                && statement.path.file_name() == text.path(side).file_name()
+                && (statement.start.line..=statement.end.line).contains(&line)
+        })
     }
 
     /// Judges an item in one configuration that compiles it.

@@ -63,7 +63,7 @@ impl Reason {
             Reason::NoVerdict => (NotCompared, "a procedure that depends on it is not compared"),
             Reason::Declaration => (NotCompared, "no run tests this part of a declaration"),
             Reason::Directive => (NotCompared, "no run tests this directive"),
-            Reason::Conditions => (NotCompared, "the changed conditions have too many combinations of macros"),
+            Reason::Conditions => (NotCompared, "it depends on too many combinations of macros"),
             Reason::Uncompiled => (NotCompared, "lines changed that no preprocessor configuration compiles"),
             Reason::MissingInclude => (NotCompared, "the included file is missing"),
             Reason::Template => (NotCompared, "it is part of a template that no command expands"),

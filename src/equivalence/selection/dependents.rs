@@ -4,12 +4,14 @@
 //! directly or not, is examined in turn, until no further name changes.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::OnceLock;
 
+use camfort_diagnostics::Location;
 use camfort_interpreter::program::{Entity, File, Program};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::words::FileWords;
-use camfort_project::workspace::{Driver, FileView, Project};
+use camfort_project::workspace::{Combinations, Driver, FileView, Project};
 use camfort_semantics::names::SymbolKind;
 use camfort_source::{Configuration, MacroSetting, is_name_byte};
 use camfort_syntax::{StatementId, StatementKind, UseItem};
@@ -57,6 +59,8 @@ pub(crate) struct Dependents<'p> {
     pub(crate) builds: Vec<Build>,
     pub(crate) further_programs: Vec<[Program<'p>; 2]>,
     pub(crate) facts: BTreeSet<ChangedFact>,
+    /// The edited statements that need more configurations than the limit allows.
+    pub(crate) untried_statements: BTreeSet<(Side, Location)>,
 }
 
 impl Dependents<'_> {
@@ -86,6 +90,12 @@ impl Dependents<'_> {
     }
 }
 
+/// The further configurations of a file in either version, each as it applies to both.
+struct FileConfigurations {
+    configurations: Vec<[Configuration; 2]>,
+    untried_statements: Vec<(Side, Location)>,
+}
+
 /// The search for [`Dependents`].
 pub(crate) struct DependentSearch<'s, 'p> {
     pub(crate) driver: &'s Driver,
@@ -101,8 +111,12 @@ impl<'p> DependentSearch<'_, 'p> {
     /// Returns the dependents of some edited files, which include these files.
     pub(crate) fn run(&self, edited: &[usize]) -> Dependents<'p> {
         let pairs = &self.files.pairs;
-        let mut found =
-            Dependents { builds: vec![Build::default()], further_programs: Vec::new(), facts: BTreeSet::new() };
+        let mut found = Dependents {
+            builds: vec![Build::default()],
+            further_programs: Vec::new(),
+            facts: BTreeSet::new(),
+            untried_statements: BTreeSet::new(),
+        };
         // A new layout or list of arguments concerns unchanged files too, so their users are examined from the start.
         let is_edited = |name: &&String| edited.iter().any(|&index| pairs[index].words.contains(name));
         let names = Vec::from_iter(self.surroundings.affecting_names.iter().filter(is_edited));
@@ -186,7 +200,8 @@ impl<'p> DependentSearch<'_, 'p> {
         let outer = programs.each_ref().map(|program| program.configuration().clone());
         let indices = Vec::from_iter(indices);
         let configurations = self.driver.map(&indices, |&index| self.configurations(&self.files.pairs[index]));
-        for (&index, configurations) in indices.iter().zip(configurations) {
+        for (&index, FileConfigurations { configurations, untried_statements }) in indices.iter().zip(configurations) {
+            found.untried_statements.extend(untried_statements);
             let files = self.with_partners(index);
             let combined =
                 configurations.iter().map(|inner| [Old, New].map(|side| combine(&outer[side], &inner[side])));
@@ -298,8 +313,21 @@ impl<'p> DependentSearch<'_, 'p> {
         macros.map(|one| Configuration::default().with_override(&one.name, MacroSetting::OtherDefault)).collect()
     }
 
-    /// Returns the further configurations of a file in either version, each as it applies to both.
-    fn configurations(&self, file: &FilePair) -> Vec<[Configuration; 2]> {
+    /// Returns the combinations of branches that the edited statements in one version of a file need.
+    fn combinations<'v>(&self, file: &FilePair, side: Side, view: &FileView<'v>) -> Combinations<'v> {
+        let mut lines = FxHashSet::default();
+        for text in file.texts.iter().map(|&index| &self.files.texts[index]) {
+            // An includer may spell the path of a header in another way.
+            let name = text.path(side).file_name();
+            lines.extend(text.changed_items(side).flat_map(|item| &item.lines).map(|&line| (name, line)));
+        }
+        if lines.is_empty() {
+            return Combinations::default();
+        }
+        Combinations::for_edits(view, &|path: &Path, line| lines.contains(&(path.file_name(), line)))
+    }
+
+    fn configurations(&self, file: &FilePair) -> FileConfigurations {
         let views = [Old, New].map(|side| self.projects[side].read(file.paths[side].as_ref()?).ok());
         let texts = || file.texts.iter().map(|&index| &self.files.texts[index]);
         let has_changed_header = texts().any(|text| Some(text.path(New)) != file.paths[New].as_ref());
@@ -314,7 +342,14 @@ impl<'p> DependentSearch<'_, 'p> {
             }
             wanted.extend(further.iter().map(FileView::configuration).cloned());
         }
+        let mut untried_statements = Vec::new();
         for side in [Old, New] {
+            if let Some(view) = &views[side] {
+                let combinations = self.combinations(file, side, view);
+                wanted.extend(combinations.views.iter().map(|(view, _)| view.configuration().clone()));
+                let locate = |span| (side, Location::from_span(view.all_texts(), span));
+                untried_statements.extend(combinations.incomplete_statements().map(locate));
+            }
             for view in self.varying_modules(file, side) {
                 let further = view.configurations().split_off(1).into_iter().chain(view.declaration_configurations());
                 wanted.extend(further.map(|view| view.configuration().clone()));
@@ -342,7 +377,7 @@ impl<'p> DependentSearch<'_, 'p> {
             wanted.retain(|configuration| !configuration.has_template_condition());
         }
         let translated = |configuration| views.each_ref().map(|view| translate(view.as_ref(), configuration));
-        wanted.iter().map(translated).collect()
+        FileConfigurations { configurations: wanted.iter().map(translated).collect(), untried_statements }
     }
 }
 

@@ -1,13 +1,60 @@
 //! Merges the snapshots of all preprocessor configurations of a file, so that a use in any branch is compared.
 
+use std::collections::BTreeSet;
 use std::hash::Hash;
 use std::sync::Arc;
 
+use camfort_project::workspace::{FileView, has_conditional_code};
+use camfort_source::Span;
+use camfort_syntax::forms::ShiftedExpression;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{Argument, Expression, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::snapshot::affine::Atom;
 use crate::snapshot::designators::ResolvedName;
 use crate::snapshot::{StatementSnapshot, Target, UnitSnapshot};
+
+/// Returns the statements with a subscript whose scalar is assigned under an `#if`, in any configuration. Their spans
+/// refer to [`FileView::all_texts`].
+pub(super) fn users_of_conditional_indices(view: &FileView<'_>) -> BTreeSet<Span> {
+    if !has_conditional_code(view) {
+        return BTreeSet::new();
+    }
+    let views = view.configurations();
+    let mut indices = FxHashSet::default();
+    for view in &views {
+        let (tree, resolved) = (view.tree(), view.names());
+        for (id, statement) in tree.statements.iter_enumerated() {
+            if let StatementKind::Assignment { target, .. } = statement.kind.executed_statement()
+                && let Some(name) = target.as_name()
+                && resolved.type_of(tree, id, target).is_some_and(|type_| type_.is_integer())
+                && tree.source.conditionals.iter().any(|lines| lines.encloses(statement.span))
+            {
+                indices.insert((tree.unit_of[id].map(|unit| tree.unit_name_text(unit)), tree.names.text(name.name)));
+            }
+        }
+    }
+
+    let mut users = BTreeSet::new();
+    for configured_view in &views {
+        let tree = configured_view.tree();
+        let translate = view.all_texts().span_converter(configured_view.texts());
+        for (id, statement) in tree.statements.iter_enumerated() {
+            let unit = tree.unit_of[id].map(|unit| tree.unit_name_text(unit));
+            let is_index = |subscript: &Expression| {
+                ShiftedExpression::new(subscript)
+                    .name
+                    .is_some_and(|name| indices.contains(&(unit, tree.names.text(name))))
+            };
+            walk_references(&tree.names, &statement.kind, &mut |reference, access| {
+                if access != Access::Called && reference.arguments().filter_map(Argument::expression).any(is_index) {
+                    users.insert(translate(statement.span));
+                }
+            });
+        }
+    }
+    users
+}
 
 /// Adds the units, declarations and statements that another preprocessor configuration has or reads differently.
 pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units: Vec<UnitSnapshot>) {
@@ -23,8 +70,11 @@ pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units:
         extend_with_new(&mut unit.mentions, new.mentions, |mention| (mention.name.clone(), mention.provenance.start));
         extend_with_new(&mut unit.definitions, new.definitions, Clone::clone);
         unit.variables.extend(new.variables);
-        unit.configurable_constants.extend(merge_values(&mut unit.constants, new.constants));
-        unit.configurable_constants.extend(merge_values(&mut unit.constant_arrays, new.constant_arrays));
+        for (constant, value) in new.constants {
+            if *unit.constants.entry(constant.clone()).or_insert(value) != value {
+                Arc::make_mut(&mut unit.configurable_constants).insert(constant);
+            }
+        }
         unit.statements = Arc::new(interleaved(&unit.statements, &new.statements));
         unit.not_understood = unit.not_understood.max(new.not_understood);
     }
@@ -50,17 +100,6 @@ fn procedure_names(unit: &mut UnitSnapshot) -> impl Iterator<Item = &mut Resolve
         if let Target::Argument(callee, ..) = &mut definition.target { Some(callee) } else { None }
     });
     mentions.map(|mention| &mut mention.name).chain(callees)
-}
-
-/// Adds the values of further names, and returns the names that already have another value.
-fn merge_values<V: PartialEq + Clone>(values: &mut FxHashMap<Atom, V>, additions: FxHashMap<Atom, V>) -> Vec<Atom> {
-    let mut conflicts = Vec::new();
-    for (name, value) in additions {
-        if *values.entry(name.clone()).or_insert_with(|| value.clone()) != value {
-            conflicts.push(name);
-        }
-    }
-    conflicts
 }
 
 /// Appends the additions whose keys no item has yet.

@@ -33,12 +33,14 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::rules::{SOURCE_FORM_GUESSED, SYNTAX};
-use camfort_diagnostics::{Finding, Location, Registry, Rule, Severity, Suppressions, paths};
+use camfort_diagnostics::{Finding, Location, Registry, Rule, Severity, Suppressions};
 use camfort_project::analysis::{Analysis, Context, Session};
+use camfort_project::program::definitions::Definitions;
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
 use camfort_project::workspace::words::{FileWords, WordCache};
 use camfort_project::workspace::{
-    Coverage, Driver, FileFailure, FileView, OtherFiles, Project, Side, SummaryLookup, analyse_branches, is_long_line,
+    Combinations, Coverage, Driver, FileFailure, FileView, OtherFiles, Project, Side, SummaryLookup, analyse_branches,
+    is_long_line,
 };
 use camfort_semantics::identity::UnitPath;
 use camfort_source::limits::{self, ReachedCutoffs};
@@ -48,7 +50,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
 
 use self::affected::{Reach, Relevance, retain_affected_uses};
-use self::branches::add_configuration;
+use self::branches::{add_configuration, users_of_conditional_indices};
 use self::changed_files::file_relevance;
 use self::included::IncludedDeclarations;
 use self::outline::{add_outlines, record_outlines};
@@ -68,6 +70,7 @@ use crate::snapshot::written::UnexpandedSource;
 pub struct Guard {
     /// The rules that `allow` comments can name.
     rules: Registry,
+    definitions: Definitions,
 }
 
 impl Analysis for Guard {
@@ -78,7 +81,7 @@ impl Analysis for Guard {
     type Outcome = RecordedFile;
 
     fn new(rules: Registry) -> Self {
-        Guard { rules }
+        Guard { rules, definitions: Definitions::default() }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -88,7 +91,7 @@ impl Analysis for Guard {
     fn analyse(&self, view: &FileView<'_>, _: &Context<'_, FileReadSummaries>) -> RecordedFile {
         let tree = view.tree();
         RecordedFile {
-            units: record_units(tree, view.names(), &paths::text(view.path())),
+            units: record_units(view, &self.definitions),
             source: UnexpandedSource::default(),
             spellings: name_spellings(tree),
             suppressions: Suppressions::read(&tree.source, self.rules),
@@ -110,12 +113,15 @@ impl Analysis for Guard {
     }
 }
 
-/// Returns a view of a file that also has the configurations which only its `old` version needs. A term that was
-/// deleted from an `#ifdef` is missing only in those.
-fn with_old_configurations<'p>(view: &FileView<'p>, old: &FileView<'_>) -> FileView<'p> {
+/// Returns a view of a changed file that also has the combinations that its subscripts need, and the configurations
+/// that only its `old` version needs. A term that was deleted from an `#ifdef` is missing only in those.
+fn with_needed_configurations<'p>(view: &FileView<'p>, old: &FileView<'_>) -> FileView<'p> {
     let uncompiled = uncompiled_lines(&view.configurations(), view.texts().root()).collect();
     let own = further_configurations(view);
-    let all = further_configurations(&in_configurations(old, &own, &uncompiled));
+    let mut all = further_configurations(&in_configurations(old, &own, &uncompiled));
+    let combinations = Combinations::new(view, &users_of_conditional_indices(view));
+    combinations.record_untested(view);
+    all.extend(combinations.views.iter().map(|(view, _)| view.configuration().clone()));
     if all.len() > own.len() { view.with_configurations(&all, &|_| true) } else { view.clone() }
 }
 
@@ -240,9 +246,9 @@ impl ProgramRecorder<'_> {
                 unit.file.clone_from(&file.name);
                 unit.bound_dummies = footprints::bound_dummies(unit);
             }
-            session.query_file(view, |_, context| {
+            session.query_file(view, |guard, context| {
                 if is_changed {
-                    footprints::record_footprints(view, &context.summaries, units)
+                    footprints::record_footprints(view, &context.summaries, &guard.definitions, units)
                 } else if reach != Reach::Everything {
                     retain_affected_uses(units, changed_words)
                 }
@@ -260,8 +266,10 @@ impl ProgramRecorder<'_> {
             }
         };
         let record = |file: &SourceFile, view: &FileView<'_>| {
-            let view = &configure(file, view);
-            let (mut contribution, cutoffs) = limits::watch(|| record_view(file, view));
+            let (view, mut cutoffs) = limits::watch(|| configure(file, view));
+            let view = &view;
+            let (mut contribution, later_cutoffs) = limits::watch(|| record_view(file, view));
+            cutoffs.extend(later_cutoffs);
             contribution.coverage.add_cutoffs_of_file(view, cutoffs);
             // Only the new version can fail, so that the commit which converts a refused file does not.
             if side == Side::New
@@ -321,7 +329,7 @@ impl ProgramRecorder<'_> {
             &|file, view| match relevance(file) {
                 // No edit concerns such a file, so its primary configuration is enough.
                 Relevance::Mentioned => view.without_further_configurations(),
-                Relevance::Changed if let Some(old) = old_view(file) => with_old_configurations(view, &old),
+                Relevance::Changed if let Some(old) = old_view(file) => with_needed_configurations(view, &old),
                 _ => view.clone(),
             },
             &changed_words,

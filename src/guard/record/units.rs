@@ -6,9 +6,16 @@ use std::cell::LazyCell;
 use std::sync::Arc;
 
 use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_diagnostics::paths;
+use camfort_project::program::definitions::Definitions;
+use camfort_project::program::effects::CalleeEffects;
+use camfort_project::workspace::FileView;
 use camfort_semantics::code::Code;
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{BaseType, Bounds, Resolved, ScopeId, Symbol, SymbolKind, SymbolType};
+use camfort_source::Span;
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -18,27 +25,29 @@ use super::collect::{IndexEvaluator, UseCollector};
 use super::definitions::integer_definitions;
 use super::directives::add_directives;
 use super::file::FileRecorder;
-use super::footprints::{UnitValues, comparison_context, comparison_flow};
+use super::footprints::{UnitValues, comparison_context};
 use super::heads::{opens_loop, statement_head};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, designators_in_list, designators_in_sum, sum_of};
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, DeclarationKind, IntegerDefinition, StatementSnapshot, UnitSnapshot, collect_exact,
 };
 
-/// Records the program units of a file. `file` is the name by which the comparison knows the file.
-pub(super) fn record_units(tree: &Tree, resolved: &Resolved, file: &str) -> Vec<UnitSnapshot> {
-    let recorder = FileRecorder::new(tree, resolved);
-    let units = recorder.procedures.all_statements().iter_enumerated();
-    let mut units = Vec::from_iter(units.map(|(id, statements)| record_unit(&recorder, id, statements, file)));
+/// Records the program units of a file. `definitions` is an index of its project.
+pub(super) fn record_units(view: &FileView<'_>, definitions: &Definitions) -> Vec<UnitSnapshot> {
+    let recorder = FileRecorder::new(view.tree(), view.names());
+    let callees = CalleeEffects::new(&recorder.procedures, view.project(), definitions);
+    let file = paths::text(view.path());
+    let mut units = Vec::from_iter(view.tree().units.indices().map(|id| record_unit(&recorder, &callees, id, &file)));
     add_directives(&recorder, &mut units);
     units
 }
 
-fn record_unit(recorder: &FileRecorder<'_>, id: UnitId, statements: &[StatementId], file: &str) -> UnitSnapshot {
+fn record_unit(recorder: &FileRecorder<'_>, callees: &CalleeEffects<'_>, id: UnitId, file: &str) -> UnitSnapshot {
+    let statements = recorder.procedures.statements(id);
     // The flow is analysed only if a statement has an index to evaluate.
-    let flow = LazyCell::new(|| comparison_flow(recorder, id, statements.to_vec()));
+    let flow = LazyCell::new(|| recorder.procedures.flow(id));
     let no_bounds = Default::default();
-    let scalars = LazyCell::new(|| comparison_context(recorder, &flow, &no_bounds));
+    let scalars = LazyCell::new(|| comparison_context(recorder, &flow, callees, &no_bounds));
     let values = LazyCell::new(|| UnitValues::new(recorder, &scalars));
 
     let tree = recorder.tree;
@@ -56,8 +65,7 @@ fn record_unit(recorder: &FileRecorder<'_>, id: UnitId, statements: &[StatementI
         definitions: Vec::new(),
         constants: FxHashMap::default(),
         variables: FxHashSet::default(),
-        constant_arrays: FxHashMap::default(),
-        configurable_constants: FxHashSet::default(),
+        configurable_constants: Arc::default(),
         not_understood: 0,
         footprints: None,
         bound_dummies: Vec::new(),
@@ -155,15 +163,22 @@ impl<'t> FileRecorder<'t> {
         // An undeclared name may be a macro that the build defines.
         let is_declared = symbol.declaration_span.is_some() || symbol.use_associated;
         if matches!(symbol.kind, SymbolKind::Variable) && is_declared && !symbol.is_doubtful {
-            unit.variables.insert(variable.clone());
-        }
-        // Only the values of a constant array are stored, so its indices must start at 1.
-        if let Some(elements) = &symbol.elements
-            && symbol.shape.as_ref().and_then(|shape| shape.bounds.first()?.lower) == Some(1)
-        {
-            unit.constant_arrays.insert(variable, Arc::clone(elements));
+            unit.variables.insert(variable);
         }
         unit.constants.extend(self.integer_constant(id, designator.path()));
+    }
+
+    /// Records the integer constants in some spans of a statement, with the references such as `size(ghosts)`.
+    fn record_constants(&self, id: StatementId, spans: &[Span], unit: &mut UnitSnapshot) {
+        let context = self.context(id);
+        walk_expressions(&self.tree.names, &self.tree.statements[id].kind, &mut |expression| {
+            if as_reference(expression).is_some()
+                && spans.iter().any(|span| span.encloses(expression.span))
+                && let Some(value) = context.integer_constant(expression)
+            {
+                unit.constants.insert(context.resolve(expression), value);
+            }
+        });
     }
 
     /// Records the declarations, definitions and mentions of a statement, and itself if it has a use or opens a loop.
@@ -185,6 +200,11 @@ impl<'t> FileRecorder<'t> {
         let variables =
             definitions.iter().filter_map(IntegerDefinition::variable).filter(|variable| !variable.is_component());
         unit.constants.extend(variables.filter_map(|variable| self.integer_constant(id, variable.name())));
+        if !arrays.is_empty() {
+            self.record_constants(id, &[statement.span], unit);
+        } else if !masked_spans.is_empty() {
+            self.record_constants(id, &masked_spans, unit);
+        }
         unit.arrays.extend(arrays);
         unit.definitions.extend(definitions);
 

@@ -25,9 +25,9 @@ use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use self::affine::{Atom, SymbolicSubscript, SymbolicSum};
+use self::affine::{Atom, SymbolicSubscript, SymbolicSum, expanded, map_atoms, without_list};
 pub(crate) use self::definitions::{IntegerDefinition, Target};
-use self::footprints::{CounterTerm, UnitFootprints};
+use self::footprints::{CounterTerm, UnitFootprints, substituted_subscript};
 pub(crate) use self::loops::{ImpliedLoop, LoopBounds};
 pub(crate) use self::mentions::{Mention, MentionKind};
 use self::outline::UnitOutline;
@@ -60,6 +60,29 @@ impl Snapshot {
     }
 }
 
+/// Tells each unit of two versions which constants have several values in any of them.
+pub(crate) fn share_configurable_constants(old: &mut Snapshot, new: &mut Snapshot) {
+    let mut sets = Vec::from_iter(old.units.iter().chain(&new.units).map(|unit| &unit.configurable_constants));
+    sets.dedup_by(|next, previous| Arc::ptr_eq(next, previous));
+    let all = Arc::new(FxHashSet::from_iter(sets.into_iter().flat_map(|set| set.iter().cloned())));
+    old.units.iter_mut().chain(&mut new.units).for_each(|unit| unit.configurable_constants = Arc::clone(&all));
+}
+
+/// Replaces the constants in a subscript by their values, unless one of the `units` has another value or a variable for
+/// the name. `a(2,naxes)` and `a(2,3)` then are the same.
+pub(crate) fn with_constant_values(subscript: &SymbolicSubscript, units: &[&UnitSnapshot]) -> SymbolicSubscript {
+    let value = |atom: &Atom| {
+        let name = without_list(atom);
+        let value = units.iter().find_map(|unit| unit.constant(atom))?;
+        let agrees = |unit: &&UnitSnapshot| match unit.constant(atom) {
+            Some(other) => other == value,
+            None => !unit.variables.contains(name) && !unit.has_local(name.path()),
+        };
+        units.iter().all(agrees).then(|| SymbolicSum::constant(value))
+    };
+    substituted_subscript(subscript, &value).map(&|sum| map_atoms(sum, expanded))
+}
+
 /// A program unit, subprogram or interface body.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct UnitSnapshot {
@@ -85,14 +108,14 @@ pub(crate) struct UnitSnapshot {
     pub mentions: Vec<Mention>,
     /// The definitions of the values that a subscript may depend on.
     pub definitions: Vec<IntegerDefinition>,
-    /// The values of the integer constants that the bounds, sections, arguments and definitions name.
+    /// The values of the integer constants in the bounds, subscripts, arguments and definitions: `nx`, `steps(2)` or
+    /// `size(ghosts)`. [`Self::constant`] omits those that depend on the build.
     pub constants: FxHashMap<Atom, i64>,
-    /// The elements of the constant integer arrays in these places, if they have rank 1 and start at index 1.
-    pub constant_arrays: FxHashMap<Atom, Arc<[i64]>>,
     /// The other names in these places that are known to be variables, without their components.
     pub variables: FxHashSet<Atom>,
-    /// The constants whose values depend on the configuration of the preprocessor.
-    pub configurable_constants: FxHashSet<Atom>,
+    /// The constants whose values depend on the configuration of the preprocessor. A comparison adds those of all
+    /// other units, since a file may have been recorded in only one configuration.
+    pub configurable_constants: Arc<FxHashSet<Atom>>,
     /// The number of unparsed statements.
     pub not_understood: usize,
     /// The reads and ranges of the statements. They are recorded only if the file differs from its other version.
@@ -162,6 +185,12 @@ impl UnitSnapshot {
     /// Returns whether a name is that of a dummy argument, or of an integer that the unit defines.
     pub(crate) fn has_local(&self, name: &str) -> bool {
         self.has_dummy(name) || self.defines(name)
+    }
+
+    /// Returns the value of an integer constant that is the same in all builds.
+    pub(crate) fn constant(&self, atom: &Atom) -> Option<i64> {
+        let value = self.constants.get(atom).or_else(|| self.footprints.as_ref()?.constants.get(atom))?;
+        (!self.configurable_constants.contains(atom)).then_some(*value)
     }
 
     /// Returns whether a name is that of one of the unit's [constants](Self::constants).

@@ -79,7 +79,9 @@ impl<'p> Machine<'p, Console<'_>> {
                     self.assign_data(actual, Data::Undefined(Type::Unknown))?;
                 }
             }
-            name if is_mpi_name(name) && let Some(routine) = library_routine(name) => {
+            name if is_mpi_name(name)
+                && let Some(routine) = library_routine(name) =>
+            {
                 self.call_mpi(name, routine, actuals)?
             }
             name => return self.not_modelled(format!("the procedure '{name}'")),

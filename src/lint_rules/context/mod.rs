@@ -3,7 +3,6 @@
 //! Every answer is computed on first use, and is then shared by all families. A *procedure* is any unit with
 //! executable statements, so a main program is one too.
 
-mod flow;
 mod mentions;
 
 pub use mentions::{Mention, MentionContext, Mentions, SubscriptSite};
@@ -94,10 +93,14 @@ impl<'f, 't> ProcedureContext<'f, 't> {
         self.facts().mentions.get_or_init(new)
     }
 
-    /// Returns the control flow, the loops and the data flow. Only reads of integer variables are recorded as uses.
+    /// Returns the control flow, the loops and the data flow, with the implicit effects.
     pub fn flow(self) -> &'f UnitFlow {
-        let new = || flow::integer_flow(&self.file.accesses().procedures, self.id, self.mentions());
-        self.facts().flow.get_or_init(new)
+        self.facts().flow.get_or_init(|| {
+            let procedures = &self.file.accesses().procedures;
+            let mut flow = procedures.flow(self.id);
+            flow.effects = procedures.with_implicit_effects(self.id, flow.effects);
+            flow
+        })
     }
 
     /// Returns the reads and writes, each with its symbolic subscripts and its path condition.

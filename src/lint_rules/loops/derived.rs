@@ -35,8 +35,8 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let (effects, derivations) = (&unit.flow.effects, derivations(unit));
     let indices = FxHashSet::from_iter(derivations.values().map(|derivation| derivation.target.symbol));
     let mut groups: BTreeMap<FlowPosition, Vec<&Mention<'_>>> = BTreeMap::new();
-    for (index, usage) in effects.uses.iter().enumerate() {
-        let symbol = effects.variables.symbol(usage.variable);
+    for (index, symbol) in unit.integer_uses() {
+        let usage = effects.uses[index];
         if indices.contains(&symbol)
             && let Some(origin) = stale_origin(unit, &derivations, index)
         {
@@ -143,7 +143,7 @@ fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, inde
             .all(|origin| is_finished(origin) || unit.loop_at(origin).is_some() || is_in_new_loop && origin < last)
         && !unit.is_active_counter(position, name)
         && !unit.is_input(position, target.symbol)
-        && !unit.file.hidden_text.may_hide(name, flow.statements[last], flow.statements[position]);
+        && !unit.may_be_set_unseen(target.symbol, last..=position, position);
     is_stale.then_some(last)
 }
 

@@ -49,8 +49,8 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let counters: FxHashSet<SymbolId> = unit.counted_loops().map(|do_loop| do_loop.symbol).collect();
     let data_variables = initialised_by_data(unit);
     let mut groups: BTreeMap<(SymbolId, StaleSource), Vec<Mention<'_>>> = BTreeMap::new();
-    for (index, usage) in unit.flow.effects.uses.iter().enumerate() {
-        let symbol = unit.flow.effects.variables.symbol(usage.variable);
+    for (index, symbol) in unit.integer_uses() {
+        let usage = unit.flow.effects.uses[index];
         let is_candidate = counters.contains(&symbol) || unit.flow.values.value_by_use[index].is_none();
         if is_candidate && let Some(source) = stale_source(unit, index, symbol, data_variables.contains(&symbol)) {
             let key = ArrayKey { symbol, components: Vec::new() };
@@ -154,7 +154,7 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
     let outermost_loop = flow.loops.self_and_ancestors(flow.loops.innermost(position)).last();
     let end = outermost_loop.map_or(position, |id| flow.loops.loops[id].last_position);
     let (window_start, window_end) = last.map_or((FlowPosition::new(0), end), |header| (header, position));
-    if unit.file.hidden_text.may_hide(variable.name, flow.statements[window_start], flow.statements[window_end]) {
+    if unit.may_be_set_unseen(symbol, window_start..=window_end, position) {
         return None;
     }
     Some(last.map_or(StaleSource::Unset, StaleSource::Loop))

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use camfort_semantics::flow::{
     BlockId, EarlyExits, FlowPosition, ImplicitEffect, LoopId, UnitFlow, canonical_symbol, do_loop_exits,
 };
-use camfort_semantics::names::SymbolId;
+use camfort_semantics::names::{PartClass, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::forms::ShiftedExpression;
@@ -42,7 +42,6 @@ pub(super) struct CountedLoop<'t> {
 /// A unit under analysis.
 pub(super) struct LoopUnit<'f, 't> {
     pub file: &'f LoopFile<'t>,
-    /// The data flow of the unit. Only reads of integer variables are recorded as uses.
     pub flow: &'t UnitFlow,
     pub mentions: &'t Mentions<'t>,
     counted_loops: IndexVec<LoopId, Option<CountedLoop<'t>>>,
@@ -130,6 +129,42 @@ impl<'f, 't> LoopUnit<'f, 't> {
     pub(super) fn is_input(&self, position: FlowPosition, symbol: SymbolId) -> bool {
         let mut mentions = self.mentions.in_statement(position).iter();
         mentions.any(|mention| mention.symbol == symbol && mention.access == Access::Input)
+    }
+
+    /// Returns the uses in the flow that read an integer variable by its name, each as its index and its variable.
+    pub(super) fn integer_uses(&self) -> impl Iterator<Item = (usize, SymbolId)> {
+        let effects = &self.flow.effects;
+        effects.uses.iter().enumerate().filter_map(|(index, usage)| {
+            let symbol = effects.variables.symbol(usage.variable);
+            let variable = self.file.resolved.symbol(symbol);
+            let is_read = |mention: &Mention<'_>| {
+                mention.symbol == symbol && mention.is_read() && mention.reference.as_name().is_some()
+            };
+            let is_integer = variable.is_scalar_variable() && variable.type_.is_some_and(|type_| type_.is_integer());
+            (is_integer && self.mentions.in_statement(usage.position).iter().any(is_read)).then_some((index, symbol))
+        })
+    }
+
+    /// Tests whether a variable may get a value in a range of statements that the flow does not show, and that may
+    /// reach `read`. That may happen in hidden text, or in `x = f(i)` if `f` is undeclared and so may be a function.
+    pub(super) fn may_be_set_unseen(
+        &self,
+        symbol: SymbolId,
+        range: RangeInclusive<FlowPosition>,
+        read: FlowPosition,
+    ) -> bool {
+        let resolved = self.file.resolved;
+        let name = resolved.symbol(symbol).name;
+        let may_define = |mention: &Mention<'_>| {
+            let MentionContext::Argument { procedure, .. } = mention.context else { return false };
+            let classes = resolved.classify(self.file.tree, self.flow.statements[mention.position], procedure);
+            classes.contains(&PartClass::Unknown)
+                && (mention.position != read || self.flow.loops.innermost(read).is_some())
+                && !self.is_active_counter(mention.position, name)
+        };
+        let [first, last] = [range.start(), range.end()].map(|&position| self.flow.statements[position]);
+        self.file.hidden_text.may_define(name, first, last)
+            || self.mentions.references_within(&ArrayKey { symbol, components: Vec::new() }, range).any(may_define)
     }
 
     pub(super) fn uses_counter(&self, do_loop: &CountedLoop<'_>) -> bool {

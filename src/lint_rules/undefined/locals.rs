@@ -45,7 +45,7 @@ fn reads_in_bounds(tracker: &Tracker<'_, '_>, unit: UnitId) -> Vec<Finding> {
         let mut check = |operand: &Expression| {
             let variable = resolved.symbol_at(id, as_name(operand)?).filter(|&variable| seen.insert(variable))?;
             let symbol = fresh_scalar(tracker, unit, variable)?;
-            if tracker.file.hidden.may_hide(symbol.name, range.first, range.last) || tracker.is_included() {
+            if tracker.file.hidden.may_define(symbol.name, range.first, range.last) || tracker.is_included() {
                 return None;
             }
             let name = tree.names.text(symbol.name);

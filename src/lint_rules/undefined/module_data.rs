@@ -52,7 +52,7 @@ fn module_findings(context: &FileContext<'_>, module: UnitId) -> Vec<Finding> {
             // A read under a test such as ALLOCATED is never executed.
             if !unset_symbols.remove(&id)
                 || file.unit(unit).depends_on(&read.guard, id)
-                || file.hidden.may_hide(symbol.name, first, last)
+                || file.hidden.may_define(symbol.name, first, last)
             {
                 continue;
             }

@@ -123,7 +123,7 @@ impl<'a, 't> Tracker<'a, 't> {
                     && matches!(symbol.kind, SymbolKind::Variable)
                     && !(symbol.in_common || symbol.is_equivalenced || symbol.is_volatile)
                     && !(unit.escaped.contains(key) || changed_inside.contains(key))
-                    && !file.hidden.may_hide(symbol.name, bounds.first, bounds.last)
+                    && !file.hidden.may_define(symbol.name, bounds.first, bounds.last)
             });
             accesses_by_symbol
         })

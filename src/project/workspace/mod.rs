@@ -6,7 +6,7 @@
 //! layer knows no analysis: [`FileSummaries`] caches whatever an analysis exports from one file to another.
 //!
 //! - *configuration*: one setting of the preprocessor's macros. A view shows one; [`FileView::configurations`] returns
-//!   the others, and [`analyse_branches`] merges their findings;
+//!   the others, and [`analyse_branches`] merges their findings. [`Combinations`] adds those that a statement needs;
 //! - *fragment*: a source file that is analysed only through the files that include it, its *hosts* ([`Fragments`]);
 //! - *reader* of a file: a source file that includes it, or the file itself if it is compiled alone;
 //! - *program*: a set of files with the names under which they are compared with another version, in a directory or a
@@ -21,6 +21,8 @@ mod branches;
 mod build_description;
 mod cache;
 pub mod changes;
+pub mod code_words;
+mod combinations;
 mod coverage;
 mod digest;
 pub mod discovery;
@@ -76,6 +78,7 @@ pub(crate) use branches::is_build_dependent_error;
 pub use branches::{analyse_branches, findings_in_all_branches, lower_errors_missing_from, with_condition};
 pub use build_description::{BuildDescription, ListedOptions, OptionEffect, ReadResponseFile, UnmodelledOption};
 pub use cache::{Cache, CachedFile, Probed, ResultCache, ResultStore, SummaryCache};
+pub use combinations::{Combinations, has_conditional_code, skipped_names};
 pub use coverage::Coverage;
 pub use digest::{digest, serialised_digest};
 pub use driver::Driver;

@@ -301,13 +301,23 @@ impl Project {
         if configuration.is_primary() {
             return false;
         }
+        let (TestedMacros(macros), overrides) = (&*self.tested_macros(file), &configuration.overrides);
         // The file may use any module, directly or through others.
-        let collect_module_macros =
-            || self.varying_files().into_iter().flat_map(|file| self.tested_macros(file).0.clone()).collect();
-        let overrides_any =
-            |macros: &FxHashSet<String>| configuration.overrides.iter().any(|setting| macros.contains(&setting.name));
-        overrides_any(&self.tested_macros(file).0)
-            || overrides_any(self.derived.module_macros.get_or_init(collect_module_macros))
+        overrides.iter().any(|setting| macros.contains(&setting.name) || self.module_macros().contains(&setting.name))
+    }
+
+    /// Returns whether the macro overrides of a configuration only select code that the configurations of its own file
+    /// compile. No constant of a module or a header then depends on them, and so no fact about the whole program does.
+    pub fn only_selects_code(&self, configuration: &Configuration) -> bool {
+        configuration.overrides.iter().all(|setting| {
+            let mut texts = self.words().texts(&setting.name.to_ascii_lowercase(), Mention::Any);
+            texts.all(|text| text.includers.is_empty()) && !self.module_macros().contains(&setting.name)
+        })
+    }
+
+    fn module_macros(&self) -> &FxHashSet<String> {
+        let collect = || self.varying_files().into_iter().flat_map(|file| self.tested_macros(file).0.clone()).collect();
+        self.derived.module_macros.get_or_init(collect)
     }
 
     /// Returns the files of the modules whose declarations depend on the configuration.

@@ -16,7 +16,7 @@ use crate::flow::{
     Definition, DefinitionKind, Effects, FlowPosition, Use, canonical_symbol, is_statement_function, may_be_scalar,
     names_in_text, scalar_variable, scalar_variable_with_symbol, selector_of,
 };
-use crate::names::{BaseType, PartClass, Resolved, SymbolId, SymbolKind};
+use crate::names::{BaseType, PartClass, ProcedureInterface, Resolved, SymbolId, SymbolKind};
 
 /// Collects the effects of a unit's own statements.
 pub fn effects(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Effects {
@@ -95,8 +95,8 @@ pub(super) struct EffectCollector<'t> {
     pub(super) id: StatementId,
     pub(super) position: FlowPosition,
     result_variables: Vec<SymbolId>,
-    /// The references to functions in the statement.
-    function_references: Vec<&'t Part>,
+    /// The references to functions in the statement, each with its interface.
+    function_references: Vec<(&'t Part, Option<&'t ProcedureInterface>)>,
     /// Whether the statement is executed whenever it is reached. The action of a logical IF is not.
     pub(super) is_certain: bool,
     /// Whether the variable that is being defined is an argument of a CALL.
@@ -155,7 +155,7 @@ impl<'t> Visitor<'t> for EffectCollector<'t> {
     }
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
-        if matches!(access, Access::Read | Access::Selector) {
+        if matches!(access, Access::Read | Access::Selector | Access::Output | Access::Argument) {
             self.record_scalar_use(expression, false);
         }
         // The list of an implied DO may be empty.
@@ -414,7 +414,9 @@ impl<'t> EffectCollector<'t> {
         for (part, class) in reference.parts.iter().zip(classes) {
             let symbol = || self.resolved.symbol_at(self.id, part.name.name);
             if class == PartClass::Function && !symbol().is_some_and(|symbol| self.is_pure(symbol)) {
-                self.function_references.push(part);
+                let named = if reference.parts.len() == 1 { symbol() } else { None };
+                let interface = named.and_then(|symbol| self.resolved.symbol(symbol).kind.interface());
+                self.function_references.push((part, interface.map(|interface| &**interface)));
             }
         }
     }
@@ -426,9 +428,19 @@ impl<'t> EffectCollector<'t> {
         }
         self.effects.calls.push(self.position);
         let functions = std::mem::take(&mut self.function_references);
-        for argument in functions.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
-            if let ArgumentValue::Expression(value) = &argument.value {
-                self.record_function_argument(value);
+        for (function, interface) in functions {
+            for (position, argument) in function.lists.iter().flat_map(|list| &list.items).enumerate() {
+                let ArgumentValue::Expression(value) = &argument.value else { continue };
+                let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, &self.tree.names));
+                // The target of a pointer may change in spite of INTENT(IN), and so may that of a pointer component.
+                let is_input = dummy.is_some_and(|dummy| {
+                    dummy.attributes.intent == Some(Intent::In)
+                        && !dummy.attributes.pointer
+                        && dummy.type_.is_some_and(|type_| type_.intrinsic().is_some())
+                });
+                if !is_input {
+                    self.record_function_argument(value);
+                }
                 walk_subexpressions(value, &mut |subexpression| self.record_scalar_use(subexpression, false));
             }
         }

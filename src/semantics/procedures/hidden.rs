@@ -1,14 +1,18 @@
 //! Source text that no analysis sees, and that may therefore do anything to a variable.
 
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::ops::Range;
 
 use camfort_source::{
     FormChoice, PrescanOptions, SourceForm, SourceNote, Span, conditional_code, is_cuda_directive, prescan,
 };
-use camfort_syntax::{Name, StatementId, StatementKind, Tree, Unit, UnitId, declarative, nesting};
-use rustc_hash::FxHashMap;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{
+    Argument, Name, StatementId, StatementKind, Tree, Unit, UnitId, declarative, intrinsics, nesting,
+};
+use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::flow::names_in_text;
 use crate::names::external::{external_include, is_library_header};
 
 /// The missing include files, undefined macros, unparsed statements and inactive preprocessor branches of a file.
@@ -18,6 +22,8 @@ pub struct HiddenText<'t> {
     gaps: Vec<u32>,
     /// For each name, the sorted offsets at which it occurs in inactive preprocessor branches or `!$` lines.
     inactive_names: OnceCell<FxHashMap<Name, Vec<u32>>>,
+    /// The names that the inactive branch at each offset only reads, for the branches that have been parsed.
+    read_names: RefCell<FxHashMap<u32, FxHashSet<Name>>>,
 }
 
 impl<'t> HiddenText<'t> {
@@ -33,23 +39,32 @@ impl<'t> HiddenText<'t> {
         let mut gaps: Vec<u32> =
             missing_offsets.chain(opaque_statements.map(|(_, statement)| statement.span.start)).collect();
         gaps.sort_unstable();
-        HiddenText { tree, gaps, inactive_names: OnceCell::new() }
+        HiddenText { tree, gaps, inactive_names: OnceCell::new(), read_names: RefCell::default() }
     }
 
     /// Tests whether text that the analysis cannot see may use a name between two statements, both included. Such text
     /// is a missing include file, an undefined macro, an unparsed statement or an inactive preprocessor branch.
     pub fn may_hide(&self, name: Name, first: StatementId, last: StatementId) -> bool {
+        self.has_hidden_use(name, first, last, |_| true)
+    }
+
+    /// Like [`Self::may_hide`], but an inactive branch does not count if it only reads the name.
+    pub fn may_define(&self, name: Name, first: StatementId, last: StatementId) -> bool {
+        self.has_hidden_use(name, first, last, |branch| {
+            let mut read_names = self.read_names.borrow_mut();
+            !read_names.entry(branch).or_insert_with(|| names_only_read(self.tree, branch)).contains(&name)
+        })
+    }
+
+    /// `counts` is given the offset of an inactive branch or a `!$` line that has the name.
+    fn has_hidden_use(&self, name: Name, first: StatementId, last: StatementId, counts: impl Fn(u32) -> bool) -> bool {
         let (start, end) = (self.tree.statements[first].span.start, self.tree.statements[last].span.end);
         let name_offsets = self.inactive_names.get_or_init(|| inactive_names(self.tree));
-        let inactive_offsets = name_offsets.get(&name).map_or(&[][..], Vec::as_slice);
+        let inactive_offsets = name_offsets.get(&name).map_or_default(Vec::as_slice);
         let texts = &self.tree.source.texts;
-        if texts.index_at(start) != texts.index_at(end) {
-            // The offsets of different files are not ordered like their statements.
-            return !self.gaps.is_empty() || !inactive_offsets.is_empty();
-        }
-        [&self.gaps[..], inactive_offsets].iter().any(|offsets| {
-            offsets.get(offsets.partition_point(|&offset| offset < start)).is_some_and(|&offset| offset < end)
-        })
+        // The offsets of different files are not ordered like their statements.
+        let range = if texts.index_at(start) == texts.index_at(end) { start..end } else { 0..u32::MAX };
+        !offsets_in(&self.gaps, &range).is_empty() || offsets_in(inactive_offsets, &range).iter().copied().any(counts)
     }
 
     /// Returns the only hidden text between two statements that may use a name, if that text is an inactive `#if`
@@ -130,4 +145,39 @@ fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {
     }
     names.values_mut().for_each(|offsets| offsets.sort_unstable());
     names
+}
+
+/// Returns those of some sorted offsets that lie in a range.
+fn offsets_in<'o>(offsets: &'o [u32], range: &Range<u32>) -> &'o [u32] {
+    let rest = &offsets[offsets.partition_point(|&offset| offset < range.start)..];
+    &rest[..rest.partition_point(|&offset| offset < range.end)]
+}
+
+/// Returns the names that the inactive branch at an offset reads, and cannot define. A branch with directives has none.
+fn names_only_read(tree: &Tree, offset: u32) -> FxHashSet<Name> {
+    let source = &tree.source;
+    let text = source.inactive_spans.iter().find(|span| span.start == offset).map(|&span| source.texts.bytes(span));
+    let Some(text) = text.filter(|text| !text.contains(&b'#')) else { return FxHashSet::default() };
+    let branch = parse_fragment(tree, text.to_vec());
+
+    let (mut read, mut others) = (FxHashSet::default(), FxHashSet::default());
+    for statement in &branch.statements {
+        use StatementKind::{Assignment, ElseIf, IfThen, InputOutput};
+        if !matches!(statement.kind.executed_statement(), Assignment { .. } | IfThen(_) | ElseIf(..) | InputOutput(_)) {
+            others.extend(names_in_text(&branch, statement));
+            continue;
+        }
+        walk_references(&branch.names, &statement.kind, &mut |reference, access| {
+            let name = reference.parts[0].name.name;
+            let names = if matches!(access, Access::Read | Access::Output) { &mut read } else { &mut others };
+            names.insert(name);
+            // Without declarations, `f(x)` may be a function that defines `x`.
+            if intrinsics::function(branch.names.text(name)).is_none() {
+                others.extend(
+                    reference.arguments().filter_map(Argument::reference).map(|actual| actual.parts[0].name.name),
+                );
+            }
+        });
+    }
+    read.difference(&others).filter_map(|&name| tree.names.get(branch.names.text(name))).collect()
 }

@@ -6,13 +6,14 @@
 //! - *summary*: the facts about a procedure that its callers need. It depends on the summaries of its own callees
 //!   ([`Summaries`]).
 //!
-//! Entry points: [`FileProcedures`] for a file, [`effects()`] for a single unit.
+//! Entry points: [`FileProcedures`] for a file, and [`FileProcedures::flow`] for one of its units.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
 mod called;
 mod effects;
 mod file;
+mod flow;
 mod heading;
 mod hidden;
 mod implicit;

@@ -63,7 +63,7 @@ impl FileProcedures<'_> {
     }
 
     /// Extends the effects of a unit with the non-local scalars that its callees define and use.
-    pub fn with_nonlocal_effects(&self, unit: UnitId, mut effects: Effects) -> Effects {
+    pub(super) fn with_nonlocal_effects(&self, unit: UnitId, mut effects: Effects) -> Effects {
         let mut is_sorted = true;
         for calls in self.callees(unit).chunk_by(|previous, next| previous.0 == next.0) {
             let (position, procedures) = (calls[0].0, calls.iter().map(|&(_, callee)| callee).collect());

@@ -8,40 +8,26 @@
 //! - `openmp`: the reads depend on `!$` lines;
 //! - `summaries`: a procedure in another file differs between the configurations of that file.
 //!
-//! The `#if` branches of the file itself are analysed as configurations. `combinations` adds the configurations in
-//! which a statement meets the branches that it depends on, which `scalars` finds.
+//! The `#if` branches of the file itself are analysed as configurations, and in their
+//! [`Combinations`](camfort_project::workspace::Combinations).
 
-mod combinations;
 mod openmp;
-mod scalars;
 mod summaries;
 mod variation;
 
-pub(crate) use combinations::{Combinations, is_among};
 pub(crate) use openmp::OpenMpBuild;
 pub(crate) use summaries::{follow_for_any_build, summarise_for_any_build};
 pub(crate) use variation::Variations;
 
-use std::ops::Range;
+use std::collections::BTreeSet;
 
 use camfort_project::workspace::FileView;
-use camfort_source::{Span, disabled_lines, is_name_byte};
+use camfort_project::workspace::code_words::{assigned_words, word_ranges};
+use camfort_source::{Span, disabled_lines};
 use camfort_syntax::{StatementId, Tree, declarative};
-use compact_str::CompactString;
 use rustc_hash::FxHashSet;
 
-use crate::computations::first_on_line;
-
-/// Returns whether the statements of a file may depend on `#if` branches. They do not if only a header of macros has
-/// any.
-pub(crate) fn has_conditional_code(view: &FileView<'_>) -> bool {
-    let primary = view.primary();
-    let source = &primary.tree().source;
-    !source.conditionals.is_empty()
-        && (source.conditionals.iter().any(|&span| source.texts.is_in_root(span))
-            || source.statements.iter().any(|statement| !source.texts.is_in_root(statement.span))
-            || primary.configurations().len() > 1)
-}
+use crate::computations::{first_on_line, statements_on_line};
 
 /// Returns whether a name occurs in an *optional term* of a statement: an inactive `#if` between its lines that has no
 /// alternative, and that some build compiles.
@@ -68,6 +54,18 @@ pub(crate) fn is_in_optional_term(tree: &Tree, statement: StatementId, name: &st
             && around.max_by_key(|conditional| conditional.start).is_some_and(|innermost| !has_alternative(innermost))
             && !is_disabled(text.line_at(branch.start - text.base))
     })
+}
+
+/// Returns the test for the statements of a configuration that have some spans in [`FileView::all_texts`], or share
+/// their line, and so their comments, with such a statement.
+pub(crate) fn is_among<'v>(view: &'v FileView<'_>, spans: &BTreeSet<Span>) -> impl Fn(StatementId) -> bool + use<'v> {
+    let (tree, translate) = (view.tree(), view.primary().all_texts().span_converter(view.texts()));
+    // A statement with a conditional continuation line ends elsewhere in each configuration.
+    let starts = FxHashSet::from_iter(spans.iter().map(|span| span.start));
+    move |id| {
+        let mut on_line = tree.statements[statements_on_line(tree, id)].iter();
+        on_line.any(|statement| starts.contains(&translate(statement.span).start))
+    }
 }
 
 /// Returns whether a view only confirms a finding or combines branches, and is not among the
@@ -107,44 +105,4 @@ impl OpenLines {
     pub(crate) fn close_except(&mut self, compiled: impl Iterator<Item = u32>, proposed: &FxHashSet<u32>) {
         self.closed.extend(compiled.filter(|line| !proposed.contains(line)));
     }
-}
-
-/// Returns the positions of the names and numbers in source text, except those in `!` comments.
-fn word_ranges(text: &[u8]) -> impl Iterator<Item = Range<usize>> {
-    let (mut position, mut has_quote) = (0, false);
-    std::iter::from_fn(move || {
-        loop {
-            let start = position;
-            let rest = &text[position..];
-            match *rest.first()? {
-                byte if is_name_byte(byte) => {
-                    position += rest.iter().take_while(|&&byte| is_name_byte(byte)).count();
-                    return Some(start..position);
-                }
-                b'!' if !has_quote => position += memchr::memchr2(b'\n', b'\r', rest).unwrap_or(rest.len()),
-                byte => (position, has_quote) = (position + 1, has_quote || matches!(byte, b'\'' | b'"')),
-            }
-        }
-    })
-}
-
-fn lower_case(word: &[u8]) -> CompactString {
-    let mut name = CompactString::from_utf8(word).unwrap_or_default();
-    name.make_ascii_lowercase();
-    name
-}
-
-/// Returns whether source text gives one of its words a value, as in `name = …` or `name => …`.
-fn is_assigned(text: &[u8], word: &Range<usize>) -> bool {
-    matches!(text[word.end..].trim_ascii_start(), [b'=', next, ..] if *next != b'=')
-}
-
-/// Returns the words that source text [gives a value](is_assigned).
-fn assigned_words(text: &[u8]) -> impl Iterator<Item = &[u8]> {
-    word_ranges(text).filter(|word| is_assigned(text, word)).map(|word| &text[word])
-}
-
-/// Returns the [`assigned_words`] of source text in lower case.
-fn assigned_names(text: &[u8]) -> impl Iterator<Item = CompactString> {
-    assigned_words(text).map(lower_case)
 }

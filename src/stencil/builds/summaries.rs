@@ -3,12 +3,11 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
-use camfort_project::workspace::FileView;
+use camfort_project::workspace::{FileView, skipped_names};
 use camfort_semantics::procedures::FileProcedures;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Variations;
-use super::combinations::skipped_names;
 use crate::computations::{
     FileReadSummaries, FollowedSummary, FunctionReads, OutputArgument, ProcedureName, SummaryLibrary, file_summaries,
     followed_summary_in,

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use camfort_project::workspace::FileView;
+use camfort_project::workspace::code_words::{assigned_names, assigned_words, lower_case, word_ranges};
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::{Resolved, SymbolId, SymbolKind};
 use camfort_source::{LineRole, LogicalStatement, MacroForm, SourceForm, Span, VaryingMacros, line_role};
@@ -16,7 +17,6 @@ use camfort_syntax::{DoControl, Name, StatementId, StatementKind, Tree};
 use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{assigned_names, assigned_words, lower_case, word_ranges};
 use crate::computations::{ArrayAccess, Computation, IndexReading, Reason, RelativeRead, statements_on_line};
 use crate::formula::{Formula, TermSpans};
 

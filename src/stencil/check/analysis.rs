@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Finding, Location, Note, Registry, Rule, sort_findings};
 use camfort_project::analysis::{Analysis, CachedAnalysis, Context};
-use camfort_project::workspace::{FileView, Project, ResultCache, SummaryLookup, analyse_branches, with_condition};
+use camfort_project::workspace::{
+    Combinations, FileView, Project, ResultCache, SummaryLookup, analyse_branches, has_conditional_code, with_condition,
+};
 use camfort_solve::Solver;
 use camfort_source::{Span, limits};
 use camfort_syntax::nesting::Omission;
@@ -16,7 +18,7 @@ use super::input::{CheckInput, CheckedFile, ClaimFilter};
 use super::missing::MissingSpecifications;
 use super::verdict::{SpecificationVerdicts, Verdict};
 use crate::attach::specified_spans;
-use crate::builds::{Combinations, OpenLines, has_conditional_code, is_among, is_auxiliary, summarise_for_any_build};
+use crate::builds::{OpenLines, is_among, is_auxiliary, summarise_for_any_build};
 use crate::computations::FileReadSummaries;
 use crate::infer::{Coverage, OpenComments, without_covered};
 use crate::{AnalysisDepth, Infer, InferOptions, InferOutcome, StencilOptions, Stencils, rules};

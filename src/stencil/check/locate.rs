@@ -90,26 +90,32 @@ pub(super) fn described_computation<'s>(
     input: CheckInput<'s>,
     attachment: &AttachedSpecification,
 ) -> Option<&'s Computation> {
-    let computations = computations_on_line(input, attachment.statement);
     let kind = attachment.specification.kind;
-    let may_have_kind = |computation: &&Computation| computation.is_assignment || kind == ComputationKind::Access;
-    computations
-        .iter()
-        .filter(may_have_kind)
+    describable_computations(input, attachment)
         .min_by_key(|computation| (computation.left.kind != kind, !computation.is_assignment))
 }
 
+/// Returns the computations on the line below a specification that may have its kind. A condition or an argument list
+/// has only an `access`.
+pub(super) fn describable_computations<'s>(
+    input: CheckInput<'s>,
+    attachment: &AttachedSpecification,
+) -> impl Iterator<Item = &'s Computation> + use<'s> {
+    let is_access = attachment.specification.kind == ComputationKind::Access;
+    computations_on_line(input, attachment.statement)
+        .iter()
+        .filter(move |computation| computation.is_assignment || is_access)
+}
+
 /// Finds the array that a specification names on the line below it. An array with the specified kind is preferred, and
-/// then one in an assignment. A condition or an argument list has only an `access`.
+/// then one in an assignment.
 fn locate_on_line<'s>(
     input: CheckInput<'s>,
     attachment: &AttachedSpecification,
     variable: &SpelledName,
 ) -> Option<Result<(&'s Computation, ComputationArray<'s>), Box<Finding>>> {
     let kind = attachment.specification.kind;
-    let computations = computations_on_line(input, attachment.statement).iter();
-    let (computation, arrays) = computations
-        .filter(|computation| computation.is_assignment || kind == ComputationKind::Access)
+    let (computation, arrays) = describable_computations(input, attachment)
         .map(|computation| (computation, matching_arrays(input, computation, attachment.statement, variable)))
         .filter(|(_, arrays)| !arrays.is_empty())
         .min_by_key(|(computation, arrays)| {

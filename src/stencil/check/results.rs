@@ -71,9 +71,10 @@ impl<'s, 'c> ClaimResults<'s, 'c> {
         // The claim is checked in the configurations that have the term.
         if [&rules::ARRAY_NOT_READ, &rules::NOT_CHECKED].contains(&finding.rule)
             && is_in_optional_term(input.scopes.tree, attachment.statement, variable.text.last_name())
-            && let Some(computation) = locate::described_computation(input, attachment)
         {
-            self.covered_arrays.entry(computation.id()).or_default().insert(variable.key(), Protection::Region);
+            for computation in locate::describable_computations(input, attachment) {
+                self.covered_arrays.entry(computation.id()).or_default().insert(variable.key(), Protection::Region);
+            }
             return self.add_verdict(number, Verdict::Holds);
         }
         let mut entry = AttributedFinding::for_statement(finding, attachment.statement, &[number]);

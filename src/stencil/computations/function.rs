@@ -18,6 +18,7 @@ use std::sync::Arc;
 
 use camfort_math::symbolic::Affine;
 use camfort_project::program::definitions::Relation;
+use camfort_project::program::effects::CalleeEffects;
 use camfort_semantics::flow::UnitFlow;
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{BoundProcedure, ImportOrigin, PassedObject, Resolved, ScopeKind, Shape, SymbolId};
@@ -205,9 +206,9 @@ pub trait SummaryLibrary {
         None
     }
 
-    /// Returns whether a procedure with a lower-case name assigns a shared variable, directly or through its callees.
-    fn is_assigned_by(&self, _variable: &EntityId, _procedure: &str) -> bool {
-        false
+    /// Returns the effects of the calls in the file that is being analysed, if its callees can be read.
+    fn callee_effects<'t>(&'t self, _procedures: &'t FileProcedures<'t>) -> Option<CalleeEffects<'t>> {
+        None
     }
 
     /// Returns whether the program assigns an element of a component with a lower-case name, which thus is an array.
@@ -261,6 +262,7 @@ pub struct ReadSummaries<'t> {
     pub(super) followed_summaries: Summaries<UnitId, Option<FollowedSummary>>,
     pub(super) opaque_functions: Cache<UnitId, Option<Arc<OpaqueFunction>>>,
     pub(super) flows: Cache<UnitId, Rc<UnitFlow>>,
+    pub(super) callees: Option<CalleeEffects<'t>>,
 }
 
 impl<'t> ReadSummaries<'t> {
@@ -279,6 +281,7 @@ impl<'t> ReadSummaries<'t> {
             followed_summaries: Summaries::default(),
             opaque_functions: Cache::default(),
             flows: Cache::default(),
+            callees: library.callee_effects(procedures),
         }
     }
 

@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use camfort_project::program::definitions::shared_variable;
+use camfort_project::program::effects::CallChange;
 use camfort_semantics::flow::{FlowPosition, names_in_text};
-use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::{Access, walk_references};
@@ -23,7 +23,7 @@ impl UnitContext<'_> {
         range: RangeInclusive<FlowPosition>,
         is_relevant: impl Fn(FlowPosition) -> bool,
     ) -> Vec<FlowPosition> {
-        let ValueContext { tree, resolved, flow, .. } = self.values;
+        let ValueContext { resolved, flow, .. } = self.values;
         let variable = resolved.symbol(symbol);
         let is_structure = variable.type_.is_some_and(|type_| type_.derived().is_some());
         // The version of an integer already ends at each statement that may change it.
@@ -50,41 +50,9 @@ impl UnitContext<'_> {
         }
         let later_calls = &flow.effects.calls[flow.effects.calls.partition_point(|call| call < range.start())..];
         let calls = later_calls.iter().copied().take_while(|call| call <= range.end());
-        let mut calls = calls.filter(|&call| is_relevant(call)).peekable();
-        if calls.peek().is_some()
-            && let Some(shared) = shared_variable(tree, resolved, symbol)
-        {
-            let assigns = |callee: &str| self.functions.library.is_assigned_by(&shared, callee);
-            let sets_variable = |&call: &FlowPosition| {
-                self.memo
-                    .set_by_call
-                    .get_or_compute((symbol, call), || self.callee_names(call).into_iter().any(assigns))
-            };
-            positions.extend(calls.filter(sets_variable));
-        }
+        let relevant_calls = calls.filter(|&call| is_relevant(call));
+        positions.extend(relevant_calls.filter(|&call| self.values.call_change(call, symbol) == CallChange::Evident));
         positions
-    }
-
-    /// Returns the names that the procedures which a statement may call have in their definitions.
-    fn callee_names(&self, position: FlowPosition) -> Vec<&str> {
-        let context @ ExpressionContext { tree, resolved, statement } = self.values.expression_context(position);
-        let mut names = Vec::new();
-        walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, access| {
-            if access != Access::Called && context.classify(reference).last() != Some(&PartClass::Function) {
-                return;
-            }
-            if let Some(bound) = resolved.binding_of(tree, statement, reference) {
-                names.extend(bound.procedure.map(|(_, name)| name));
-            } else if let Some(symbol) = context.first_symbol(reference).filter(|_| reference.parts.len() == 1) {
-                let SymbolKind::Generic { specifics, .. } = &resolved.symbol(symbol).kind else {
-                    let origin = resolved.origin(tree, symbol);
-                    return names
-                        .push(origin.map_or(tree.names.text(resolved.symbol(symbol).name), |origin| origin.name));
-                };
-                names.extend(specifics.iter().map(String::as_str));
-            }
-        });
-        names
     }
 
     /// Returns whether a [hidden definition](Self::hidden_definitions) may read an element of an array.

@@ -469,6 +469,7 @@ fn for_each_unit(
             call_results: (origins == Origins::All { follows_indices: true }).then_some(call_results),
             named_origin: &|statement, symbol| edges.origin(statement, symbol),
             changed_by_internal: &changed_by_internal,
+            callees: summaries.callees.as_ref(),
             ..ValueContext::new(tree, resolved, &flow, &summaries.lower_bounds)
         };
         let mut context = UnitContext::new(values, summaries, origins != Origins::Loops);

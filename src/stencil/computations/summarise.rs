@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use camfort_semantics::flow::{BlockId, Effects, FlowPosition, UnitFlow, VariableId, Variables, unit_flow};
+use camfort_semantics::flow::{BlockId, Effects, FlowPosition, UnitFlow, VariableId, Variables};
 use camfort_semantics::names::{Resolved, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{
     ArgumentEffect, ArgumentEffects, Dependencies, FileProcedures, HeadingVariable, KnownProcedures, ProcedureHeading,
@@ -80,18 +80,13 @@ impl<'t> ReadSummaries<'t> {
     /// Returns the flow of a unit. Only pure functions are assumed to have no side effects.
     pub(super) fn conservative_flow(&self, unit: UnitId) -> Rc<UnitFlow> {
         let effects = || self.effects_assuming(unit, &|symbol| self.procedures.is_pure(symbol));
-        self.flows.get_or_compute(unit, || Rc::new(self.flow(unit, effects())))
-    }
-
-    fn flow(&self, unit: UnitId, effects: Effects) -> UnitFlow {
-        let FileProcedures { tree, resolved, .. } = *self.procedures;
-        unit_flow(tree, resolved, unit, self.procedures.statements(unit).to_vec(), effects)
+        self.flows.get_or_compute(unit, || Rc::new(self.procedures.flow_from(unit, effects())))
     }
 
     fn effects_assuming(&self, unit: UnitId, changes_nothing: &dyn Fn(SymbolId) -> bool) -> Effects {
         let known_procedures =
             KnownProcedures { changes_nothing, argument_effects: &|symbol| self.argument_effects(symbol) };
-        self.procedures.with_nonlocal_effects(unit, self.procedures.effects_with_known_callees(unit, &known_procedures))
+        self.procedures.effects_for_flow(unit, &known_procedures)
     }
 
     /// Returns how a subroutine of this file affects its arguments. Returns `None` if its declarations already specify
@@ -125,7 +120,7 @@ impl<'t> ReadSummaries<'t> {
     /// `analyse` with that context.
     fn with_unit_context<T>(&self, unit: UnitId, effects: Effects, analyse: impl FnOnce(&UnitContext<'_>) -> T) -> T {
         let FileProcedures { tree, resolved, .. } = *self.procedures;
-        let flow = self.flow(unit, effects);
+        let flow = self.procedures.flow_from(unit, effects);
         let values = ValueContext {
             call_results: Some(&|evaluator, callee, argument| self.call_results(evaluator, callee, argument)),
             is_summarising: true,

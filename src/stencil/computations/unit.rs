@@ -62,8 +62,6 @@ pub(super) struct UnitMemo {
     pub neighbour_pointers: OnceCell<FxHashMap<SymbolId, FlowPosition>>,
     /// The sets of variables that the unit associates with each other.
     pub alias_groups: OnceCell<Vec<Vec<SymbolId>>>,
-    /// Whether the callees of the statement at a position assign a shared scalar.
-    pub set_by_call: Cache<(SymbolId, FlowPosition), bool>,
     /// Whether the selector of each associate name gets another target in its construct.
     pub outlived_selectors: Cache<SymbolId, bool>,
     /// The results of calls that have been lowered, by the position of the call and the variable.

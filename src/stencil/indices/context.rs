@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use camfort_project::program::effects::{CallChange, CalleeEffects};
 use camfort_semantics::flow::{
     FlowPosition, InductionVariable, LoopId, UnitFlow, VariableId, assignment_of, is_statement_function,
     scalar_variable,
@@ -28,6 +29,8 @@ pub struct ValueContext<'t> {
     pub flow: &'t UnitFlow,
     /// Variables of this unit or its hosts that an internal procedure may change.
     pub changed_by_internal: &'t BTreeSet<SymbolId>,
+    /// The effects of the file's calls. Without them, a call may change whatever [`Self::flow`] allows.
+    pub callees: Option<&'t CalleeEffects<'t>>,
     /// The lower bounds of the file's arrays that are not declared as constants.
     pub lower_bounds: &'t LowerBounds<'t>,
     /// Returns `n` and -1 for `nm1`, if a statement has both as subscripts and the set-up has `nm1 = n - 1`.
@@ -52,6 +55,7 @@ impl<'t> ValueContext<'t> {
             resolved,
             flow,
             changed_by_internal: const { &BTreeSet::new() },
+            callees: None,
             lower_bounds,
             named_origin: &|_, _| None,
             call_results: None,
@@ -70,6 +74,12 @@ impl<'t> ValueContext<'t> {
     /// result is only a name, and all values at a point count.
     pub fn follows_indices(&self) -> bool {
         self.call_results.is_some()
+    }
+
+    /// Returns what the calls at a position do to a scalar. This may read other files.
+    pub fn call_change(&self, call: FlowPosition, symbol: SymbolId) -> CallChange {
+        let Some(callees) = self.callees else { return CallChange::Possible };
+        self.memo.call_changes.get_or_compute((call, symbol), || callees.change(self.flow.statements[call], symbol))
     }
 
     /// Returns whether the reads in all loops flow to a statement, and not only those in the loops around it.

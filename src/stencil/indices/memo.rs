@@ -4,6 +4,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::hash::Hash;
 use std::rc::Rc;
 
+use camfort_project::program::effects::CallChange;
 use camfort_semantics::flow::{Definition, DefinitionId, FlowPosition, LoopId, VariableId};
 use camfort_semantics::names::SymbolId;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -38,6 +39,7 @@ pub struct ScalarMemo {
     pub(super) whole_definitions: Cache<(Option<LoopId>, VariableId), Rc<[Definition]>>,
     /// For each variable that a loop accumulates, the positions at which it is reset.
     pub(super) resets: Cache<(LoopId, VariableId), Option<Rc<[FlowPosition]>>>,
+    pub(super) call_changes: Cache<(FlowPosition, SymbolId), CallChange>,
     /// The condition of each IF and ELSE IF.
     pub(super) conditions: Cache<FlowPosition, Rc<Condition>>,
     /// The range of each induction variable.

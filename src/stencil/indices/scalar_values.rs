@@ -4,10 +4,12 @@
 //! earlier iteration is shifted by the loop's step. If that is impossible, the scalar's [version](super::versions) is
 //! an atom.
 
+use std::cell::LazyCell;
 use std::rc::Rc;
 
+use camfort_project::program::effects::CallChange;
 use camfort_semantics::flow::{
-    Definition, DefinitionKind, FlowPosition, SsaValue, VariableId, canonical_symbol, selector_of,
+    Definition, DefinitionKind, FlowPosition, ReachingDefinition, SsaValue, VariableId, canonical_symbol, selector_of,
 };
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
 use camfort_source::limits::{Cutoff, Threshold};
@@ -22,6 +24,8 @@ use super::opaque::OpaqueKey;
 
 /// The maximum length of a chain of assignments that is followed.
 const MAX_DEPTH: Cutoff = Cutoff::new(64, "assignments in the chain that defines a subscript");
+/// The maximum number of assignments and calls that may give a scalar its value at one use.
+const MAX_DEFINITIONS: Cutoff = Cutoff::new(64, "statements that may define one scalar in a subscript");
 /// The maximum number of assignments between an index and the constant after which it is named.
 const MAX_NAMING_ASSIGNMENTS: Threshold = 64;
 /// The maximum number of queries for scalar values in one unit. Beyond this limit, scalars are atoms.
@@ -142,12 +146,39 @@ impl<'t> ValueContext<'t> {
         position: FlowPosition,
         symbol: SymbolId,
     ) -> Option<(FlowPosition, &'t Expression)> {
-        let value = self.flow.values.value_by_use[self.traceable_use(position, symbol)?]?;
+        let definitions = &self.flow.effects.definitions;
+        let mut value = self.flow.values.value_by_use[self.traceable_use(position, symbol)?]?;
+        let mut calls = Vec::new();
+        while let SsaValue::MaybeDefined(call, previous) = self.flow.values.all[value]
+            && is_by_call(definitions[call])
+            && !MAX_DEFINITIONS.is_exceeded_by(calls.len())
+        {
+            calls.push(definitions[call]);
+            value = previous?;
+        }
         let SsaValue::Defined(definition) = self.flow.values.all[value] else { return None };
-        let definition = self.flow.effects.definitions[definition];
-        let is_current = self.hidden_version(position, symbol) < Some(definition.position);
+        let definition = definitions[definition];
         let right_side = self.right_side(definition)?;
+
+        let is_current = calls.into_iter().all(|call| self.keeps_value(call))
+            && self.hidden_version_since(position, symbol, definition.position) < Some(definition.position);
         is_current.then_some((definition.position, right_side))
+    }
+
+    /// Returns whether a definition stands for a call that turns out not to change its variable.
+    fn keeps_value(&self, definition: Definition) -> bool {
+        let symbol = self.flow.effects.variables.symbol(definition.variable);
+        is_by_call(definition) && self.call_change(definition.position, symbol) == CallChange::None
+    }
+
+    /// Returns the definitions that reach a use, without the calls that leave an assigned value as it is.
+    fn real_definitions(&self, use_index: usize) -> Option<Vec<ReachingDefinition>> {
+        let mut definitions = self.flow.reaching_unless(use_index, |count| MAX_DEFINITIONS.is_exceeded_by(count))?;
+        let definition = |reaching: &ReachingDefinition| self.flow.effects.definitions[reaching.definition];
+        if definitions.iter().any(|reaching| self.right_side(definition(reaching)).is_some()) {
+            definitions.retain(|reaching| !self.keeps_value(definition(reaching)));
+        }
+        (!MAX_VALUES.is_exceeded_by(definitions.len())).then_some(definitions)
     }
 
     /// Returns the position of the CALL that is the last statement before a position that may change a scalar.
@@ -198,7 +229,6 @@ impl<'t> ValueContext<'t> {
         let position = evaluator.position;
         let use_index = self.traceable_use(position, symbol)?;
         let usage = self.flow.effects.uses[use_index];
-        let hidden_version = self.hidden_version(position, symbol);
         let outermost_loop = self.flow.loops.around(position).last();
         // After `if (wet) k = i + 1`, a dummy argument `k` may still have a value that no assignment shows.
         if self.has_value_on_entry(symbol) && self.flow.may_read_entry_value(use_index) {
@@ -207,28 +237,31 @@ impl<'t> ValueContext<'t> {
 
         let mut definitions = Vec::new();
         let mut alternatives = Vec::new();
-        let reaching_definitions = self.flow.reaching_unless(use_index, |count| MAX_VALUES.is_exceeded_by(count))?;
+        let reaching_definitions = self.real_definitions(use_index)?;
+        let first = self.flow.effects.definitions[reaching_definitions.first()?.definition].position;
+        let first = outermost_loop.map_or(first, |id| first.min(*self.flow.positions_of(id).start()));
+        let hidden_version = LazyCell::new(|| self.hidden_version_since(position, symbol, first));
         for &reaching in &reaching_definitions {
             let definition = self.flow.effects.definitions[reaching.definition];
             let Some(distance) = self.distance(use_index, reaching, false) else { continue };
             let is_carried = !distance.is_empty() || definition.position >= position;
+            let defined_values = match self.right_side(definition) {
+                Some(right_side) => evaluator.assigned_values(symbol, definition.position, right_side),
+                None => evaluator.returned_values(symbol, definition.position),
+            }?;
             // A call may change a shared variable without naming it. For a carried value, any call in the loop counts.
             let may_be_overwritten = match outermost_loop {
-                Some(id) if is_carried => self.begins_in(id, hidden_version),
-                _ => hidden_version >= Some(definition.position),
+                Some(id) if is_carried => self.begins_in(id, *hidden_version),
+                _ => *hidden_version >= Some(definition.position),
             };
             if may_be_overwritten {
                 return None;
             }
 
-            let defined_values = match self.right_side(definition) {
-                Some(right_side) => evaluator.assigned_values(symbol, definition.position, right_side),
-                None => evaluator.returned_values(symbol, definition.position),
-            };
             // Only a jump lets a statement reach itself without an iteration of a DO loop.
             let is_repeated = definition.position == position && distance.is_empty();
             let mut values = Vec::new();
-            for value in defined_values? {
+            for value in defined_values {
                 let is_of_unknown_age =
                     |version| is_repeated || self.is_in_jump_loop(version, definition.position, position);
                 let mut value = self
@@ -284,6 +317,11 @@ impl<'t> ValueContext<'t> {
         let loops = self.flow.loops.around(defined);
         loops.take_while(|&id| Some(id) != common_loop).all(|id| self.is_invariant_in(id, value))
     }
+}
+
+/// Returns whether a definition is that by a callee which may also leave the variable as it is.
+fn is_by_call(definition: Definition) -> bool {
+    matches!(definition.kind, DefinitionKind::CallArgument | DefinitionKind::FunctionArgument) && !definition.kills
 }
 
 impl Evaluator<'_, '_> {

@@ -4,6 +4,7 @@
 //! contains a change. Two statements that see the same version in the same iteration see the same value. This is
 //! coarser than SSA form, but it also covers arrays, components, aliases and the effects of calls.
 
+use camfort_project::program::effects::CallChange;
 use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, SsaValue, VariableId, selector_of};
 use camfort_semantics::names::{Symbol, SymbolId};
 use camfort_source::{Prescanned, words};
@@ -47,22 +48,58 @@ impl ValueContext<'_> {
 
     /// Like [`Self::version`], but only the changes that do not name the variable count.
     pub(crate) fn hidden_version(&self, position: FlowPosition, symbol: SymbolId) -> Option<FlowPosition> {
+        // A comparison knows `nx` by its name, in whatever version. It asks about calls only if it needs a value.
+        let calls = if self.is_comparing { &[] } else { self.calls_that_know(symbol) };
+        self.hidden_version_with(position, symbol, &|limit| last_up_to(calls, limit))
+    }
+
+    /// Like [`Self::hidden_version`], for a value that the variable gets at `first` or later. A call counts only if its
+    /// callees may change the variable.
+    pub(super) fn hidden_version_since(
+        &self,
+        position: FlowPosition,
+        symbol: SymbolId,
+        first: FlowPosition,
+    ) -> Option<FlowPosition> {
+        // Later calls cannot precede the position, so their callees are not read.
+        let last = match self.flow.loops.around(position).last() {
+            _ if !self.backward_jumps().is_empty() => self.flow.statements.last_idx(),
+            Some(outermost) => *self.flow.positions_of(outermost).end(),
+            None => position,
+        };
+        let calls = self.calls_that_know(symbol);
+        let calls = &calls[calls.partition_point(|&call| call < first)..];
+        self.hidden_version_with(position, symbol, &|limit| {
+            let earlier = &calls[..calls.partition_point(|&call| call <= limit.min(last))];
+            earlier.iter().copied().rfind(|&call| self.call_change(call, symbol) != CallChange::None)
+        })
+    }
+
+    /// Returns the calls that may change a variable without getting it as an argument.
+    fn calls_that_know(&self, symbol: SymbolId) -> &[FlowPosition] {
+        let variable = self.resolved.symbol(symbol);
+        // Any procedure can change COMMON and module variables, and internal procedures can change their host's.
+        let is_shared = variable.in_common || variable.use_associated || variable.is_doubtful;
+        let is_known = is_shared || self.changed_by_internal.contains(&symbol);
+        if is_known && variable.intent != Some(Intent::In) { &self.flow.effects.calls } else { &[] }
+    }
+
+    fn hidden_version_with(
+        &self,
+        position: FlowPosition,
+        symbol: SymbolId,
+        last_call: LastChange<'_>,
+    ) -> Option<FlowPosition> {
         let variable = self.resolved.symbol(symbol);
         if variable.is_volatile {
             return Some(position);
         }
-
-        // Any procedure can change COMMON and module variables, and internal procedures can change their host's.
-        let is_shared = variable.in_common || variable.use_associated || variable.is_doubtful;
-        let is_input = variable.intent == Some(Intent::In);
-        let calls = (is_shared || self.changed_by_internal.contains(&symbol)) && !is_input;
-        let calls = if calls { self.flow.effects.calls.as_slice() } else { &[] };
-        let includes = if is_input { &[] } else { self.missing_includes() };
+        let includes = if variable.intent == Some(Intent::In) { &[] } else { self.missing_includes() };
         let aliases = if variable.may_have_aliases() { self.alias_changes() } else { &[] };
         self.version_from(position, &|limit| {
             let mut alias_changes = aliases[..aliases.partition_point(|&(change, _)| change <= limit)].iter();
             let alias_change = alias_changes.rfind(|(_, alias)| *alias != symbol);
-            last_up_to(calls, limit).max(last_up_to(includes, limit)).max(alias_change.map(|&(change, _)| change))
+            last_call(limit).max(last_up_to(includes, limit)).max(alias_change.map(|&(change, _)| change))
         })
     }
 

@@ -7,7 +7,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use camfort_diagnostics::{Finding, Registry, Rule, Severity};
 use camfort_project::analysis::{Analysis, CachedAnalysis, Context};
-use camfort_project::workspace::{FileView, PerFile, Project, ResultCache, SummaryLookup, analyse_branches, digest};
+use camfort_project::workspace::{
+    Combinations, FileView, PerFile, Project, ResultCache, SummaryLookup, analyse_branches, digest,
+};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind, Traced, record_file};
 use camfort_source::{Configuration, SourceNote, Span};
 use camfort_syntax::nesting::Omission;
@@ -18,7 +20,7 @@ use super::candidates::Candidates;
 use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions, is_shared};
 use super::outcome::InferOutcome;
 use super::{CommentStyle, Coverage, DraftCache, Inference, InferenceFilter, OpenComments, branches, infer};
-use crate::builds::{Combinations, OpenLines, is_among, summarise_for_any_build};
+use crate::builds::{OpenLines, is_among, summarise_for_any_build};
 use crate::check::{CheckedFile, Verdict};
 use crate::computations::FileReadSummaries;
 use crate::file::StencilFile;

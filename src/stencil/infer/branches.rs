@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::region::Component;
-use camfort_project::workspace::FileView;
+use camfort_project::workspace::{Combinations, FileView, has_conditional_code};
 use camfort_solve::{Answer, Native, Solver};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
@@ -13,8 +13,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::candidates::Candidates;
 use super::convert::as_bound;
 use super::included::is_shared;
+use super::protection::{Cause, HiddenNeighbour};
 use super::{Approximation, InferOutcome, Inference, InferredComputation, InferredSpecification, Reason};
-use crate::builds::{Combinations, has_conditional_code, is_in_optional_term};
+use crate::builds::is_in_optional_term;
 use crate::computations::ComputationId;
 
 /// Infers the specifications of the candidates with some spans in one of the [`Combinations`].
@@ -42,15 +43,20 @@ pub(super) fn merge_configurations(
         outcome.inference.omit_loads();
     }
 
-    // The first configuration that has comments for a line supplies them.
-    let mut insertions = BTreeMap::new();
+    // The first configuration that has specifications for a seat supplies its comments.
+    let mut insertions = Vec::new();
+    let mut filled_seats = FxHashSet::default();
     for (view, outcome) in views.iter().zip(outcomes) {
-        let lines = outcome.style.insertions(view.tree(), &outcome.inference.computations, &outcome.covered);
-        for group in lines.chunk_by(|previous, next| previous.before_line == next.before_line) {
-            insertions.entry(group[0].before_line).or_insert_with(|| group.to_vec());
-        }
+        let specified = outcome.inference.computations.iter().filter(|found| !found.specifications.is_empty());
+        let is_open = |computation: &&InferredComputation| {
+            Seat::new(view, computation).is_some_and(|seat| !filled_seats.contains(&seat))
+        };
+        let computations = Vec::from_iter(specified.filter(is_open).cloned());
+        filled_seats.extend(computations.iter().filter_map(|computation| Seat::new(view, computation)));
+        insertions.extend(outcome.style.insertions(view.tree(), &computations, &outcome.covered));
     }
-    merged.insertions = insertions.into_values().flatten().collect();
+    insertions.sort_by_key(|insertion| insertion.before_line);
+    merged.insertions = insertions;
 
     let translate = view.all_texts().span_converter(view.texts());
     // A statement outside the conditionals occurs in every configuration, but is listed once, even if a conditional
@@ -95,12 +101,41 @@ pub(super) fn merge_configurations(
     merged
 }
 
-/// The specifications that one configuration proposes above one line. Arrays have their names in lower case.
+/// The place for which configurations vote. The condition and the action of a one-line IF have a seat each.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct Seat {
+    /// The line above which the comments go.
+    line: u32,
+    is_assignment: bool,
+}
+
+impl Seat {
+    /// Returns the seat of a computation, or `None` if it is in an included file.
+    fn new(view: &FileView<'_>, computation: &InferredComputation) -> Option<Self> {
+        let span = view.tree().statements[computation.insertion_statement].span;
+        if !view.texts().is_in_root(span) {
+            return None;
+        }
+        Some(Seat { line: view.texts().root().line_at(span.start), is_assignment: computation.is_assignment })
+    }
+}
+
+/// The specifications that one configuration proposes for one seat. Arrays have their names in lower case.
 #[derive(Default)]
 struct Proposal {
     arrays: BTreeMap<String, ArrayProposal>,
-    /// The statement, if it is the only computation there, with the lower-case names of all arrays that it reads.
-    reads: Option<(StatementId, BTreeSet<String>)>,
+    computation_count: usize,
+}
+
+/// What the computations on one line read in one configuration.
+#[derive(Default)]
+struct LineReads {
+    /// The statement of the last computation.
+    statement: StatementId,
+    /// The names of the arrays, in lower case.
+    arrays: BTreeSet<String>,
+    /// Whether a computation does not list its arrays.
+    is_incomplete: bool,
 }
 
 #[derive(Default)]
@@ -132,33 +167,36 @@ impl ArrayProposal {
     }
 }
 
-/// Returns the proposals of one configuration, by line of the input file.
-fn proposals(view: &FileView<'_>, inference: &Inference) -> FxHashMap<u32, Proposal> {
-    let mut proposals: FxHashMap<u32, Proposal> = FxHashMap::default();
-    for computation in inference.computations.iter().filter(|found| !found.specifications.is_empty()) {
-        let Some(line) = insertion_line(view, computation) else { continue };
-        let Proposal { arrays: proposal, reads } = proposals.entry(line).or_default();
-        let described = computation.sources.iter().map(|source| source.name.clone());
-        let names = described.chain(computation.unspecified.iter().map(|array| array.variable.to_ascii_lowercase()));
-        *reads = proposal.is_empty().then(|| (computation.statement, names.collect()));
+impl Proposal {
+    fn add(&mut self, computation: &InferredComputation) {
+        self.computation_count += 1;
+        if computation.specifications.is_empty() {
+            return;
+        }
         for specification in computation.specifications.iter().flat_map(InferredSpecification::by_array) {
-            proposal.entry(specification.variables[0].to_ascii_lowercase()).or_default().preferred.push(specification);
+            self.arrays
+                .entry(specification.variables[0].to_ascii_lowercase())
+                .or_default()
+                .preferred
+                .push(specification);
         }
         for source in computation.sources.iter().filter(|source| source.shows_neighbour) {
-            proposal.entry(source.name.clone()).and_modify(|array| array.has_neighbour = true);
+            self.arrays.entry(source.name.clone()).and_modify(|array| array.has_neighbour = true);
         }
         for alternative in &computation.alternatives {
-            let array = proposal.entry(alternative.variables[0].to_ascii_lowercase()).or_default();
+            let array = self.arrays.entry(alternative.variables[0].to_ascii_lowercase()).or_default();
             array.alternatives.push(alternative.clone());
         }
     }
-    proposals
 }
 
-/// Returns the line above which a computation's comments go, or `None` if it is in an included file.
-fn insertion_line(view: &FileView<'_>, computation: &InferredComputation) -> Option<u32> {
-    let span = view.tree().statements[computation.insertion_statement].span;
-    view.texts().is_in_root(span).then(|| view.texts().root().line_at(span.start))
+impl LineReads {
+    fn add(&mut self, computation: &InferredComputation) {
+        self.statement = computation.statement;
+        self.arrays.extend(computation.sources.iter().map(|source| source.name.clone()));
+        self.arrays.extend(computation.unspecified.iter().map(|array| array.variable.to_ascii_lowercase()));
+        self.is_incomplete |= computation.is_pointwise && computation.sources.is_empty();
+    }
 }
 
 /// The proposals of one configuration.
@@ -166,25 +204,43 @@ struct Ballot<'b> {
     view: &'b FileView<'b>,
     /// The offsets of the statements on which it votes, unless it votes on all.
     starts: Option<FxHashSet<u32>>,
-    proposals: FxHashMap<u32, Proposal>,
+    proposals: FxHashMap<Seat, Proposal>,
+    reads: FxHashMap<u32, LineReads>,
 }
 
-impl Ballot<'_> {
+impl<'b> Ballot<'b> {
+    fn new(view: &'b FileView<'b>, starts: Option<FxHashSet<u32>>, inference: &Inference) -> Self {
+        let mut ballot = Ballot { view, starts, proposals: FxHashMap::default(), reads: FxHashMap::default() };
+        let seated =
+            Vec::from_iter(inference.computations.iter().filter_map(|found| Some((Seat::new(view, found)?, found))));
+        let specified = seated.iter().filter(|(_, computation)| !computation.specifications.is_empty());
+        let lines = FxHashSet::from_iter(specified.map(|(seat, _)| seat.line));
+        for (seat, computation) in seated.into_iter().filter(|(seat, _)| lines.contains(&seat.line)) {
+            ballot.proposals.entry(seat).or_default().add(computation);
+            ballot.reads.entry(seat.line).or_default().add(computation);
+        }
+        ballot
+    }
+
     /// Returns whether the configuration votes on a statement whose comments go above a line.
     fn covers(&self, statement: Span, line: u32) -> bool {
         self.view.is_active(self.view.path(), line)
             && self.starts.as_ref().is_none_or(|starts| starts.contains(&statement.start))
     }
 
-    /// Returns whether the statement below a line lacks an array only because it lacks an optional term.
+    /// Returns whether the statement below a line lacks an array only because it lacks an optional term. A comment
+    /// applies to the whole line, so neither the condition nor the action may read the array.
     fn abstains(&self, line: u32, array: &str) -> bool {
-        let reads = self.proposals.get(&line).and_then(|proposal| proposal.reads.as_ref());
         let name = array.rsplit('%').next().unwrap_or(array);
-        reads.is_some_and(|(id, reads)| !reads.contains(array) && is_in_optional_term(self.view.tree(), *id, name))
+        self.reads.get(&line).is_some_and(|reads| {
+            !reads.is_incomplete
+                && !reads.arrays.contains(array)
+                && is_in_optional_term(self.view.tree(), reads.statement, name)
+        })
     }
 
-    fn vote(&self, line: u32, array: &str) -> Option<&ArrayProposal> {
-        self.proposals.get(&line)?.arrays.get(array)
+    fn vote(&self, seat: Seat, array: &str) -> Option<&ArrayProposal> {
+        self.proposals.get(&seat)?.arrays.get(array)
     }
 }
 
@@ -195,7 +251,7 @@ fn withdraw_disputed(views: &[FileView<'_>], outcomes: &mut [&mut InferOutcome],
     let mut ballots = Vec::new();
     let mut candidates = Candidates::default();
     for (view, outcome) in views.iter().zip(&*outcomes) {
-        ballots.push(Ballot { view, starts: None, proposals: proposals(view, &outcome.inference) });
+        ballots.push(Ballot::new(view, None, &outcome.inference));
         candidates.add(view, &outcome.inference);
     }
 
@@ -207,18 +263,22 @@ fn withdraw_disputed(views: &[FileView<'_>], outcomes: &mut [&mut InferOutcome],
     let Combinations { views: combinations, untested, .. } = Combinations::new(primary, &statements);
     for (view, statements) in &combinations {
         let starts = Some(statements.iter().map(|span| span.start).collect());
-        ballots.push(Ballot { view, starts, proposals: proposals(view, &vote(view, &candidates, statements)) });
+        ballots.push(Ballot::new(view, starts, &vote(view, &candidates, statements)));
     }
 
+    let untested_starts = FxHashSet::from_iter(untested.iter().map(|span| span.start));
+    let proposed_lines = FxHashSet::from_iter(ballots.iter().flat_map(|ballot| ballot.reads.keys().copied()));
     for (view, outcome) in views.iter().zip(outcomes) {
-        for computation in outcome.inference.computations.iter_mut().filter(|found| !found.specifications.is_empty()) {
-            let Some(line) = insertion_line(view, computation) else { continue };
-            let voters = Vec::from_iter(ballots.iter().filter(|ballot| ballot.covers(computation.span, line)));
+        for computation in &mut outcome.inference.computations {
+            let Some(seat) = Seat::new(view, computation).filter(|seat| proposed_lines.contains(&seat.line)) else {
+                continue;
+            };
+            let voters = Vec::from_iter(ballots.iter().filter(|ballot| ballot.covers(computation.span, seat.line)));
             // A combination of branches that was not analysed may disagree on any array.
-            if untested.contains(&computation.span) {
+            if untested_starts.contains(&computation.span.start) {
                 computation.withdraw(Reason::ConfigurationsDiffer, |_| true);
             } else {
-                settle(computation, line, &voters);
+                settle(computation, seat, &voters);
             }
         }
     }
@@ -226,34 +286,46 @@ fn withdraw_disputed(views: &[FileView<'_>], outcomes: &mut [&mut InferOutcome],
 
 /// Gives each array of a computation the strongest specification that holds in all configurations, or else none. That
 /// includes the stencils in the optional terms of other configurations.
-fn settle(computation: &mut InferredComputation, line: u32, voters: &[&Ballot<'_>]) {
+fn settle(computation: &mut InferredComputation, seat: Seat, voters: &[&Ballot<'_>]) {
     let own_names = BTreeSet::from_iter(computation.specifications.iter().flat_map(|line| line.variables.clone()));
     let is_unread = |name: &String| !computation.sources.iter().any(|source| source.name.eq_ignore_ascii_case(name));
-    let proposals = || voters.iter().filter_map(|ballot| ballot.proposals.get(&line));
-    // The condition of a one-line IF must not take over the arrays of its action.
-    let is_alone = proposals().all(|found| found.reads.is_some());
-    let proposed = proposals().filter(|_| is_alone).flat_map(|found| found.arrays.values());
-    let other_names =
-        proposed.filter_map(|array| Some(array.preferred.first()?.variables[0].clone())).filter(is_unread);
-    for name in BTreeSet::from_iter(other_names.chain(own_names.iter().cloned())) {
+    let proposals = || voters.iter().filter_map(|ballot| ballot.proposals.get(&seat));
+    // In `a = …; b = …`, neither statement must take over the arrays of the other.
+    let is_alone = proposals().all(|found| found.computation_count == 1);
+    let mut other_names = BTreeSet::new();
+    if is_alone {
+        let proposed = proposals().flat_map(|found| found.arrays.values());
+        other_names
+            .extend(proposed.filter_map(|array| Some(array.preferred.first()?.variables[0].clone())).filter(is_unread));
+    }
+
+    for name in other_names.union(&own_names) {
         let key = name.to_ascii_lowercase();
-        let readers = Vec::from_iter(voters.iter().filter(|ballot| !ballot.abstains(line, &key)));
-        let votes: Option<Vec<&ArrayProposal>> = readers.iter().map(|ballot| ballot.vote(line, &key)).collect();
+        let readers = Vec::from_iter(voters.iter().filter(|ballot| !ballot.abstains(seat.line, &key)));
+        let votes: Option<Vec<&ArrayProposal>> = readers.iter().map(|ballot| ballot.vote(seat, &key)).collect();
         let replacements = match votes {
             // A mask in an optional term is not a stencil.
             Some(votes) if readers.len() < voters.len() && !votes.iter().all(|vote| vote.has_neighbour) => Vec::new(),
-            Some(votes) if votes.windows(2).all(|pair| pair[0].agrees_with(pair[1])) => match votes.first() {
-                Some(vote) if !own_names.contains(&name) => vote.preferred.clone(),
+            Some(votes) if votes.array_windows().all(|[vote, next]| vote.agrees_with(next)) => match votes.first() {
+                Some(vote) if !own_names.contains(name) => vote.preferred.clone(),
                 _ => continue,
             },
-            // The condition and the action of a one-line IF may each have a specification of the array.
+            // Two statements on the line may each have a specification of the array.
             Some(votes) if votes.iter().all(|vote| vote.preferred.len() == 1) => common_specifications(&votes),
             _ => Vec::new(),
         };
-        if replacements.is_empty() {
+        if !replacements.is_empty() {
+            computation.replace_specifications(name, replacements);
+        } else if own_names.contains(name) {
             computation.withdraw(Reason::ConfigurationsDiffer, |other| other == name);
-        } else {
-            computation.replace_specifications(&name, replacements);
+        } else if voters.iter().filter_map(|ballot| ballot.vote(seat, &key)).any(|vote| vote.has_neighbour) {
+            // The statement is counted as this configuration has it, and other builds leave a stencil unprotected.
+            let cause = Cause::Unspecifiable(Reason::ConfigurationsDiffer);
+            computation.hidden_neighbours.push(HiddenNeighbour {
+                variable: name.clone(),
+                cause,
+                span: computation.span,
+            });
         }
     }
 }

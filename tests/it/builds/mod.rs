@@ -2,6 +2,7 @@
 
 mod dialects;
 mod kinds;
+mod optional_terms_oracle;
 mod options;
 mod partial_databases;
 mod repeated_procedures;

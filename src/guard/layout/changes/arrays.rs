@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::constants::Constants;
 use super::declarations::DeclarationPair;
 use super::groups::roles::{Follower, Helper, Lead};
 use super::sizes::Sizes;
@@ -49,7 +48,6 @@ pub(crate) struct ChangedArrays<'s> {
     /// The new names of the units and arrays that were renamed.
     pub renamings: Renamings,
     pub(super) correspondence: &'s Correspondence,
-    pub(in crate::layout) constants: Constants<'s>,
     pub programs: [&'s Snapshot; 2],
     /// The definitions of the integers in each version, which most commits do not need.
     pub(super) sizes: [OnceCell<Sizes<'s>>; 2],
@@ -139,8 +137,9 @@ impl<'s> ChangedArrays<'s> {
     pub(crate) fn unchanged_constants(&self, versions: &AlignedVersions<'_>) -> FxHashSet<EntityId> {
         let mut constants = FxHashSet::default();
         for &(old, new) in &versions.units {
-            let units = [&versions.old.units[old], &versions.new.units[new]];
-            constants.extend(self.constants.unchanged(units).map(|name| units[1].path.entity(name)));
+            let (old, new) = (&versions.old.units[old], &versions.new.units[new]);
+            let unchanged = new.constants.iter().filter(|&(name, &value)| old.constant(name) == Some(value));
+            constants.extend(unchanged.filter_map(|(name, _)| name.as_variable()).map(|name| new.path.entity(name)));
         }
         constants
     }

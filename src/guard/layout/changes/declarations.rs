@@ -7,7 +7,6 @@ use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
-use super::constants::Constants;
 use super::written::SourceVersions;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
@@ -19,7 +18,7 @@ use crate::snapshot::affine::{
 };
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
-use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, UnitSnapshot, subscripts_text};
+use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, UnitSnapshot, subscripts_text, with_constant_values};
 
 /// The declarations and allocations of an array in one version. A COMMON array has one declaration per unit.
 #[derive(Clone, Default)]
@@ -338,7 +337,6 @@ impl<'s> DeclarationPair<'s> {
 pub(super) fn add_declarations<'s>(
     declarations: &mut FxHashMap<EntityId, DeclarationPair<'s>>,
     program: &'s Snapshot,
-    constants: &Constants<'_>,
     name: &dyn Fn(&EntityId) -> EntityId,
     side: for<'d> fn(&'d mut DeclarationPair<'s>) -> &'d mut ProgramDeclarations<'s>,
 ) {
@@ -351,7 +349,7 @@ pub(super) fn add_declarations<'s>(
         for (allocation, bounds) in allocations(unit) {
             let side = side(declarations.entry(name(&allocation.array)).or_default());
             side.units.push(unit);
-            if is_placeholder(bounds, unit, constants) {
+            if is_placeholder(bounds, unit) {
                 side.placeholders.push(bounds);
             }
             side.allocations.entry(bounds).or_insert(&allocation.provenance);
@@ -403,10 +401,10 @@ impl<'s> ProgramDeclarations<'s> {
 }
 
 /// Returns whether an allocation has at most one element, as `a(0,n)` and `a(1,1)` have for runs that do not need `a`.
-fn is_placeholder(bounds: &[SymbolicSubscript], unit: &UnitSnapshot, constants: &Constants<'_>) -> bool {
+fn is_placeholder(bounds: &[SymbolicSubscript], unit: &UnitSnapshot) -> bool {
     // `extent` returns one less than the number of elements.
     let extents =
-        || bounds.iter().map(|dimension| dimensions::extent(&constants.folded(dimension, &[unit]))?.as_constant());
+        || bounds.iter().map(|dimension| dimensions::extent(&with_constant_values(dimension, &[unit]))?.as_constant());
     extents().flatten().any(i64::is_negative) || extents().all(|extent| extent == Some(0))
 }
 

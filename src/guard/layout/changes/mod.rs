@@ -5,13 +5,12 @@
 //! be the [`forgotten`] edit, and if they suit only the new bounds, the edit [`mends`] a fault. The result is in
 //! [`arrays`].
 //!
-//! [`callee_allocations`], [`constants`], [`sizes`], [`relations`] and [`halo_widths`] supply what the text of the
+//! [`callee_allocations`], [`sizes`], [`relations`] and [`halo_widths`] supply what the text of the
 //! bounds does not show. [`elements`] states the result element by element, and [`initial_values`] checks what a new
 //! kind of declaration loses.
 
 mod arrays;
 pub(crate) mod callee_allocations;
-mod constants;
 mod declarations;
 pub(crate) mod elements;
 mod forgotten;
@@ -33,7 +32,6 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 pub(crate) use self::arrays::{ChangedArrays, KeptArrays};
 use self::callee_allocations::IndirectAllocation;
-use self::constants::Constants;
 use self::declarations::{DeclarationPair, add_declarations};
 use self::forgotten::LayoutOfUses;
 use self::groups::links::Links;
@@ -54,11 +52,10 @@ impl<'s> ChangedArrays<'s> {
     /// Deduces the layouts and spreads them. An array that is then still unchanged may have forgotten bounds.
     /// `old_calls` are the calls that may allocate an array in the old version.
     pub(crate) fn new(versions: &AlignedVersions<'s>, kept: KeptArrays, old_calls: &[IndirectAllocation]) -> Self {
-        let constants = Constants::new(versions);
         let mut declarations: FxHashMap<EntityId, DeclarationPair<'s>> = FxHashMap::default();
         let old_name = |array: &EntityId| versions.renamings.current_name(array);
-        add_declarations(&mut declarations, versions.old, &constants, &old_name, |pair| &mut pair.old);
-        add_declarations(&mut declarations, versions.new, &constants, &EntityId::clone, |pair| &mut pair.new);
+        add_declarations(&mut declarations, versions.old, &old_name, |pair| &mut pair.old);
+        add_declarations(&mut declarations, versions.new, &EntityId::clone, |pair| &mut pair.new);
 
         let sources = SourceVersions::new([&versions.old.source, &versions.new.source]);
         for pair in declarations.values_mut().filter(|pair| pair.differs_only_by_configuration(&sources)) {
@@ -76,7 +73,6 @@ impl<'s> ChangedArrays<'s> {
             layouts: FxHashMap::default(),
             programs: [versions.old, versions.new],
             sizes: Default::default(),
-            constants,
             declarations,
             leaders: BTreeSet::new(),
             replaced_layouts: FxHashMap::default(),

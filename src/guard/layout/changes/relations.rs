@@ -9,10 +9,11 @@ use camfort_semantics::identity::EntityId;
 use super::arrays::ChangedArrays;
 use super::sizes::{SizeContext, Sizes};
 use crate::align::dimensions::element_count;
+use crate::align::pairs::take_equal_pairs;
 use crate::layout::BoundsPair;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, minus, renamed_sum};
 use crate::snapshot::nonlinear::is_product_of;
-use crate::snapshot::{ArrayDeclaration, DeclarationKind, UnitSnapshot};
+use crate::snapshot::{ArrayDeclaration, DeclarationKind, UnitSnapshot, with_constant_values};
 
 impl<'s> ChangedArrays<'s> {
     pub(crate) fn sizes(&self, side: Side) -> &Sizes<'s> {
@@ -55,7 +56,7 @@ impl<'s> ChangedArrays<'s> {
         // The bounds may stay as they are while their variables exchange names.
         let renamed = Vec::from_iter(old.iter().map(|bounds| bounds.map(&|bound| renamed_sum(bound, &names))));
         let old = if old == new { old } else { &renamed };
-        let mut restated = self.constants.restated_bounds([old, new], units);
+        let mut restated = with_equal_dimensions([old, new], units);
         if restated.len() != new.len() {
             return restated;
         }
@@ -133,6 +134,23 @@ impl<'s> ChangedArrays<'s> {
         };
         self.declaration(array).is_some_and(is_confined) && !array.is_in_common()
     }
+}
+
+/// Returns the old bounds, with each dimension written as the new one whose constants have the same values. `units`
+/// declare or allocate the array in each version.
+fn with_equal_dimensions(bounds: BoundsPair<'_>, units: [&[&UnitSnapshot]; 2]) -> Vec<SymbolicSubscript> {
+    // Equal names are paired first: from `a(nx,ny)` to `a(ny,nx)` is a swap even if both sizes are 4.
+    let [mut old, mut new] = bounds.map(|bounds| Vec::from_iter(0..bounds.len()));
+    take_equal_pairs(&mut old, &mut new, |side, &dimension| (dimension, &bounds[side][dimension]));
+    take_equal_pairs(&mut old, &mut new, |side, &dimension| &bounds[side][dimension]);
+
+    let values =
+        |side: Side, &dimension: &usize| with_constant_values(&bounds[side][dimension], units[side]).with_lower_bound();
+    let mut restated = bounds[Old].to_vec();
+    for (old, new) in take_equal_pairs(&mut old, &mut new, values) {
+        restated[old] = bounds[New][new].clone();
+    }
+    restated
 }
 
 /// Returns the variables, components and tables in a sum, without their parents, subscripts and intrinsic functions.

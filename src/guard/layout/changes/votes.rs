@@ -32,7 +32,15 @@ fn votes_for(layout: &LayoutChange, old: &ArrayUse, new: &ArrayUse) -> bool {
         return false;
     }
 
-    let pair = UsePair { old, new, layout, bounds: None, loop_change: &LoopChange::default(), may_resize: false };
+    let pair = UsePair {
+        old,
+        new,
+        layout,
+        bounds: None,
+        loop_change: &LoopChange::default(),
+        may_resize: false,
+        constants: None,
+    };
     pair.is_up_to_date()
 }
 

@@ -92,7 +92,15 @@ impl ShapeChange {
         let spanned = layout.common_dimensions().into_iter().filter(|&(dimension, _)| old.spans(dimension));
         let spanned_dimensions = spanned.map(|(_, dimension)| 1_u16.unbounded_shl(dimension as u32)).sum();
         let new = &ArrayUse { subscripts: Some(values.into()), spanned_dimensions, ..old.clone() };
-        let pair = UsePair { old, new, layout, bounds: None, loop_change: &LoopChange::default(), may_resize: true };
+        let pair = UsePair {
+            old,
+            new,
+            layout,
+            bounds: None,
+            loop_change: &LoopChange::default(),
+            may_resize: true,
+            constants: None,
+        };
         Some(ShapeChange::new(pair))
     }
 

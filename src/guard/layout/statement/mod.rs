@@ -3,7 +3,6 @@
 
 mod conversions;
 mod edited_indices;
-mod equivalent_subscripts;
 mod evidence;
 mod meetings;
 mod merged_sections;
@@ -11,11 +10,11 @@ mod old_sections;
 mod reach;
 mod repairs;
 mod strides;
+mod values;
 
 use std::cmp::{Reverse, min_by_key};
 use std::sync::Arc;
 
-use camfort_project::workspace::Side::New;
 use camfort_source::limits::Cutoff;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -23,7 +22,6 @@ use self::meetings::Operand;
 use super::ChangedArrays;
 use super::array_report::{ArrayReports, ComparedUse, Doubt, UseClass};
 use super::calls::ProceduresByName;
-use super::changes::sizes::SizeContext;
 use super::repair::UseRepair;
 use super::shapes::ShapeChange;
 use super::shapes::agreement::ShapeComparer;
@@ -40,9 +38,7 @@ use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
 use crate::influence::Influence;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::{
-    Atom, NewNames, SymbolicSubscript, is_never_negative, minus, renamed_sum, replace_references,
-};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, is_never_negative, minus, replace_references};
 use crate::snapshot::footprints::range_ends;
 use crate::snapshot::{ArrayUse, LoopBounds, Site, StatementSnapshot, UnitSnapshot, UseKind};
 
@@ -289,7 +285,7 @@ impl<'s> ComparedStatement<'_, 's> {
     ) -> UsePair<'p> {
         let bounds = self.changes.bounds(&new.array);
         let may_resize = context.resized_sets.contains(&new.operands.number);
-        UsePair { old, new, layout, bounds, loop_change: &context.loop_change, may_resize }
+        UsePair { old, new, layout, bounds, loop_change: &context.loop_change, may_resize, constants: None }
     }
 
     /// Classifies one use by its subscripts, its consumer (such as a callee) and its range. Also returns its shape.
@@ -426,82 +422,6 @@ impl<'s> ComparedStatement<'_, 's> {
         context.old.hash != self.statement.hash
     }
 
-    /// Classifies subscripts by their values: after `im1 = i-1`, the text `a(im1)` has the value `a(i-1)`. The text
-    /// decides if the values agree with it, if it has the right bounds, or if an unchanged array has other names now.
-    fn subscript_verdict(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> UseVerdict {
-        let [old, new] = &[pair.old, pair.new]
-            .map(|array_use| ArrayUse { subscripts: array_use.values.clone(), ..array_use.clone() });
-        let by_text = pair.verdict();
-        let has_plain_values = old.subscripts == pair.old.subscripts && new.subscripts == pair.new.subscripts;
-        let by_value = if has_plain_values { by_text.clone() } else { UsePair { old, new, ..pair }.verdict() };
-        if pair.is_bounds() && by_text.class == UseClass::UpToDate {
-            return by_text;
-        } else if by_value.class != UseClass::UpToDate && self.has_equivalent_subscripts(pair, context) {
-            return UseVerdict::up_to_date();
-        } else if by_value.class == UseClass::UpToDate && self.has_edited_index_function(pair, context) {
-            let message = message!("A function in the subscripts of ", quoted(&pair.new.text()), " may have changed");
-            return UseVerdict::not_compared(Doubt::Subscripts, message);
-        }
-
-        // From `a(i-1)` to `a(west)` with an unknown `west`, the values cannot be compared.
-        let has_same_names = || {
-            subscript_names(old, &context.loop_change.renamings).is_subset(&subscript_names(new, &FxHashMap::default()))
-        };
-        // An edit of an unchanged array is not a slip if its statement was matched with a similar old one by mistake.
-        let may_be_mismatched = || {
-            by_text.class == UseClass::UnexplainedChange
-                && by_value.class != UseClass::UpToDate
-                && !self.changes.is_changed(&new.array)
-                && (self.is_edited(context) || self.may_replace_sibling(pair.new, context))
-        };
-        let text = || quoted(&pair.new.text());
-        if let Some(value) = self.doubtful_value(pair, &by_value, context) {
-            let message = message!(text(), " depends on ", value, ", which may have changed with the layout");
-            UseVerdict::not_compared(Doubt::Subscripts, message)
-        } else if by_value.class == UseClass::Stale && self.may_need_no_shift(pair, &by_value, context) {
-            let message =
-                message!("The indices of ", text(), " shift by a variable, which may require other subscripts");
-            UseVerdict {
-                wrong_subscripts: by_text.wrong_subscripts,
-                ..UseVerdict::not_compared(Doubt::Subscripts, message)
-            }
-        } else if may_be_mismatched() {
-            let message = message!(text(), " may replace ", quoted(&pair.old.text()), " in a rewritten statement");
-            UseVerdict::not_compared(Doubt::Subscripts, message)
-        } else if by_value.class == by_text.class {
-            by_text
-        } else if by_value.class == UseClass::UpToDate || has_same_names() {
-            // Only the values show whether `a(im1)` is right, and the text of the use is not the place to repair it.
-            UseVerdict { repair: None, ..by_value }
-        } else if self.changes.is_changed(&new.array) {
-            let message = message!("The subscripts of ", text(), " are now computed in another way");
-            UseVerdict::not_compared(Doubt::Subscripts, message)
-        } else {
-            by_text
-        }
-    }
-
-    /// Returns whether an index may be right although it has not followed a shift by a variable. The shift may be 0,
-    /// or a loop may have moved by the same amount under other names, as from `do i = 1, n` to `do i = is, ie`.
-    fn may_need_no_shift(&self, pair: UsePair<'_>, by_value: &UseVerdict, context: &UseContext<'_>) -> bool {
-        let mut edited_loops = context.new_loops.iter().filter(|around| !context.old_loops.contains(around));
-        let is_in_edited_loop = edited_loops.any(|around| pair.new.is_indexed_by(&around.variable));
-        let units = SizeContext::of_units([self.unit]);
-        let shifts = by_value.wrong_subscripts.iter().map(|&(dimension, _)| &pair.layout.bounds[dimension].shift);
-        let mut variable_shifts = shifts.filter(|shift| shift.as_constant().is_none());
-        variable_shifts.any(|shift| is_in_edited_loop || self.changes.sizes(New).may_always_be_zero(shift, &units))
-    }
-
-    /// Returns whether statements came or went, and another old one with the same text has this use.
-    fn may_replace_sibling(&self, array_use: &ArrayUse, context: &UseContext<'_>) -> bool {
-        let hashes = |unit: &UnitSnapshot| Vec::from_iter(unit.statements.iter().map(|statement| statement.hash));
-        let siblings = context.old_unit.statements.iter().filter(|sibling| sibling.hash == context.old.hash);
-        let mut uses =
-            siblings.filter(|sibling| !std::ptr::eq(*sibling, context.old)).flat_map(|sibling| &sibling.uses);
-        uses.any(|old| old.name == array_use.name && old.subscripts == array_use.subscripts)
-            && hashes(context.old_unit) != hashes(self.unit)
-    }
-
     /// Classifies a use that has no old version, by its rank, its likeness to a removed use, its range and its strides.
     fn new_use_verdict(&self, array_use: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&array_use.array, 0);
@@ -521,16 +441,6 @@ impl<'s> ComparedStatement<'_, 's> {
             }
         }
     }
-}
-
-/// Returns the names in the subscripts of a use, after some variables are renamed.
-fn subscript_names(array_use: &ArrayUse, renamings: &NewNames) -> FxHashSet<Atom> {
-    let mut names = FxHashSet::default();
-    for subscript in array_use.subscript_list() {
-        let renamed = subscript.map(&|sum| renamed_sum(sum, renamings));
-        names.extend(renamed.designators().map(Atom::without_subscripts));
-    }
-    names
 }
 
 /// Reports an assignment that now writes more or fewer elements of an array whose indices move, because the footprints

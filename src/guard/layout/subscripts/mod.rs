@@ -32,7 +32,7 @@ use crate::snapshot::affine::{
     renamed_sum,
 };
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
-use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind, subscripted};
+use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UnitSnapshot, UseKind, subscripted, with_constant_values};
 use own_bounds::{asks_own_array, margin};
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -212,6 +212,8 @@ pub(crate) struct UsePair<'s> {
     pub loop_change: &'s LoopChange,
     /// Whether a section may have other bounds, because it is combined with a resized array. Conformity then decides.
     pub may_resize: bool,
+    /// The unit whose constants the subscripts have as numbers, if they do. The shifts may still name them.
+    pub constants: Option<&'s UnitSnapshot>,
 }
 
 /// The reason why the subscripts of a use are not known to be up to date.
@@ -315,12 +317,35 @@ impl<'s> UsePair<'s> {
     fn expected_subscript(self, dimension: usize) -> Option<SymbolicSubscript> {
         let old = self.old_subscripts().get((*self.layout.old_dimensions.get(dimension)?)?)?.clone();
         let shift = &self.layout.bounds[dimension].shift;
-        Some(match self.old.role {
+        let expected = match self.old.role {
             UseKind::Reshape => old,
             UseKind::Allocate if !is_zero(shift) => old.with_lower_bound().map(&|bound| plus_scaled(bound, 1, shift)),
             UseKind::Allocate => old,
             _ => old.map(&|index| self.loop_change.expected_index(index, shift)),
+        };
+        Some(match self.constants {
+            Some(unit) => with_constant_values(&expected, &[unit]),
+            None => expected,
         })
+    }
+
+    /// Returns the expected and the present value of each wrong index, and of each end of a wrong section. Returns
+    /// `None` if the subscripts differ in another way.
+    pub(super) fn wrong_indices(self) -> Option<Vec<[SymbolicSum; 2]>> {
+        let Mismatch::Subscripts = self.mismatch()? else { return None };
+        let mut indices = Vec::new();
+        for (dimension, new) in self.new_subscripts().iter().enumerate() {
+            let expected = self.expected_subscript(dimension);
+            if !self.is_wrong(dimension, expected.as_ref(), new) {
+                continue;
+            }
+            for (expected, new) in
+                expected?.ends().into_iter().zip(new.ends()).filter(|(expected, new)| expected != new)
+            {
+                indices.push([expected?.clone(), new?.clone()]);
+            }
+        }
+        Some(indices)
     }
 
     /// Returns the number of elements that the section in a new dimension gained at each end, if that is known.

@@ -14,6 +14,8 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_project::program::definitions::Definitions;
+use camfort_project::program::effects::CalleeEffects;
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::identity::UnitPath;
@@ -28,7 +30,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use self::calls::{is_status, resolved_call};
 use self::counter_terms::counter_terms;
 use self::target::{Target, root_footprint};
-pub(crate) use self::values::{IndexValue, UnitValues, comparison_context, comparison_flow};
+pub(crate) use self::values::{IndexValue, UnitValues, comparison_context};
 use super::branches::extend_with_new;
 use super::collect::argument_position;
 use super::file::FileRecorder;
@@ -41,12 +43,18 @@ type FileArray = (Option<SymbolId>, Atom);
 
 /// Adds the footprints of a file to its units. A statement has one for each meaning that the preprocessor gives it.
 /// Where its configurations disagree on a constant or on bounds, the first one wins.
-pub(crate) fn record_footprints(view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]) {
+pub(crate) fn record_footprints(
+    view: &FileView<'_>,
+    library: &dyn SummaryLibrary,
+    definitions: &Definitions,
+    units: &mut [UnitSnapshot],
+) {
     let mut by_name: FxHashMap<UnitPath, UnitFootprints> = FxHashMap::default();
     for view in view.all_builds() {
         let configuration = view.configuration().into();
         let file = FileRecorder::new(view.tree(), view.names());
-        for (name, footprints) in configuration_footprints(&file, configuration, library) {
+        let callees = CalleeEffects::new(&file.procedures, view.project(), definitions);
+        for (name, footprints) in configuration_footprints(&file, configuration, library, &callees) {
             let unit = by_name.entry(name).or_default();
             add_footprints(&mut unit.footprints, footprints.footprints, configuration);
             extend_with_new(&mut unit.counter_terms, footprints.counter_terms, |term| term.location.location());
@@ -93,6 +101,7 @@ fn configuration_footprints(
     file: &FileRecorder<'_>,
     configuration: ConfigurationId,
     library: &dyn SummaryLibrary,
+    callees: &CalleeEffects<'_>,
 ) -> Vec<(UnitPath, UnitFootprints)> {
     let mut shapes = FxHashMap::default();
     let mut units = Vec::new();
@@ -106,9 +115,9 @@ fn configuration_footprints(
             continue;
         }
         let text: Vec<u8> = statements.iter().flat_map(|&id| file.unmasked_text(id, Vec::new())).collect();
-        let flow = comparison_flow(file, unit, statements.clone());
+        let flow = file.procedures.flow(unit);
         // `uses_origins` is false: in `guard`, offsets count only from DO variables and sections.
-        let context = UnitContext::new(comparison_context(file, &flow, &no_bounds), &summaries, false);
+        let context = UnitContext::new(comparison_context(file, &flow, callees, &no_bounds), &summaries, false);
         let values = UnitValues::new(file, &context.values);
 
         let footprints = UnitFootprints {

@@ -4,20 +4,15 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use camfort_project::program::effects::CalleeEffects;
 use camfort_semantics::expression::Form;
-use camfort_semantics::flow::{
-    Definition, DefinitionKind, FlowPosition, UnitFlow, Use, VariableId, assignment_of, canonical_symbol,
-    scalar_variable, unit_flow,
-};
+use camfort_semantics::flow::{FlowPosition, UnitFlow, assignment_of, canonical_symbol};
 use camfort_semantics::names::{SymbolId, SymbolKind, TypeCategory};
-use camfort_semantics::procedures::effects;
-use camfort_semantics::sums::{constant_value, integer_literal};
 use camfort_semantics::values::ArrayKey;
 use camfort_stencil::indices::{
     Evaluator, Index, IndexAtom, IndexSum, LowerBounds, OpaqueKey, ReplacedValues, ValueContext,
 };
 use camfort_syntax::forms::{as_name, as_reference};
-use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
@@ -41,56 +36,19 @@ pub(super) struct Counter {
     pub range: SymbolicSubscript,
 }
 
-/// Returns the flow of a unit. It assumes less about calls than a verifier would, because a call that is added would
-/// otherwise turn every index after it from a value into a name.
-pub(crate) fn comparison_flow(file: &FileRecorder<'_>, unit: UnitId, statements: Vec<StatementId>) -> UnitFlow {
-    let FileRecorder { tree, resolved, .. } = *file;
-    let mut effects = effects(tree, resolved, &statements);
-
-    // Add the scalars in loop bounds, allocations and most arguments. Of two equal uses, the data flow is retained.
-    for (position, &id) in (0..).map(FlowPosition::new).zip(&statements) {
-        walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
-            if access == Access::Assigned {
-                return;
-            }
-            let scalar = scalar_variable(tree, resolved, id, reference);
-            let variable = scalar.and_then(|(symbol, components)| effects.variables.get(symbol, components));
-            effects.uses.extend(variable.map(|variable| Use { position, variable, is_data_flow: false }));
-        });
-    }
-    effects.uses.sort_unstable_by_key(|usage| (usage.position, usage.variable, !usage.is_data_flow));
-    effects.uses.dedup_by_key(|usage| (usage.position, usage.variable));
-
-    // A callee without INTENT rarely changes a bound: an integer that is only computed. `n = 0` may be just a default.
-    let mut is_bound: FxHashMap<VariableId, bool> = FxHashMap::default();
-    for Definition { position, variable, kind, .. } in effects.definitions.iter().copied() {
-        let assignment = assignment_of(&tree.statements[statements[position.index()]].kind);
-        if kind == DefinitionKind::Assignment
-            && let Some((_, value, _)) = assignment
-        {
-            let is_integer =
-                resolved.symbol(effects.variables.symbol(variable)).type_.is_some_and(|type_| type_.is_integer());
-            *is_bound.entry(variable).or_insert(is_integer) &= constant_value(value, &integer_literal).is_none();
-        }
-    }
-    effects.definitions.retain(|definition| {
-        let is_passed = matches!(definition.kind, DefinitionKind::CallArgument | DefinitionKind::FunctionArgument);
-        !is_passed || definition.kills || is_bound.get(&definition.variable) != Some(&true)
-    });
-
-    // These are the calls that may change any non-local variable.
-    effects.calls.clear();
-    unit_flow(tree, resolved, unit, statements, effects)
-}
-
 /// Returns the context for the values of a unit. `no_bounds` is empty, so that the lower bound of an allocated array
 /// stays a symbol. The comparison then gives it the same value in both versions.
 pub(crate) fn comparison_context<'t>(
     file: &FileRecorder<'t>,
     flow: &'t UnitFlow,
+    callees: &'t CalleeEffects<'t>,
     no_bounds: &'t LowerBounds<'t>,
 ) -> ValueContext<'t> {
-    ValueContext { is_comparing: true, ..ValueContext::new(file.tree, file.resolved, flow, no_bounds) }
+    ValueContext {
+        is_comparing: true,
+        callees: Some(callees),
+        ..ValueContext::new(file.tree, file.resolved, flow, no_bounds)
+    }
 }
 
 /// The loop counters and index scalars of a unit.

@@ -55,7 +55,12 @@ impl<'p> Machine<'p> {
     }
 
     /// Returns the addresses of the arguments of a call, among which are its requests.
-    fn passed_handles(&mut self, callee: &str, routine: Option<&LibraryRoutine>, actuals: &[Actual<'p>]) -> Result<Vec<Range<usize>>> {
+    fn passed_handles(
+        &mut self,
+        callee: &str,
+        routine: Option<&LibraryRoutine>,
+        actuals: &[Actual<'p>],
+    ) -> Result<Vec<Range<usize>>> {
         // The first argument counts a list of requests, and an element stands for the rest of its array.
         let has_list = routine.is_some_and(|routine| routine.position("requests").is_some());
         let count = match actuals.first() {

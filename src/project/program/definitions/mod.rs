@@ -7,8 +7,9 @@
 //!   being evaluated again.
 //!
 //! `collect` lists the changes and calls of a file (`record`, `effects`). It describes a formula by a hash
-//! (`expressions`) or as a linear sum (`sums`, `extents`). `search` follows names and calls from file to file. `value`
-//! and `bounds` derive the relations, and `order` decides whether an operand may change too late.
+//! (`expressions`) or as a linear sum (`sums`, `extents`). `search` follows names and callers from file to file, and
+//! `callees` follows calls. `value` and `bounds` derive the relations, and `order` decides whether an operand may
+//! change too late.
 //!
 //! [`Definitions`] is lazy: it reads only the `files` that mention a name. `sizes` asks the same questions about all
 //! sizes and deferred arrays of a program whose files have all been collected. `reuse` tells the cache of results
@@ -17,6 +18,7 @@
 //! Each preprocessor configuration in which a procedure has another text counts as a further procedure of that name.
 
 mod bounds;
+mod callees;
 mod collect;
 mod effects;
 mod expressions;
@@ -41,8 +43,11 @@ use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_source::dependencies::Traced;
 use rustc_hash::FxHashSet;
 
+use crate::program::effects::CallChange;
+use crate::program::scan::{CalleeName, PassedArgument};
 use crate::workspace::mentions::Mention;
 use crate::workspace::{Memo, PerFile, Project};
+use callees::CalleeChanges;
 use search::{Calls, Found, Search, VariableKey};
 
 pub use bounds::{AllocatingCall, Allocation, AllocationSite};
@@ -53,6 +58,7 @@ pub use sizes::{DataFact, DataFactKind, FactOrigin};
 pub(super) use sizes::{DeclaredData, SizeFacts, declared_data};
 pub(super) use sums::SizeEvaluator;
 pub use value::{Relation, RelationKind};
+pub(super) use variable::has_aliases;
 pub use variable::{DataClass, data_class, shared_variable};
 
 /// The reason why a variable that has a definition has no relation. It is displayed as a clause.
@@ -110,8 +116,7 @@ pub struct Definitions {
     arrays_from_one: Memo<EntityId, Traced<bool>>,
     /// Whether a main program calls a procedure.
     called_procedures: Memo<UnitPath, Traced<bool>>,
-    /// The shared variables that the procedures with each name assign, directly or through their callees.
-    assigned_variables: Memo<String, Traced<Arc<FxHashSet<EntityId>>>>,
+    callee_changes: Memo<CalleeName, Traced<Arc<CalleeChanges>>>,
     calls: Memo<UnitPath, Traced<Arc<Calls>>>,
     operand_changes: Memo<VariableKey, Traced<Arc<[Found]>>>,
 }
@@ -216,10 +221,20 @@ impl Definitions {
             .is_none_or(|callers| callers.may_run_within(procedure))
     }
 
-    /// Returns whether a procedure with a lower-case name assigns a variable, directly or through its callees.
-    pub fn is_assigned_by(&self, project: &Project, variable: &EntityId, procedure: &str) -> bool {
-        let find = || Arc::new(Search::new(self, project).assigned_variables(procedure));
-        self.assigned_variables.get_or_trace(&procedure.to_owned(), find).contains(variable)
+    /// Returns what a call does to a shared variable other than through its arguments.
+    pub(super) fn change_by(&self, project: &Project, callee: &CalleeName, variable: &EntityId) -> CallChange {
+        let find = || Arc::new(Search::new(self, project).changes_by(callee));
+        self.callee_changes.get_or_trace(callee, find).change_of(variable)
+    }
+
+    /// Returns whether a call may change an argument. `callees` are those of the calling file.
+    pub(super) fn may_change_argument(
+        &self,
+        project: &Project,
+        callees: &[CalleeName],
+        argument: &PassedArgument,
+    ) -> bool {
+        Search::new(self, project).may_change(callees, argument, &mut FxHashSet::default())
     }
 
     /// Returns whether a main program of the project is known to call a procedure

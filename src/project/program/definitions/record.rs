@@ -127,7 +127,7 @@ impl fmt::Display for Place {
 }
 
 /// The variables that a statement may change.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(super) enum Subject {
     Variable(EntityId),
     /// Any variable or any component of this name. The declaration was not found.

@@ -24,9 +24,6 @@ use crate::workspace::mentions::Mention;
 /// The maximum number of procedures whose order is examined for one variable, if their files must still be parsed.
 const MAX_PROCEDURES: Cutoff = Cutoff::new(500, "procedures whose order decides a shared value");
 
-/// The maximum number of procedures in which the assignments of one call are looked for.
-const MAX_CALLEES: Cutoff = Cutoff::new(2000, "procedures that one call leads to");
-
 /// A change, with the record of its file.
 #[derive(Clone, Debug)]
 pub(super) struct Found {
@@ -62,7 +59,7 @@ impl Found {
 }
 
 /// The address of a record, with the position of one of its procedures.
-type NodeKey = (*const FileRecord, usize);
+pub(super) type NodeKey = (*const FileRecord, usize);
 
 /// A procedure, with the record of its file.
 #[derive(Clone, Debug)]
@@ -80,8 +77,18 @@ impl Deref for Node {
 }
 
 impl Node {
-    fn key(&self) -> NodeKey {
+    pub(super) fn key(&self) -> NodeKey {
         (Arc::as_ptr(&self.file), self.index)
+    }
+
+    /// Returns the callees of the procedure's file, in its configuration.
+    pub(super) fn callee_names(&self) -> &[CalleeName] {
+        &self.file.callees[self.configuration]
+    }
+
+    /// Returns the changes that the procedure makes, and those that its file may make at any time.
+    pub(super) fn changes(&self) -> impl Iterator<Item = &Change> {
+        self.file.changes.iter().filter(|change| change.procedure.is_none_or(|index| index == self.index))
     }
 
     /// Returns the calls that may invoke a procedure of the project.
@@ -192,43 +199,9 @@ impl<'s> Search<'s> {
                     && library_may_change(&callee.name, argument.position, argument.keyword.is_some())
             }
             (_, Some(argument)) => {
-                self.may_change(&change.file, change.place.configuration, argument, &mut FxHashSet::default())
+                self.may_change(&change.file.callees[change.place.configuration], argument, &mut FxHashSet::default())
             }
         }
-    }
-
-    /// Returns whether a callee may change an actual argument. `visited` holds the dummy arguments on the way.
-    ///
-    /// [`crate::program::effects`] answers this after parsing every file. This search reads only the callees.
-    fn may_change(
-        self,
-        file: &FileRecord,
-        configuration: usize,
-        argument: &PassedArgument,
-        visited: &mut FxHashSet<(NodeKey, String)>,
-    ) -> bool {
-        let callee = &file.callees[configuration][argument.callee.index()];
-        let Some(procedures) = self.callees(callee) else {
-            let may_be_call = callee.form != CalleeForm::ArrayOrFunction || library_procedure(&callee.name).is_some();
-            return may_be_call && library_may_change(&callee.name, argument.position, argument.keyword.is_some());
-        };
-
-        for procedure in &procedures {
-            if procedure.dummies.is_none() {
-                return true;
-            }
-            for dummy in dummies_for(procedure, callee, argument) {
-                if dummy.is_changed {
-                    return true;
-                }
-                let is_new = visited.insert((procedure.key(), dummy.name.clone()));
-                let is_changed = |passed| self.may_change(&procedure.file, procedure.configuration, passed, visited);
-                if is_new && dummy.passed_as.iter().any(is_changed) {
-                    return true;
-                }
-            }
-        }
-        false
     }
 
     /// Returns the procedures that a call may invoke, or `None` if the project may lack one of them.
@@ -250,32 +223,6 @@ impl<'s> Search<'s> {
     fn named(self, name: &str) -> Vec<Node> {
         let files = self.files.with_word(name, Mention::Defined);
         files.into_iter().filter_map(File::record).flat_map(nodes).filter(|node| node.path.name() == name).collect()
-    }
-
-    /// Returns the variables that the procedures with a name assign, directly or through their callees.
-    pub(super) fn assigned_variables(self, name: &str) -> FxHashSet<EntityId> {
-        let (mut variables, mut visited, mut followed) =
-            (FxHashSet::default(), FxHashSet::default(), FxHashSet::default());
-        let mut pending = self.named(name);
-        while let Some(node) = pending.pop() {
-            if !visited.insert(node.key()) || MAX_CALLEES.is_exceeded_by(visited.len()) {
-                continue;
-            }
-            for change in node.file.changes.iter().filter(|change| change.procedure == Some(node.index)) {
-                if let Subject::Variable(variable) = &change.subject
-                    && matches!(change.value, ValueChange::Assigned(_) | ValueChange::Unknown)
-                    && change.argument.is_none()
-                {
-                    variables.insert(variable.clone());
-                }
-            }
-            let callees = node.calls.iter().map(|(id, _)| &node.file.callees[node.configuration][id.index()]);
-            let callees = callees.filter(|callee| followed.insert((callee.name.clone(), callee.resolved.clone())));
-            pending.extend(
-                callees.filter(|callee| may_be_in_project(callee)).filter_map(|callee| self.callees(callee)).flatten(),
-            );
-        }
-        variables
     }
 
     /// Returns some procedures, which come first, with all their callers, unless there are too many.
@@ -324,7 +271,7 @@ impl<'s> Search<'s> {
         let mut sites = Vec::new();
         for caller in files.into_iter().flat_map(nodes) {
             for (call, (id, _)) in caller.calls.iter().enumerate() {
-                let CalleeName { name, resolved, .. } = &caller.file.callees[caller.configuration][id.index()];
+                let CalleeName { name, resolved, .. } = &caller.callee_names()[id.index()];
                 if resolved.contains(path) || resolved.is_empty() && names.contains(name) {
                     sites.push((caller.clone(), call));
                 }

@@ -43,7 +43,7 @@ impl FileProcedures<'_> {
     }
 
     /// Adds the implicit effects of a unit to the effects of its statements.
-    pub(super) fn with_implicit_effects(&self, unit: UnitId, mut effects: Effects) -> Effects {
+    pub fn with_implicit_effects(&self, unit: UnitId, mut effects: Effects) -> Effects {
         let bounds = &self.tree.units[unit];
         for &(statement, effect) in self.implicit_effects(bounds.first..=bounds.last) {
             let Ok(position) = self.statements(unit).binary_search(&statement).map(FlowPosition::new) else { continue };

@@ -22,8 +22,11 @@ const SPECIFIED_BRANCHES_FACTOR: usize = 4;
 /// The most interacting branches of one statement that are paired. The number of pairs is quadratic.
 const MAX_PAIRED_BRANCHES: Threshold = 12;
 
-/// A condition that some configuration should satisfy: the conjunction of three gates.
-type Goal = [Gate; 3];
+/// The most interacting branches of one statement whose settings are all tried. Their number is exponential.
+const MAX_COMBINED_BRANCHES: Threshold = 6;
+
+/// A condition that some configuration should satisfy: the conjunction of some gates.
+type Goal = Vec<Gate>;
 
 /// A statement, and the lines on which its meaning depends.
 #[derive(Debug)]
@@ -43,6 +46,8 @@ pub enum BranchCoverage {
     Each,
     /// With all four settings of any two such lines that interact.
     Pairs,
+    /// With all settings of the lines that interact.
+    All,
 }
 
 impl DependentLines<'_> {
@@ -60,28 +65,35 @@ impl DependentLines<'_> {
         let line_conditions = conditions(path, &(line..=line));
         let may_vary = |other: &Gate| *other != Gate::TRUE && !line_conditions.contains(other);
 
-        let mut settings = Vec::new();
-        match coverage {
-            BranchCoverage::Each => {
-                let others = self.dependencies.iter().flat_map(|(path, lines)| conditions(path, lines));
-                settings.extend(others.filter(may_vary).flat_map(|other| [[other, Gate::TRUE], [!other, Gate::TRUE]]));
+        let spans = if coverage == BranchCoverage::Each { &self.dependencies } else { &self.interacting };
+        let others = spans.iter().flat_map(|(path, lines)| conditions(path, lines)).filter(may_vary);
+        // The branches of `#if` and `#else` are one choice.
+        let others = Vec::from_iter(BTreeSet::from_iter(others.map(|gate| gate.min(!gate))));
+
+        let groups: Vec<Vec<Gate>> = match coverage {
+            BranchCoverage::Each => others.iter().map(|&gate| vec![gate]).collect(),
+            BranchCoverage::Pairs if others.len() <= MAX_PAIRED_BRANCHES => {
+                let pairs_up_to = |(index, &second)| others.iter().take(index).map(move |&first| vec![first, second]);
+                others.iter().enumerate().flat_map(pairs_up_to).collect()
             }
-            BranchCoverage::Pairs => {
-                let others = self.interacting.iter().flat_map(|(path, lines)| conditions(path, lines));
-                let others = BTreeSet::from_iter(others.filter(may_vary));
-                if others.len() > MAX_PAIRED_BRANCHES {
-                    return None;
-                }
-                for &second in &others {
-                    for &first in others.range(..second) {
-                        settings.extend([[first, second], [first, !second], [!first, second], [!first, !second]]);
-                    }
-                }
-            }
+            BranchCoverage::All if others.len() < 2 => Vec::new(),
+            BranchCoverage::All if others.len() <= MAX_COMBINED_BRANCHES => vec![others],
+            BranchCoverage::Pairs | BranchCoverage::All => return None,
+        };
+        let mut goals = Vec::new();
+        for &condition in &line_conditions {
+            goals.extend(groups.iter().flat_map(|gates| all_settings(condition, gates)));
         }
-        let goals_for = |&condition| settings.iter().map(move |&[first, second]| [condition, first, second]);
-        Some(line_conditions.iter().flat_map(goals_for).collect())
+        Some(goals)
     }
+}
+
+/// Returns a goal for each setting of some gates in which a condition holds.
+fn all_settings(condition: Gate, gates: &[Gate]) -> impl Iterator<Item = Goal> {
+    (0..1_usize << gates.len()).map(move |bits| {
+        let setting = gates.iter().enumerate().map(|(bit, &gate)| if bits >> bit & 1 == 0 { gate } else { !gate });
+        [condition].into_iter().chain(setting).collect()
+    })
 }
 
 impl BranchModel {
@@ -95,9 +107,9 @@ impl BranchModel {
         let gates = self.goals(scope);
         let (mut search, constraints) = self.start_search(&gates);
         let mut goals: Vec<Goal> =
-            gates.into_iter().filter(|&gate| !search.holds(gate)).map(|gate| [gate, Gate::TRUE, Gate::TRUE]).collect();
+            gates.into_iter().filter(|&gate| !search.holds(gate)).map(|gate| vec![gate]).collect();
         let mut configurations = self.pack(&mut search, &constraints, &mut goals, max_configurations);
-        goals.retain(|&[gate, ..]| self.runs.iter().any(|run| run.has_specification && run.is_active == gate));
+        goals.retain(|goal| self.runs.iter().any(|run| run.has_specification && goal.contains(&run.is_active)));
         let extra_count = max_configurations.saturating_mul(SPECIFIED_BRANCHES_FACTOR - 1);
         configurations.extend(self.pack(&mut search, &constraints, &mut goals, extra_count));
         configurations
@@ -109,7 +121,7 @@ impl BranchModel {
         &self,
         statements: &[DependentLines<'_>],
         coverage: BranchCoverage,
-        known: &[&Configuration],
+        known: &[Configuration],
         max_configurations: usize,
     ) -> (Vec<Configuration>, Vec<usize>) {
         let mut runs_by_file: FxHashMap<&Path, Vec<&GuardedLines>> = FxHashMap::default();
@@ -118,13 +130,13 @@ impl BranchModel {
             runs_by_file.entry(&self.paths[runs[0].text_index]).or_default().extend(with_code);
         }
         let statement_goals = Vec::from_iter(statements.iter().map(|lines| lines.goals(coverage, &runs_by_file)));
-        let mut goals = Vec::from_iter(statement_goals.iter().flatten().flatten().copied());
+        let mut goals = Vec::from_iter(statement_goals.iter().flatten().flatten().cloned());
         goals.sort_unstable();
         goals.dedup();
         if goals.is_empty() && !statement_goals.contains(&None) {
             return Default::default();
         }
-        let (mut search, constraints) = self.start_search(goals.as_flattened());
+        let (mut search, constraints) = self.start_search(&goals.concat());
         for configuration in known {
             search.restart(&self.inputs_of(configuration));
             goals.retain(|goal| !goal.iter().all(|&gate| search.holds(gate)));

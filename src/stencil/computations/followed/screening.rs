@@ -13,8 +13,8 @@ use camfort_source::limits::Threshold;
 use camfort_syntax::forms::{ShiftedExpression, as_name, as_reference};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{
-    Argument, ArgumentValue, BinaryOperator, ConstructKind, Expression, ExpressionKind, Name, Reference,
-    Section, StatementId, StatementKind, UnitId,
+    Argument, ArgumentValue, BinaryOperator, ConstructKind, Expression, ExpressionKind, Name, Reference, Section,
+    StatementId, StatementKind, UnitId,
 };
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::SmallVec;

@@ -314,7 +314,15 @@ impl<'s> ChangedArrays<'s> {
         };
         let layout = &self.layout_of_use(new);
         let loop_change = &LoopChange::default();
-        let pair = UsePair { old, new, layout, bounds: self.bounds(&new.array), loop_change, may_resize: true };
+        let pair = UsePair {
+            old,
+            new,
+            layout,
+            bounds: self.bounds(&new.array),
+            loop_change,
+            may_resize: true,
+            constants: None,
+        };
         if !layout.is_known {
             None
         } else if new.subscripts.is_none() && new.axes().len() != layout.rank() {

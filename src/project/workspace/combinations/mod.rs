@@ -2,40 +2,76 @@
 //!
 //! The further configurations of a file compile each branch at least once. That is not enough for a statement in one
 //! branch that uses a scalar from another: some build compiles the first with the second, and some build without it.
-//! Two such branches need all four settings, because one may override or undo the other.
+//! Several such branches need all their settings, because one may override or undo another. A branch between the lines of
+//! the statement itself is one of them.
 //!
 //! The further configurations also leave the branches of a header of statement functions to a few of its includers. The
 //! others need these branches only for the statements that may use one of the functions.
 
-use std::collections::BTreeSet;
+mod scalars;
+
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter::repeat;
+use std::path::Path;
 use std::rc::Rc;
 
-use camfort_project::workspace::FileView;
 use camfort_source::limits::{self, Cutoff};
 use camfort_source::{BranchCoverage, DependentLines, Span};
-use camfort_syntax::{StatementId, StatementKind, declarative};
+use camfort_syntax::{StatementKind, declarative};
 use compact_str::CompactString;
 use rustc_hash::FxHashSet;
 
-use super::scalars::{EVERYWHERE, ScalarDefinitions, scope};
-use super::{has_conditional_code, lower_case, word_ranges};
-use crate::computations::statements_on_line;
+use self::scalars::{EVERYWHERE, ScalarDefinitions, enclosing_span, scope};
+use super::code_words::{lower_case, word_ranges};
+use super::view::FileView;
 
 /// The configurations that some statements need in addition to [`FileView::configurations`].
 #[derive(Default)]
-pub(crate) struct Combinations<'p> {
+pub struct Combinations<'p> {
     /// The views, each with the statements that need it.
     pub views: Vec<(FileView<'p>, Rc<BTreeSet<Span>>)>,
     /// The statements that depend on more combinations than the limit on configurations allows.
     pub untested: Vec<Span>,
-    /// The statements that lack only some settings of two branches. These statements may still get a comment.
+    /// The statements that lack only some settings of several branches. These statements may still get a comment.
     partly_tested: Vec<Span>,
 }
 
 impl<'p> Combinations<'p> {
     /// Finds the combinations for `statements`, whose spans refer to [`FileView::all_texts`].
-    pub(crate) fn new(view: &FileView<'p>, statements: &BTreeSet<Span>) -> Self {
+    pub fn new(view: &FileView<'p>, statements: &BTreeSet<Span>) -> Self {
+        Combinations::with_surroundings(view, statements, &|_| None)
+    }
+
+    /// Finds the combinations for the executable statements that have an edited line. Any code of its procedure may
+    /// decide whether an edit matters, so such a statement is also compiled with and without each branch of that.
+    pub fn for_edits(view: &FileView<'p>, is_edited: &dyn Fn(&Path, u32) -> bool) -> Self {
+        if !has_conditional_code(view) {
+            return Combinations::default();
+        }
+        let mut procedures = BTreeMap::new();
+        for configured_view in view.configurations() {
+            let tree = configured_view.tree();
+            let translate = view.all_texts().span_converter(configured_view.texts());
+            for (id, statement) in tree.statements.iter_enumerated() {
+                let (path, start, end) = configured_view.texts().locate(statement.span);
+                if !matches!(statement.kind, declarative!())
+                    && (start.line..=end.line).any(|line| is_edited(path, line))
+                {
+                    procedures.insert(translate(statement.span), enclosing_span(tree, id, None).map(&translate));
+                }
+            }
+        }
+        Combinations::with_surroundings(view, &procedures.keys().copied().collect(), &|statement| {
+            procedures[&statement]
+        })
+    }
+
+    /// `surroundings` returns further code on which a statement depends.
+    fn with_surroundings(
+        view: &FileView<'p>,
+        statements: &BTreeSet<Span>,
+        surroundings: &dyn Fn(Span) -> Option<Span>,
+    ) -> Self {
         let limit = view.project().options().max_configurations;
         if limit == 0 || statements.is_empty() || !has_conditional_code(view) {
             return Combinations::default();
@@ -57,8 +93,8 @@ impl<'p> Combinations<'p> {
             let (path, statement_lines) = lines(statement);
             DependentLines {
                 statement: (path, *statement_lines.start()),
-                dependencies: dependencies.into_iter().map(lines).collect(),
-                interacting: definitions.latest(statement).into_iter().map(lines).collect(),
+                dependencies: dependencies.into_iter().chain(surroundings(statement)).map(lines).collect(),
+                interacting: definitions.latest(statement).into_iter().chain([statement]).map(lines).collect(),
             }
         };
         let lines: Vec<DependentLines<'_>> = statements.iter().map(dependent_lines).collect();
@@ -69,14 +105,19 @@ impl<'p> Combinations<'p> {
             function_views.retain(|further| views.iter().all(|view| view.configuration() != further.configuration()));
         }
 
-        let mut known: Vec<_> = views.iter().chain(&function_views).map(FileView::configuration).collect();
-        let model = view.branch_model();
-        let (singles, untested) = model.combining_configurations(&lines, BranchCoverage::Each, &known, limit);
-        known.extend(&singles);
-        let (pairs, partly_tested) =
-            model.combining_configurations(&lines, BranchCoverage::Pairs, &known, limit - singles.len());
+        // If the limit is reached, the simplest combinations have been tried.
+        let mut known = Vec::from_iter(views.iter().chain(&function_views).map(|view| view.configuration().clone()));
+        let usual_count = known.len();
+        let [untested, _, partly_tested] =
+            [BranchCoverage::Each, BranchCoverage::Pairs, BranchCoverage::All].map(|coverage| {
+                let remaining = limit - (known.len() - usual_count);
+                let (further, missed) =
+                    view.branch_model().combining_configurations(&lines, coverage, &known, remaining);
+                known.extend(further);
+                missed
+            });
 
-        let combinations = singles.into_iter().chain(pairs).map(|settings| view.in_configuration(settings));
+        let combinations = known.into_iter().skip(usual_count).map(|settings| view.in_configuration(settings));
         let function_views = function_views.into_iter().zip(repeat(Rc::new(function_users)));
         let combinations = combinations.zip(repeat(Rc::new(statements.clone())));
         let statements = Vec::from_iter(statements);
@@ -88,27 +129,31 @@ impl<'p> Combinations<'p> {
         }
     }
 
+    /// Returns the statements that lack some of their combinations.
+    pub fn incomplete_statements(&self) -> impl Iterator<Item = Span> {
+        self.untested.iter().chain(&self.partly_tested).copied()
+    }
+
     /// Records a gap for each statement that lacks some of its combinations.
-    pub(crate) fn record_untested(&self, view: &FileView<'_>) {
+    pub fn record_untested(&self, view: &FileView<'_>) {
         let count = view.project().options().max_configurations;
         let limit = Cutoff::new(count, "configurations that combine the branches on which a statement depends");
-        for &statement in self.untested.iter().chain(&self.partly_tested) {
+        for statement in self.incomplete_statements() {
             let (path, start, _) = view.all_texts().locate(statement);
             limits::locate(|| (path.to_path_buf(), start.line), || limit.is_exceeded_by(count + 1));
         }
     }
 }
 
-/// Returns the test for the statements of a configuration that have some spans in [`FileView::all_texts`], or share
-/// their line, and so their comments, with such a statement.
-pub(crate) fn is_among<'v>(view: &'v FileView<'_>, spans: &BTreeSet<Span>) -> impl Fn(StatementId) -> bool + use<'v> {
-    let (tree, translate) = (view.tree(), view.primary().all_texts().span_converter(view.texts()));
-    // A statement with a conditional continuation line ends elsewhere in each configuration.
-    let starts = FxHashSet::from_iter(spans.iter().map(|span| span.start));
-    move |id| {
-        let mut on_line = tree.statements[statements_on_line(tree, id)].iter();
-        on_line.any(|statement| starts.contains(&translate(statement.span).start))
-    }
+/// Returns whether the statements of a file may depend on `#if` branches. They do not if only a header of macros has
+/// any.
+pub fn has_conditional_code(view: &FileView<'_>) -> bool {
+    let primary = view.primary();
+    let source = &primary.tree().source;
+    !source.conditionals.is_empty()
+        && (source.conditionals.iter().any(|&span| source.texts.is_in_root(span))
+            || source.statements.iter().any(|statement| !source.texts.is_in_root(statement.span))
+            || primary.configurations().len() > 1)
 }
 
 /// The uses in a file of the statement functions whose branches its configurations [skip](skipped_names).
@@ -147,7 +192,7 @@ impl SkippedFunctions {
 
 /// Returns the lower-case names of the statement functions and constants whose branches the configurations of a file
 /// leave to other includers, and of the procedures of the file that use these, directly or not.
-pub(super) fn skipped_names(view: &FileView<'_>, views: &[FileView<'_>]) -> FxHashSet<CompactString> {
+pub fn skipped_names(view: &FileView<'_>, views: &[FileView<'_>]) -> FxHashSet<CompactString> {
     let mut names =
         FxHashSet::from_iter(view.skipped_headers().iter().flat_map(|(_, names)| names).map(CompactString::from));
     let mut known_count = 0;

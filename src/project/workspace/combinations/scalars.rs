@@ -3,13 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use camfort_project::workspace::FileView;
 use camfort_source::{Prescanned, SourceTexts, Span};
 use camfort_syntax::{Construct, ConstructKind, StatementId, StatementKind, Tree};
 use compact_str::CompactString;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{assigned_names, is_assigned, lower_case, word_ranges};
+use crate::workspace::FileView;
+use crate::workspace::code_words::{assigned_names, is_assigned, lower_case, word_ranges};
 
 /// The scope of a statement whose [own scope](scope) is unknown.
 pub(super) const EVERYWHERE: Span = Span { start: 0, end: u32::MAX };
@@ -142,8 +142,8 @@ pub(super) fn scope(tree: &Tree, id: StatementId) -> Option<Span> {
     enclosing_span(tree, id, tree.constructs_around(id).find(|found| found.kind == ConstructKind::Do))
 }
 
-/// Like [`scope`], but for any construct around the statement.
-fn enclosing_span(tree: &Tree, id: StatementId, construct: Option<&Construct>) -> Option<Span> {
+/// Like [`scope`], but for any construct around the statement, or else for its unit.
+pub(super) fn enclosing_span(tree: &Tree, id: StatementId, construct: Option<&Construct>) -> Option<Span> {
     let (first, last) = match construct {
         Some(construct) => (*construct.headers.first()?, construct.last),
         None => tree.unit_of[id].map(|unit| (tree.units[unit].first, tree.units[unit].last))?,
