@@ -1,21 +1,22 @@
-//! Finds the callees that may change an integer which the edit reads at another time than before.
+//! Finds the callees that may change an integer which the edit reads at another time than before, or for the first time.
 //!
 //! A callee that is not executed is taken to keep all sizes. That would hide the slip in
 //! `n = alive; call drop_last(); total = sum(mass(1:n))`, so such a callee is executed.
 
-use camfort_interpreter::program::{Entity, Program, ProgramUnit};
+use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
 use camfort_project::workspace::Side;
 use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{Intent, StatementId, StatementKind};
+use camfort_syntax::{Intent, Reference, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 
-use crate::changes::structure::callees_at;
+use crate::changes::structure::{callees_at, statement_words};
 use crate::changes::variant::Variant;
 use crate::changes::versions::ProgramPair;
 
-/// The integers that the added, removed and moved assignments to integers read.
+/// The integers that the added, removed and moved assignments to integers read, and those that only one version of an
+/// edited statement reads.
 #[derive(Default)]
 pub(super) struct CopiedIntegers<'p> {
     /// The module and COMMON variables among them.
@@ -31,7 +32,15 @@ impl<'p> CopiedIntegers<'p> {
             let statements = variant.changed_statements(side, unit);
             let displaced = statements.iter().filter(|changed| changed.counterpart.is_none());
             let ids = displaced.flat_map(|changed| changed.crossed.iter().chain([&changed.id]));
-            let sources = Vec::from_iter(ids.flat_map(|&id| sources(unit, id)));
+            let mut sources = Vec::from_iter(ids.flat_map(|&id| sources(unit, id)));
+            // Whether `a(j+k)` equals `a(j+2)` depends on the callees that get `k`.
+            for (id, partner) in statements.iter().filter_map(|changed| Some((changed.id, changed.partner?))) {
+                let other_words = statement_words(variant.units[side.other()].file, [partner]);
+                let is_new = |integer: &Entity<'_>| {
+                    integer.symbol().is_scalar_variable() && !other_words.contains(integer.name())
+                };
+                sources.extend(integers_read(unit, id).into_iter().filter(is_new));
+            }
             copied.globals.extend(sources.iter().filter(|source| source.is_global()));
             for &id in unit.statements() {
                 copied.add_receivers(variant.pair, side, (unit, id), &sources);
@@ -80,17 +89,24 @@ impl<'p> CopiedIntegers<'p> {
 }
 
 /// Returns the variables from which a statement reads integers, if it assigns an integer.
-fn sources(ProgramUnit { file, .. }: ProgramUnit<'_>, id: StatementId) -> Vec<Entity<'_>> {
-    let kind = file.tree.statements[id].kind.executed_statement();
-    let is_integer = |reference| file.names.type_of(&file.tree, id, reference).is_some_and(|type_| type_.is_integer());
-    let mut sources = Vec::new();
-    if matches!(kind, StatementKind::Assignment { target, .. } if is_integer(target)) {
-        walk_references(&file.tree.names, kind, &mut |reference, access| {
-            if access == Access::Read && is_integer(reference) {
-                sources.extend(file.entity_at(id, reference));
-            }
-        });
-    }
-    sources.retain(|source| matches!(source.symbol().kind, SymbolKind::Variable));
-    sources
+fn sources(unit: ProgramUnit<'_>, id: StatementId) -> Vec<Entity<'_>> {
+    let kind = unit.file.tree.statements[id].kind.executed_statement();
+    let assigns_integer = matches!(kind, StatementKind::Assignment { target, .. } if is_integer(unit.file, id, target));
+    if assigns_integer { integers_read(unit, id) } else { Vec::new() }
+}
+
+/// Returns the variables from which a statement, or the action of a one-line IF, reads integers.
+fn integers_read(ProgramUnit { file, .. }: ProgramUnit<'_>, id: StatementId) -> Vec<Entity<'_>> {
+    let mut variables = Vec::new();
+    walk_references(&file.tree.names, file.tree.statements[id].kind.executed_statement(), &mut |reference, access| {
+        if access == Access::Read && is_integer(file, id, reference) {
+            variables.extend(file.entity_at(id, reference));
+        }
+    });
+    variables.retain(|variable| matches!(variable.symbol().kind, SymbolKind::Variable));
+    variables
+}
+
+fn is_integer(file: &File, id: StatementId, reference: &Reference) -> bool {
+    file.names.type_of(&file.tree, id, reference).is_some_and(|type_| type_.is_integer())
 }

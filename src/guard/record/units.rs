@@ -14,7 +14,6 @@ use camfort_semantics::code::Code;
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{BaseType, Bounds, Resolved, ScopeId, Symbol, SymbolKind, SymbolType};
 use camfort_source::Span;
-use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -168,11 +167,11 @@ impl<'t> FileRecorder<'t> {
         unit.constants.extend(self.integer_constant(id, designator.path()));
     }
 
-    /// Records the integer constants in some spans of a statement, with the references such as `size(ghosts)`.
+    /// Records the integer constants in some spans of a statement, with the expressions such as `size(ghosts)`.
     fn record_constants(&self, id: StatementId, spans: &[Span], unit: &mut UnitSnapshot) {
         let context = self.context(id);
         walk_expressions(&self.tree.names, &self.tree.statements[id].kind, &mut |expression| {
-            if as_reference(expression).is_some()
+            if !matches!(expression.kind, ExpressionKind::Literal(_))
                 && spans.iter().any(|span| span.encloses(expression.span))
                 && let Some(value) = context.integer_constant(expression)
             {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::region::Component;
 use camfort_project::workspace::{Combinations, FileView, has_conditional_code};
+use camfort_semantics::flow::names_in_text;
 use camfort_solve::{Answer, Native, Solver};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
@@ -195,6 +196,7 @@ impl LineReads {
         self.statement = computation.statement;
         self.arrays.extend(computation.sources.iter().map(|source| source.name.clone()));
         self.arrays.extend(computation.unspecified.iter().map(|array| array.variable.to_ascii_lowercase()));
+        self.arrays.extend(computation.implied_arrays.iter().cloned());
         self.is_incomplete |= computation.is_pointwise && computation.sources.is_empty();
     }
 }
@@ -232,11 +234,12 @@ impl<'b> Ballot<'b> {
     /// applies to the whole line, so neither the condition nor the action may read the array.
     fn abstains(&self, line: u32, array: &str) -> bool {
         let name = array.rsplit('%').next().unwrap_or(array);
-        self.reads.get(&line).is_some_and(|reads| {
-            !reads.is_incomplete
-                && !reads.arrays.contains(array)
-                && is_in_optional_term(self.view.tree(), reads.statement, name)
-        })
+        let (tree, Some(reads)) = (self.view.tree(), self.reads.get(&line)) else { return false };
+        // A condition that reads no neighbour is not among the computations.
+        let is_named =
+            names_in_text(tree, &tree.statements[reads.statement]).any(|word| tree.names.text(word) == array);
+        let may_read = is_named || reads.is_incomplete || reads.arrays.contains(array);
+        !may_read && is_in_optional_term(tree, reads.statement, name)
     }
 
     fn vote(&self, seat: Seat, array: &str) -> Option<&ArrayProposal> {

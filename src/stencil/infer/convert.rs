@@ -29,7 +29,7 @@ use super::{
 use crate::StencilOptions;
 use crate::computations::{
     ArrayAccess, Computation, ConstantNames, Description, Interpretation, Offsets, RelativeRead, at_statement,
-    specifiable_offsets,
+    parts_of, specifiable_offsets,
 };
 use crate::formula::ProfileCache;
 use crate::index_record::index_records;
@@ -347,6 +347,11 @@ pub(super) fn unannotated(
             && (computation.reads_neighbour || !computation.uncertain_arrays.is_empty()),
         hidden_neighbours: hidden_neighbours(computation),
         stated: StatedArrays::new(),
+        implied_arrays: computation
+            .implied_arrays
+            .iter()
+            .map(|&index| parts_of(&computation.arrays[index]).1.to_ascii_lowercase())
+            .collect(),
         parts: computation.parts.clone(),
         scheme_parts: Vec::new(),
         insertion_statement: points.insertion_statement(computation.statement).unwrap_or(computation.statement),

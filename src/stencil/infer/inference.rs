@@ -86,6 +86,8 @@ pub struct InferredComputation {
     pub(super) stated: StatedArrays,
     /// The statements that read each array.
     pub(super) sources: Vec<ArraySource>,
+    /// The lower-case names of the arrays that are read, but are not among the `sources` because they need no comment.
+    pub(super) implied_arrays: Vec<String>,
     /// The assignments to the scalars that flow to the statement.
     pub(super) parts: Vec<StatementId>,
     /// The statements that flow into a limited scheme of the statement, each with the lower-case name of its array.

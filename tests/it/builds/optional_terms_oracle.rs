@@ -44,8 +44,9 @@ fn term(random: &mut Random) -> String {
 fn statement(random: &mut Random) -> String {
     let mut text = "    ".to_owned();
     if random.chance(35) {
-        let mask = *random.pick(&["wet", "wet", "q"]);
-        text += &format!("if ({} > 0) ", element(random, mask));
+        let mask = *random.pick(&["wet", "wet", "q", "s"]);
+        let value = if mask == "s" { mask.to_owned() } else { element(random, mask) };
+        text += &format!("if ({value} > 0) ");
     }
     let target = *random.pick(&["f(i)", "g(i)", "s", "t"]);
     text += &format!("{target} = {} &\n", term(random));

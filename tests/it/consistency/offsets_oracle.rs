@@ -34,6 +34,10 @@ const WAYS: [(&str, &str, &str); 25] = [
     ("associate name", "", "named"),
 ];
 
+/// The ways in which the offset is an input of the procedure, with no formula that the gate could rely on. The gate
+/// compares the procedure for all inputs, so to read one in place of a number is a difference.
+const INPUTS: [&str; 3] = ["component", "COMMON", "dummy argument"];
+
 /// A way to add 1 to an index: its name, the index, and the statements.
 const CHANGES: [(&str, &str, &str); 12] = [
     ("module procedure", "k", "call raise(k, 1)"),
@@ -187,7 +191,9 @@ impl Offset {
             judge("guard", compare(&old, &new, &[]));
 
             let old = kernel("40", &self.preparation, [&format!("j + {assumed}"), "1"]);
-            judge("the gate", compare(&old, &self.kernel("40", "1"), &["--same-results"]));
+            if !INPUTS.iter().any(|way| self.name.starts_with(way)) {
+                judge("the gate", compare(&old, &self.kernel("40", "1"), &["--same-results"]));
+            }
 
             if let Some(status) = check(&self.kernel("40", ["j", "j + 1"][assumed as usize - 1]), assumed) {
                 judge("check", status);
@@ -217,7 +223,7 @@ fn check(kernel: &str, offset: i64) -> Option<i32> {
     let centre = if offset == 1 { "" } else { ", nonpointed" };
     let comment = format!("      != stencil forward(depth={offset}, dim=1{centre}) :: q");
     let checked = project(kernel, &comment).run(&["check"]);
-    (!checked.output.contains("S018")).then_some(checked.status)
+    (!checked.output.contains("1 not checked")).then_some(checked.status)
 }
 
 fn assert_consistent(offsets: Vec<Offset>) {

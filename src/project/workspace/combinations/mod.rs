@@ -94,7 +94,13 @@ impl<'p> Combinations<'p> {
             DependentLines {
                 statement: (path, *statement_lines.start()),
                 dependencies: dependencies.into_iter().chain(surroundings(statement)).map(lines).collect(),
-                interacting: definitions.latest(statement).into_iter().chain([statement]).map(lines).collect(),
+                interacting: definitions
+                    .latest(statement)
+                    .into_iter()
+                    .chain([statement])
+                    .chain(definitions.users(statement))
+                    .map(lines)
+                    .collect(),
             }
         };
         let lines: Vec<DependentLines<'_>> = statements.iter().map(dependent_lines).collect();

@@ -1,7 +1,7 @@
 //! Finds the definitions of scalars in all configurations of a file, by their names in the source text. The flow of a
 //! unit cannot supply them, because it knows only one configuration.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_source::{Prescanned, SourceTexts, Span};
 use camfort_syntax::{Construct, ConstructKind, StatementId, StatementKind, Tree};
@@ -53,6 +53,8 @@ impl DefinitionKind {
 /// The definitions of each name. Spans refer to [`FileView::all_texts`].
 pub(super) struct ScalarDefinitions<'v> {
     by_name: FxHashMap<CompactString, BTreeSet<Definition>>,
+    /// The statements in loops that may assign something, each with the span of its innermost loop.
+    in_loops: BTreeMap<Span, Span>,
     texts: &'v SourceTexts,
     primary: &'v Prescanned,
 }
@@ -61,12 +63,17 @@ impl<'v> ScalarDefinitions<'v> {
     /// Collects the definitions from the configurations `views` of a file.
     pub(super) fn new(primary: &'v FileView<'_>, views: &[FileView<'_>]) -> Self {
         let (mut by_name, texts) = (FxHashMap::<_, BTreeSet<_>>::default(), primary.all_texts());
+        let mut in_loops = BTreeMap::new();
         for view in views {
             let (tree, translate) = (view.tree(), texts.span_converter(view.texts()));
             for (id, statement) in tree.statements.iter_enumerated() {
                 let text = view.texts().bytes(statement.span);
                 if !text.contains(&b'=') {
                     continue;
+                }
+                if let Some(construct) = innermost_loop(tree, id) {
+                    let body = enclosing_span(tree, id, Some(construct));
+                    in_loops.extend(body.map(|body| (translate(statement.span), translate(body))));
                 }
                 for name in assigned_names(text) {
                     let kind = DefinitionKind::new(tree, id, &name, &translate);
@@ -79,7 +86,7 @@ impl<'v> ScalarDefinitions<'v> {
                 }
             }
         }
-        ScalarDefinitions { by_name, texts, primary: &primary.tree().source }
+        ScalarDefinitions { by_name, in_loops, texts, primary: &primary.tree().source }
     }
 
     /// Returns a statement with all definitions on which it may depend, directly or not, and the names in their texts.
@@ -127,6 +134,42 @@ impl<'v> ScalarDefinitions<'v> {
         latest
     }
 
+    /// Returns the later statements of a loop that use or replace the scalar that a statement assigns, directly or
+    /// through other scalars. With `b(i) = s` the statement `s = a(i+1)` is a part of a stencil, and without it not.
+    pub(super) fn users(&self, statement: Span) -> Vec<Span> {
+        let Some(&body) = self.in_loops.get(&statement) else { return Vec::new() };
+        let rest = Span::new(statement.end, body.end);
+        let mut names = FxHashSet::from_iter(assigned_names(self.texts.bytes(statement)));
+        let mut users = Vec::new();
+        for (&later, _) in self.in_loops.range(Span::new(rest.start, rest.start)..) {
+            if names.is_empty() || !rest.encloses(later) {
+                break;
+            }
+            let text = self.texts.bytes(later);
+            let mentions = word_ranges(text).filter(|word| names.contains(&lower_case(&text[word.clone()])));
+            let (targets, operands): (Vec<_>, Vec<_>) = mentions.partition(|word| is_assigned(text, word));
+            if !operands.is_empty() {
+                names.extend(assigned_names(text));
+            } else if let Some(target) = targets.first() {
+                let name = lower_case(&text[target.clone()]);
+                if self.always_replaces(later, &name, body) {
+                    names.remove(&name);
+                }
+            } else {
+                continue;
+            }
+            users.push(later);
+        }
+        users
+    }
+
+    /// Returns whether a statement assigns a name in every iteration of a loop, and in every build.
+    fn always_replaces(&self, statement: Span, name: &str, body: Span) -> bool {
+        let definition = Definition { span: statement, scope: body, kind: DefinitionKind::Assignment(body) };
+        self.by_name.get(name).is_some_and(|definitions| definitions.contains(&definition))
+            && !self.primary.leaves_conditional(statement, Span::new(body.end, body.end))
+    }
+
     /// Returns the definitions of a name that precede a statement and have it in their scope, the nearest first.
     fn before(&self, statement: Span, name: &str) -> impl Iterator<Item = &Definition> + use<'_> {
         let span = Span::new(statement.start, statement.start);
@@ -139,7 +182,11 @@ impl<'v> ScalarDefinitions<'v> {
 /// Returns the span of the innermost loop around a statement, or else of its unit. Returns `None` unless that span and
 /// the statement lie in one file.
 pub(super) fn scope(tree: &Tree, id: StatementId) -> Option<Span> {
-    enclosing_span(tree, id, tree.constructs_around(id).find(|found| found.kind == ConstructKind::Do))
+    enclosing_span(tree, id, innermost_loop(tree, id))
+}
+
+fn innermost_loop(tree: &Tree, id: StatementId) -> Option<&Construct> {
+    tree.constructs_around(id).find(|construct| construct.kind == ConstructKind::Do)
 }
 
 /// Like [`scope`], but for any construct around the statement, or else for its unit.

@@ -76,7 +76,7 @@ impl DependentLines<'_> {
                 let pairs_up_to = |(index, &second)| others.iter().take(index).map(move |&first| vec![first, second]);
                 others.iter().enumerate().flat_map(pairs_up_to).collect()
             }
-            BranchCoverage::All if others.len() < 2 => Vec::new(),
+            BranchCoverage::All if others.is_empty() => Vec::new(),
             BranchCoverage::All if others.len() <= MAX_COMBINED_BRANCHES => vec![others],
             BranchCoverage::Pairs | BranchCoverage::All => return None,
         };
