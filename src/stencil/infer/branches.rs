@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::region::Component;
 use camfort_project::workspace::{Combinations, FileView, has_conditional_code};
-use camfort_semantics::flow::names_in_text;
 use camfort_solve::{Answer, Native, Solver};
-use camfort_source::Span;
+use camfort_source::{Span, contains_word};
 use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -236,8 +235,8 @@ impl<'b> Ballot<'b> {
         let name = array.rsplit('%').next().unwrap_or(array);
         let (tree, Some(reads)) = (self.view.tree(), self.reads.get(&line)) else { return false };
         // A condition that reads no neighbour is not among the computations.
-        let is_named =
-            names_in_text(tree, &tree.statements[reads.statement]).any(|word| tree.names.text(word) == array);
+        let compiled_text = tree.source.text(&tree.source.statements[reads.statement.index()]);
+        let is_named = contains_word(compiled_text, array.as_bytes());
         let may_read = is_named || reads.is_incomplete || reads.arrays.contains(array);
         !may_read && is_in_optional_term(tree, reads.statement, name)
     }

@@ -223,7 +223,8 @@ fn check(kernel: &str, offset: i64) -> Option<i32> {
     let centre = if offset == 1 { "" } else { ", nonpointed" };
     let comment = format!("      != stencil forward(depth={offset}, dim=1{centre}) :: q");
     let checked = project(kernel, &comment).run(&["check"]);
-    (!checked.output.contains("1 not checked")).then_some(checked.status)
+    let cannot_tell = ["S015", "S018"].iter().any(|code| checked.output.contains(code));
+    (!cannot_tell).then_some(checked.status)
 }
 
 fn assert_consistent(offsets: Vec<Offset>) {

@@ -94,7 +94,7 @@ impl ComparedStatement<'_, '_> {
         });
 
         // An unedited `a(nx,ny)` is stale after a swap, even if both constants happen to be equal.
-        let is_unedited = values[Old] == values[New] && old.subscripts == new.subscripts;
+        let is_unedited = pair.old.subscripts == pair.new.subscripts && old.subscripts == new.subscripts;
         // The text of a subscript that reads a changed array cannot be compared.
         (!is_unedited && !self.is_indexed_by_changed_array(pair.new)).then_some([old, new])
     }
@@ -114,13 +114,16 @@ impl ComparedStatement<'_, '_> {
         let has_inlined_function = pair.old.inlined_values.is_some()
             && pair.new.inlined_values.is_some()
             && ranges.any(|(first, last)| first.atoms().chain(last.atoms()).any(is_call));
-        if !has_inlined_function || !self.changes.is_changed(&pair.new.array) {
+        if !has_inlined_function
+            || !self.changes.is_changed(&pair.new.array)
+            || self.is_indexed_by_changed_array(pair.new)
+        {
             return false;
         }
-        self.evaluated(pair, context).is_some_and(|[old, new]| {
-            let evaluated = UsePair { old: &old, new: &new, constants: Some(self.unit), ..pair };
-            !evaluated.is_up_to_date() || self.has_edited_hidden_input(pair.new, context)
-        })
+        let has_other_value = self.evaluated(pair, context).is_some_and(|[old, new]| {
+            !UsePair { old: &old, new: &new, constants: Some(self.unit), ..pair }.is_up_to_date()
+        });
+        has_other_value || self.has_edited_hidden_input(pair.new, context)
     }
 
     /// Returns whether a function in the subscripts reads an edited variable that is not among its arguments.

@@ -2,8 +2,8 @@
 //!
 //! The further configurations of a file compile each branch at least once. That is not enough for a statement in one
 //! branch that uses a scalar from another: some build compiles the first with the second, and some build without it.
-//! Several such branches need all their settings, because one may override or undo another. A branch between the lines of
-//! the statement itself is one of them.
+//! Several such branches need all their settings, because one may override or undo another. A branch between the lines
+//! of the statement itself is one of them.
 //!
 //! The further configurations also leave the branches of a header of statement functions to a few of its includers. The
 //! others need these branches only for the statements that may use one of the functions.
