@@ -9,7 +9,9 @@ use camfort_interpreter::hash::hash_text;
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{ProgramUnit, Site};
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::digest;
 use camfort_semantics::identity::UnitPath;
+use camfort_semantics::procedures::FileProcedures;
 use camfort_source::{join_with_and, limits, words};
 use camfort_syntax::StatementKind;
 use rustc_hash::FxHashSet;
@@ -77,9 +79,9 @@ fn search_configurations(
     variants.sort_by_key(|variant| variant.is_malformed());
     for variant in variants {
         // A change that an earlier configuration has tested gets only a few runs, if other code is new here.
-        let has_new_statements = tally.add_statements(variant);
+        let has_new_code = tally.add_code(variant);
         if result.runs > 0 && !tally.has_open_change(variant) {
-            if has_new_statements {
+            if has_new_code {
                 let (searches, _) = Search::new(*variant, assumptions, budget).run_briefly();
                 for Search { runner, findings, .. } in searches {
                     if let Some(obstacle) = runner.obstacle.filter(|obstacle| concerns_edit(variant, obstacle)) {
@@ -176,8 +178,8 @@ struct Tally<'p> {
     needs_valid_sizes: bool,
     /// The resource of which the runs had too little.
     shortage: Option<Resource>,
-    /// The texts of the statements of the new version, in all these configurations.
-    statements: FxHashSet<&'p [u8]>,
+    /// A hash of the code of the new version in each of these configurations.
+    codes: FxHashSet<u128>,
 }
 
 impl<'p> Tally<'p> {
@@ -195,12 +197,14 @@ impl<'p> Tally<'p> {
         })
     }
 
-    /// Returns whether a configuration has a statement or a standard that no earlier one has.
-    fn add_statements(&mut self, variant: &Variant<'p>) -> bool {
-        let (unit, count) = (variant.units[New], self.statements.len());
-        self.statements.extend(unit.statements().iter().map(|&id| unit.file.source_text(id)));
-        self.statements.extend(variant.standard.map(|standard| standard.sentinel().as_bytes()));
-        self.statements.len() > count
+    /// Records the code of a configuration, with the callees in its file. Returns whether no earlier one had that code.
+    /// A statement that is absent counts too, because another may then keep its value.
+    fn add_code(&mut self, variant: &Variant<'p>) -> bool {
+        let unit = variant.units[New];
+        let units = FileProcedures::new(&unit.file.tree, &unit.file.names).with_callees(vec![unit.id]);
+        let statements = units.into_iter().flat_map(|id| ProgramUnit { id, ..unit }.statements());
+        let texts = Vec::from_iter(statements.map(|&id| unit.file.source_text(id)));
+        self.codes.insert(digest(&(texts, variant.standard.map(|standard| standard.sentinel()))))
     }
 
     fn has_open_change(&self, variant: &Variant<'_>) -> bool {

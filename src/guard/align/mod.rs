@@ -127,7 +127,8 @@ impl<'s> AlignedVersions<'s> {
                 (&new_unit.statements, &new_tokens),
                 &names,
             );
-            let by_new = pairs.into_iter().map(|(old, new)| (new, old)).collect();
+            let mut by_new = pairs.into_iter().map(|(old, new)| (new, old)).collect();
+            pair_further_meanings(&new_unit.statements, &mut by_new);
             self.statements[new_index] = Some((old_unit, StatementPairs::ByNew(by_new)));
         }
     }
@@ -199,6 +200,25 @@ impl<'s> AlignedVersions<'s> {
             statements
                 .filter_map(move |(index, new)| Some((unit, [&old_unit.statements[pairs.old_index(index)?], new])))
         })
+    }
+}
+
+/// Gives each meaning of a statement an old version, if one of them has one. `a(j+m)` has two meanings if an `#if`
+/// sets `m`, and both may replace `a(j)`.
+fn pair_further_meanings(statements: &[StatementSnapshot], old_by_new: &mut FxHashMap<usize, usize>) {
+    let is_same = |left: &StatementSnapshot, right: &StatementSnapshot| {
+        left.hash == right.hash
+            && left.provenance.start == right.provenance.start
+            && left.provenance.path == right.provenance.path
+    };
+    let mut start = 0;
+    for meanings in statements.chunk_by(is_same) {
+        let indices = start..start + meanings.len();
+        start = indices.end;
+        let Some(old) = indices.clone().find_map(|index| old_by_new.get(&index).copied()) else { continue };
+        for index in indices {
+            old_by_new.entry(index).or_insert(old);
+        }
     }
 }
 

@@ -6,54 +6,57 @@ use std::sync::Arc;
 
 use camfort_project::workspace::{FileView, has_conditional_code};
 use camfort_source::Span;
-use camfort_syntax::forms::ShiftedExpression;
-use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{Argument, Expression, StatementKind};
+use camfort_syntax::forms::as_name;
+use camfort_syntax::visit::{Access, walk_references, walk_subexpressions};
+use camfort_syntax::{Argument, Expression, Name, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::snapshot::designators::ResolvedName;
 use crate::snapshot::{StatementSnapshot, Target, UnitSnapshot};
 
-/// Returns the statements with a subscript whose scalar is assigned under an `#if`, in any configuration. Their spans
-/// refer to [`FileView::all_texts`].
+/// Returns the statements with a subscript that depends on an integer which is assigned under an `#if`, in any
+/// configuration. Their spans refer to [`FileView::all_texts`].
 pub(super) fn users_of_conditional_indices(view: &FileView<'_>) -> BTreeSet<Span> {
+    let mut users = BTreeSet::new();
     if !has_conditional_code(view) {
-        return BTreeSet::new();
+        return users;
     }
     let views = view.configurations();
+    // The indices by their units. A configuration may use an index that only a later one sets, so each is read twice.
     let mut indices = FxHashSet::default();
-    for view in &views {
-        let (tree, resolved) = (view.tree(), view.names());
-        for (id, statement) in tree.statements.iter_enumerated() {
-            if let StatementKind::Assignment { target, .. } = statement.kind.executed_statement()
-                && let Some(name) = target.as_name()
-                && resolved.type_of(tree, id, target).is_some_and(|type_| type_.is_integer())
-                && tree.source.conditionals.iter().any(|lines| lines.encloses(statement.span))
-            {
-                indices.insert((tree.unit_of[id].map(|unit| tree.unit_name_text(unit)), tree.names.text(name.name)));
-            }
-        }
-    }
-
-    let mut users = BTreeSet::new();
-    for configured_view in &views {
-        let tree = configured_view.tree();
+    for configured_view in views.iter().chain(&views) {
+        let (tree, resolved) = (configured_view.tree(), configured_view.names());
         let translate = view.all_texts().span_converter(configured_view.texts());
         for (id, statement) in tree.statements.iter_enumerated() {
-            let unit = tree.unit_of[id].map(|unit| tree.unit_name_text(unit));
-            let is_index = |subscript: &Expression| {
-                ShiftedExpression::new(subscript)
-                    .name
-                    .is_some_and(|name| indices.contains(&(unit, tree.names.text(name))))
-            };
+            let key = |name: Name| (tree.unit_of[id].map(|unit| tree.unit_name_text(unit)), tree.names.text(name));
+            if let StatementKind::Assignment { target, value } = statement.kind.executed_statement()
+                && let Some(name) = target.as_name()
+                && resolved.type_of(tree, id, target).is_some_and(|type_| type_.is_integer())
+                && (tree.source.conditionals.iter().any(|lines| lines.encloses(statement.span))
+                    || has_name(value, |name| indices.contains(&key(name))))
+            {
+                indices.insert(key(name.name));
+            }
+            if indices.is_empty() {
+                continue;
+            }
             walk_references(&tree.names, &statement.kind, &mut |reference, access| {
-                if access != Access::Called && reference.arguments().filter_map(Argument::expression).any(is_index) {
+                let mut subscripts = reference.arguments().filter_map(Argument::expression);
+                if access != Access::Called
+                    && subscripts.any(|subscript| has_name(subscript, |name| indices.contains(&key(name))))
+                {
                     users.insert(translate(statement.span));
                 }
             });
         }
     }
     users
+}
+
+fn has_name(expression: &Expression, is_wanted: impl Fn(Name) -> bool) -> bool {
+    let mut is_found = false;
+    walk_subexpressions(expression, &mut |operand| is_found |= as_name(operand).is_some_and(&is_wanted));
+    is_found
 }
 
 /// Adds the units, declarations and statements that another preprocessor configuration has or reads differently.

@@ -3,6 +3,7 @@
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -23,6 +24,8 @@ use crate::snapshot::{Interner, Provenance};
 pub(crate) struct FileRecorder<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
+    /// The names with the declarations that all builds of the modules have in common, if these are fewer.
+    pub(super) names_in_all_branches: Option<&'t Resolved>,
     pub procedures: FileProcedures<'t>,
     /// The paths of the file and of its included files, in the order of their texts.
     paths: Vec<Arc<PathBuf>>,
@@ -40,6 +43,7 @@ pub(crate) struct FileRecorder<'t> {
     /// The identities of the names in [integer definitions](super::definitions), by their owners.
     pub(super) integers: RefCell<FxHashMap<(IntegerOwner, Name), EntityId>>,
     pub(super) contiguous_names: OnceCell<FxHashSet<(ScopeId, Name)>>,
+    changed_by_internal: OnceCell<BTreeSet<SymbolId>>,
 }
 
 impl<'t> FileRecorder<'t> {
@@ -48,6 +52,7 @@ impl<'t> FileRecorder<'t> {
         FileRecorder {
             tree,
             resolved,
+            names_in_all_branches: None,
             procedures: FileProcedures::new(tree, resolved),
             paths: texts.iter().map(|text| Arc::new(text.path.clone())).collect(),
             branches: texts.iter().map(|_| OnceCell::new()).collect(),
@@ -61,7 +66,14 @@ impl<'t> FileRecorder<'t> {
             designators: RefCell::default(),
             integers: RefCell::default(),
             contiguous_names: OnceCell::new(),
+            changed_by_internal: OnceCell::new(),
         }
+    }
+
+    /// Returns the variables of hosts that their internal procedures may change.
+    pub(super) fn changed_by_internal(&self) -> &BTreeSet<SymbolId> {
+        self.changed_by_internal
+            .get_or_init(|| self.procedures.changed_by_internal(&self.procedures.internal_effects()))
     }
 
     /// Returns the derived type whose definition contains a statement.

@@ -12,8 +12,9 @@ use camfort_project::program::effects::CalleeEffects;
 use camfort_project::workspace::FileView;
 use camfort_semantics::code::Code;
 use camfort_semantics::flow::FlowPosition;
-use camfort_semantics::names::{BaseType, Bounds, Resolved, ScopeId, Symbol, SymbolKind, SymbolType};
+use camfort_semantics::names::{BaseType, Bounds, Resolved, ScopeId, ScopeKind, Symbol, SymbolKind, SymbolType};
 use camfort_source::Span;
+use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -33,7 +34,9 @@ use crate::snapshot::{
 
 /// Records the program units of a file. `definitions` is an index of its project.
 pub(super) fn record_units(view: &FileView<'_>, definitions: &Definitions) -> Vec<UnitSnapshot> {
-    let recorder = FileRecorder::new(view.tree(), view.names());
+    let names_in_all_branches = view.names_in_all_branches();
+    let mut recorder = FileRecorder::new(view.tree(), view.names());
+    recorder.names_in_all_branches = names_in_all_branches.as_ref();
     let callees = CalleeEffects::new(&recorder.procedures, view.project(), definitions);
     let file = paths::text(view.path());
     let mut units = Vec::from_iter(view.tree().units.indices().map(|id| record_unit(&recorder, &callees, id, &file)));
@@ -171,13 +174,34 @@ impl<'t> FileRecorder<'t> {
     fn record_constants(&self, id: StatementId, spans: &[Span], unit: &mut UnitSnapshot) {
         let context = self.context(id);
         walk_expressions(&self.tree.names, &self.tree.statements[id].kind, &mut |expression| {
-            if !matches!(expression.kind, ExpressionKind::Literal(_))
-                && spans.iter().any(|span| span.encloses(expression.span))
-                && let Some(value) = context.integer_constant(expression)
+            if matches!(expression.kind, ExpressionKind::Literal(_))
+                || !spans.iter().any(|span| span.encloses(expression.span))
             {
-                unit.constants.insert(context.resolve(expression), value);
+                return;
             }
+            if let Some(name) = as_reference(expression).map(|reference| reference.parts[0].name.name)
+                && self.is_shadowing(id, name)
+            {
+                Arc::make_mut(&mut unit.configurable_constants).insert(self.designator(name, []));
+            }
+            let Some(value) = context.integer_constant(expression) else { return };
+            let constant = context.resolve(expression);
+            if self
+                .names_in_all_branches
+                .is_some_and(|names| names.integer_constant(self.tree, id, expression) != Some(value))
+            {
+                Arc::make_mut(&mut unit.configurable_constants).insert(constant.clone());
+            }
+            unit.constants.insert(constant, value);
         });
+    }
+
+    /// Returns whether a name in a statement belongs to a construct, and has another meaning outside it.
+    fn is_shadowing(&self, id: StatementId, name: Name) -> bool {
+        let Some(scope) = self.symbol(id, name).map(|symbol| symbol.scope) else { return false };
+        let is_in_construct = !matches!(self.resolved.scope_kind(scope), ScopeKind::Unit(_) | ScopeKind::File);
+        is_in_construct
+            && self.resolved.parent_scope(scope).is_some_and(|outer| self.resolved.find(outer, name).is_some())
     }
 
     /// Records the declarations, definitions and mentions of a statement, and itself if it has a use or opens a loop.

@@ -113,8 +113,8 @@ pub(crate) struct UnitSnapshot {
     pub constants: FxHashMap<Atom, i64>,
     /// The other names in these places that are known to be variables, without their components.
     pub variables: FxHashSet<Atom>,
-    /// The constants whose values depend on the configuration of the preprocessor. A comparison adds those of all
-    /// other units, since a file may have been recorded in only one configuration.
+    /// The constants that have several values, by the configuration of the preprocessor or in a BLOCK. A comparison
+    /// adds those of all other units, since a file may have been recorded in only one configuration.
     pub configurable_constants: Arc<FxHashSet<Atom>>,
     /// The number of unparsed statements.
     pub not_understood: usize,
@@ -190,7 +190,8 @@ impl UnitSnapshot {
     /// Returns the value of an integer constant that is the same in all builds.
     pub(crate) fn constant(&self, atom: &Atom) -> Option<i64> {
         let value = self.constants.get(atom).or_else(|| self.footprints.as_ref()?.constants.get(atom))?;
-        (!self.configurable_constants.contains(atom)).then_some(*value)
+        let may_vary = atom.descendants().any(|part| self.configurable_constants.contains(part));
+        (!may_vary).then_some(*value)
     }
 
     /// Returns whether a name is that of one of the unit's [constants](Self::constants).

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use camfort_semantics::names::{BuildTarget, BuildTargets, ModuleIndex, ModuleSummary};
-use camfort_source::dependencies::{FactDigests, FactKey, FactKind, TracedCell};
+use camfort_source::dependencies::{FactDigests, FactKey, FactKind, Traced, TracedCell};
 use camfort_source::form::guess_form;
 use camfort_source::{Configuration, FileBytes, HeaderCache};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -68,6 +68,8 @@ struct Includers {
 struct DerivedFacts {
     /// The macros on which the files with varying declarations depend.
     module_macros: TracedCell<FxHashSet<String>>,
+    /// Whether each macro [only selects code](Project::only_selects_code).
+    code_macros: Memo<String, Traced<bool>>,
     /// The macros on which each file depends.
     tested_macros: PerFile<TestedMacros>,
     /// The hash of the overview of each file on which some result depends.
@@ -306,13 +308,21 @@ impl Project {
         overrides.iter().any(|setting| macros.contains(&setting.name) || self.module_macros().contains(&setting.name))
     }
 
-    /// Returns whether the macro overrides of a configuration only select code that the configurations of its own file
-    /// compile. No constant of a module or a header then depends on them, and so no fact about the whole program does.
+    /// Returns whether the macro overrides of a configuration only select statements, which some configuration of
+    /// their file compiles. The facts about the whole program then hold in that configuration too.
     pub fn only_selects_code(&self, configuration: &Configuration) -> bool {
         configuration.overrides.iter().all(|setting| {
-            let mut texts = self.words().texts(&setting.name.to_ascii_lowercase(), Mention::Any);
-            texts.all(|text| text.includers.is_empty()) && !self.module_macros().contains(&setting.name)
+            self.derived.code_macros.get_or_trace(&setting.name, || !self.may_select_constant(&setting.name))
         })
+    }
+
+    /// Returns whether a macro may decide a declaration in a module or a header, or the value of another macro.
+    fn may_select_constant(&self, name: &str) -> bool {
+        let texts = Vec::from_iter(self.words().texts(&name.to_ascii_lowercase(), Mention::Any));
+        let has_varying_macro = |path: &Path| self.read(path).is_ok_and(|view| !view.varying_macros().is_empty());
+        texts.iter().any(|text| !text.includers.is_empty())
+            || self.module_macros().contains(name)
+            || texts.iter().any(|text| has_varying_macro(&text.path))
     }
 
     fn module_macros(&self) -> &FxHashSet<String> {

@@ -165,15 +165,19 @@ impl<'p> FileView<'p> {
     }
 
     /// Returns the file's names as the modules declare them in all their preprocessor branches. Returns `None` if no
-    /// imported integer constant depends on a branch, or if the user or the build description has chosen the macros.
-    pub fn names_in_any_build(&self) -> Option<Resolved> {
-        let (options, tree) = (self.project.options(), self.tree());
-        let is_chosen = || !options.defines.is_empty() || options.build.options(self.path()).is_some();
+    /// imported integer constant or bound depends on a branch.
+    pub fn names_in_all_branches(&self) -> Option<Resolved> {
         let merged_index = self.project.merged_index.as_ref()?;
-        if !self.configuration().is_primary() || is_chosen() {
-            return None;
-        }
-        self.names().has_varying_import(tree, merged_index).then(|| names::resolve(tree, merged_index))
+        let is_varying =
+            self.configuration().is_primary() && self.names().has_varying_import(self.tree(), merged_index);
+        is_varying.then(|| names::resolve(self.tree(), merged_index))
+    }
+
+    /// Like [`Self::names_in_all_branches`], unless the user or the build description has chosen the macros.
+    pub fn names_in_any_build(&self) -> Option<Resolved> {
+        let options = self.project.options();
+        let is_chosen = !options.defines.is_empty() || options.build.options(self.path()).is_some();
+        if is_chosen { None } else { self.names_in_all_branches() }
     }
 
     /// Returns the source text of the file and of the files that it includes.

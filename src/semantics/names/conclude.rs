@@ -111,7 +111,10 @@ impl Resolution<'_> {
             return None;
         }
         let text = self.tree.names.text(symbol.name);
-        if !symbol.is_dummy && intrinsics::function(text).is_some() && !self.is_missing_import(id) {
+        // NEXT and PREVIOUS return only enumeration types, so `integer next` declares a function of older code.
+        let is_redeclared = matches!(text, "next" | "previous")
+            && (symbol.declaration_span.is_some() || self.resolved.index.has_external_function(text));
+        if !symbol.is_dummy && intrinsics::function(text).is_some() && !is_redeclared && !self.is_missing_import(id) {
             return Some(SymbolKind::Intrinsic);
         }
         if symbol.declaration_span.is_some() || self.resolved.index.has_external_function(text) {

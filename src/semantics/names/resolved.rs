@@ -14,7 +14,7 @@ use super::chains::ScopeIndex;
 use super::common::CommonBlock;
 use super::constant::{Constant, Environment, evaluate, evaluate_real};
 use super::declared::{Accessibility, DeclaredBinding, PassedObject};
-use super::index::{LookupResult, ModuleIndex, UseTarget};
+use super::index::{LookupResult, ModuleIndex, ModuleSymbol, UseTarget};
 use super::scope_view::ScopeView;
 use super::scopes::{FILE_SCOPE, HostAssociation, Scope, ScopeKind, Scopes, UnseenCode};
 use super::symbol::*;
@@ -114,15 +114,24 @@ impl Resolved {
         }
     }
 
-    /// Returns whether an imported integer constant lacks its value in another index of the same modules.
+    /// Returns whether an imported integer constant lacks its value, or an array its bounds, in another index of the
+    /// same modules.
     pub fn has_varying_import(&self, tree: &Tree, other_index: &ModuleIndex) -> bool {
         let other_index = other_index.for_file(&tree.source.texts.root().path, Vec::new());
         self.symbols.iter_enumerated().any(|(id, symbol)| {
-            let SymbolKind::Parameter(value @ Some(_)) = symbol.kind else { return false };
-            self.origin(tree, id).is_some_and(|origin| {
-                let UseTarget::Module(module) = other_index.use_target(origin.module) else { return false };
-                other_index.find(module, origin.name, true).constant() != value
-            })
+            let value = if let SymbolKind::Parameter(value) = symbol.kind { value } else { None };
+            if value.is_none() && symbol.shape.is_none() {
+                return false;
+            }
+            let Some(origin) = self.origin(tree, id) else { return false };
+            let UseTarget::Module(module) = other_index.use_target(origin.module) else { return false };
+            match other_index.find(module, origin.name, true) {
+                LookupResult::Symbol(_, ModuleSymbol { properties: other, .. }) if let Some(shape) = &symbol.shape => {
+                    other.elements != symbol.elements
+                        || other.shape.as_ref().is_none_or(|other| other.bounds != shape.bounds)
+                }
+                other => other.constant() != value,
+            }
         })
     }
 

@@ -2,7 +2,7 @@
 //!
 //! A callee in another file may change every argument that lacks INTENT(IN), and every shared variable. Reading those
 //! callees here would make each file depend on most others. An analysis asks `camfort-project` about one call when
-//! that call stands between a definition and a use that it needs.
+//! that call lies between a definition and a use that it needs.
 
 use camfort_syntax::UnitId;
 

@@ -147,7 +147,7 @@ fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {
     names
 }
 
-/// Returns those of some sorted offsets that lie in a range.
+/// Returns the sorted offsets that lie in a range.
 fn offsets_in<'o>(offsets: &'o [u32], range: &Range<u32>) -> &'o [u32] {
     let rest = &offsets[offsets.partition_point(|&offset| offset < range.start)..];
     &rest[..rest.partition_point(|&offset| offset < range.end)]

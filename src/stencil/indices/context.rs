@@ -76,7 +76,7 @@ impl<'t> ValueContext<'t> {
         self.call_results.is_some()
     }
 
-    /// Returns what the calls at a position do to a scalar. This may read other files.
+    /// Returns the effect of the calls at a position on a scalar. This may read other files.
     pub fn call_change(&self, call: FlowPosition, symbol: SymbolId) -> CallChange {
         let Some(callees) = self.callees else { return CallChange::Possible };
         self.memo.call_changes.get_or_compute((call, symbol), || callees.change(self.flow.statements[call], symbol))

@@ -127,7 +127,7 @@ struct Proposal {
     computation_count: usize,
 }
 
-/// What the computations on one line read in one configuration.
+/// The reads of the computations on one line, in one configuration.
 #[derive(Default)]
 struct LineReads {
     /// The statement of the last computation.

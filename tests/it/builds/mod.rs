@@ -1,5 +1,6 @@
 //! The builds that users really compile: their switches, their dialects and the kinds that they choose.
 
+mod combinations;
 mod dialects;
 mod kinds;
 mod optional_terms_oracle;

@@ -56,7 +56,7 @@ fn a_further_configuration_votes_on_all_that_the_earlier_ones_left_open() {
          y = x + (c(i+1) - c(i)) &\n#ifdef SOURCE\n+ a(i+1) &\n#endif\n+ 1\nb(i) = max(y, 1.0)",
         // Both statements of a line vote in a combination of branches.
         "#ifndef UPWIND\n!= access backward(depth=1, dim=1) :: a\nx = max(a(i-1), a(i))\n\
-         #else\n!= stencil backward(depth=1, dim=1) :: c\nx = max(c(i), c(i-1))\n#endif\n#ifdef BOTH\n\
+         #else\n!= access backward(depth=1, dim=1) :: c\nx = max(c(i), c(i-1))\n#endif\n#ifdef BOTH\n\
          != stencil value(dim=1, at=1) :: b; atLeast, forward(depth=1, dim=1) :: c\n\
          != stencil atMost, centered(depth=1, dim=1) :: c\nq(i,j) = b(i+1) - x; p(i,j) = c(i+1) - c(i)\n#endif",
     ] {

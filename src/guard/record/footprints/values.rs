@@ -39,7 +39,7 @@ pub(super) struct Counter {
 /// Returns the context for the values of a unit. `no_bounds` is empty, so that the lower bound of an allocated array
 /// stays a symbol. The comparison then gives it the same value in both versions.
 pub(crate) fn comparison_context<'t>(
-    file: &FileRecorder<'t>,
+    file: &'t FileRecorder<'t>,
     flow: &'t UnitFlow,
     callees: &'t CalleeEffects<'t>,
     no_bounds: &'t LowerBounds<'t>,
@@ -47,6 +47,7 @@ pub(crate) fn comparison_context<'t>(
     ValueContext {
         is_comparing: true,
         callees: Some(callees),
+        changed_by_internal: file.changed_by_internal(),
         ..ValueContext::new(file.tree, file.resolved, flow, no_bounds)
     }
 }

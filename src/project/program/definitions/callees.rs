@@ -1,9 +1,11 @@
 //! Follows a call through its callees, to find what it may change.
 
+use std::sync::Arc;
+
 use camfort_semantics::identity::EntityId;
 use camfort_source::limits::Cutoff;
 use camfort_syntax::intrinsics::library_procedure;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::record::{Change, Subject, ValueChange};
 use super::search::{NodeKey, Search, dummies_for, may_be_in_project};
@@ -19,7 +21,7 @@ pub(super) struct CalleeChanges {
     assigned: FxHashSet<EntityId>,
     /// The subjects of all changes, including the variables that are only passed on.
     subjects: FxHashSet<Subject>,
-    /// Whether one of the procedures was not read.
+    /// Whether some of the code was not read.
     is_incomplete: bool,
 }
 
@@ -55,24 +57,38 @@ impl Search<'_> {
         let mut changes = CalleeChanges::default();
         let mut followed = FxHashSet::default();
         let mut visited = FxHashSet::default();
+        let mut files = FxHashMap::default();
         let mut pending = vec![callee.clone()];
         while let Some(callee) = pending.pop() {
-            if !may_be_in_project(&callee) {
-                continue;
-            }
             let Some(procedures) = self.callees(&callee) else {
-                changes.is_incomplete |= callee.kind == CalleeKind::Procedure;
+                changes.is_incomplete |= callee.kind == CalleeKind::Procedure && may_be_in_project(&callee);
                 continue;
             };
-            for procedure in procedures.iter().filter(|procedure| visited.insert(procedure.key())) {
-                procedure.changes().for_each(|change| changes.add(change));
-                let callees = procedure.calls.iter().map(|(id, _)| &procedure.callee_names()[id.index()]);
-                pending.extend(callees.filter(|&callee| followed.insert(callee.clone())).cloned());
+            for procedure in &procedures {
+                let is_new = visited.insert(procedure.key());
+                if !is_new {
+                    continue;
+                }
+                changes.is_incomplete |= procedure.is_incomplete;
+                files.insert(Arc::as_ptr(&procedure.file), Arc::clone(&procedure.file));
+                for (id, _) in &procedure.calls {
+                    let next = &procedure.callee_names()[id.index()];
+                    if !followed.contains(next) {
+                        followed.insert(next.clone());
+                        pending.push(next.clone());
+                    }
+                }
             }
             if MAX_CALLEES.is_exceeded_by(visited.len()) {
                 changes.is_incomplete = true;
                 break;
             }
+        }
+
+        // A change without a procedure may happen at any time.
+        for (&address, file) in &files {
+            let may_run = |change: &&Change| change.procedure.is_none_or(|index| visited.contains(&(address, index)));
+            file.changes.iter().filter(may_run).for_each(|change| changes.add(change));
         }
         changes
     }

@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use std::hash::BuildHasher;
 use std::ops::RangeInclusive;
 
+use camfort_semantics::flow::ImplicitEffect;
 use camfort_semantics::identity::{DerivedTypeId, EntityId, UnitPath};
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind, SymbolType};
-use camfort_semantics::procedures::{may_lack_code, transferred_namelist};
+use camfort_semantics::procedures::{may_lack_code, transferred_namelist, unit_may_lack_code};
 use camfort_source::SourceText;
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::print::{Style, statement_text};
@@ -112,11 +113,17 @@ impl Collector<'_, '_> {
     fn add_to(&self, record: &mut FileRecord) {
         let (scan, tree, text) = (self.scan, self.scan.tree, self.scan.text);
         let units = scan.units.iter().filter(|unit| self.procedures.contains_key(unit));
+        let procedures = self.view.procedures();
+        let is_incomplete = |unit: UnitId| {
+            let implicit_effects = procedures.implicit_effects(tree.units[unit].first..=tree.units[unit].last);
+            implicit_effects.iter().any(|&(_, effect)| effect == ImplicitEffect::Call) || unit_may_lack_code(tree, unit)
+        };
         record.procedures.extend(units.map(|&unit| Procedure {
             path: UnitPath::new(tree, unit),
             configuration: self.configuration,
             is_main: tree.units[unit].kind == UnitKind::MainProgram,
             calls: Vec::new(),
+            is_incomplete: is_incomplete(unit),
             dummies: dummy_effects(scan, unit),
             reshaped_dummies: Vec::new(),
         }));

@@ -221,7 +221,7 @@ impl Definitions {
             .is_none_or(|callers| callers.may_run_within(procedure))
     }
 
-    /// Returns what a call does to a shared variable other than through its arguments.
+    /// Returns the effect of a call on a shared variable, other than through its arguments.
     pub(super) fn change_by(&self, project: &Project, callee: &CalleeName, variable: &EntityId) -> CallChange {
         let find = || Arc::new(Search::new(self, project).changes_by(callee));
         self.callee_changes.get_or_trace(callee, find).change_of(variable)

@@ -63,6 +63,8 @@ pub(super) struct Procedure {
     pub configuration: usize,
     pub is_main: bool,
     pub calls: Vec<(CalleeId, ControlPosition)>,
+    /// Whether it may run further code: in an implicit call or in a missing include file.
+    pub is_incomplete: bool,
     /// `None` for a separate module procedure, which does not repeat its interface.
     pub dummies: Option<Vec<DummyEffect>>,
     /// The statements that may give a dummy argument other bounds. Their subjects are the arguments' names.

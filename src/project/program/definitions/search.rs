@@ -86,11 +86,6 @@ impl Node {
         &self.file.callees[self.configuration]
     }
 
-    /// Returns the changes that the procedure makes, and those that its file may make at any time.
-    pub(super) fn changes(&self) -> impl Iterator<Item = &Change> {
-        self.file.changes.iter().filter(|change| change.procedure.is_none_or(|index| index == self.index))
-    }
-
     /// Returns the calls that may invoke a procedure of the project.
     pub(super) fn project_calls(&self) -> impl Iterator<Item = &ControlPosition> {
         let is_in_project = self.project_callees();

@@ -1,6 +1,7 @@
-//! What the calls of one statement do to one variable, from only the procedures that they may invoke.
+//! The effect of the calls in one statement on one variable, from only the procedures that they may invoke.
 
 use std::cell::OnceCell;
+use std::collections::BTreeSet;
 
 use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::SymbolId;
@@ -13,7 +14,7 @@ use crate::program::definitions::{Definitions, has_aliases, shared_variable};
 use crate::program::scan::{CalleeId, CalleeName, PassedArgument, ScannedText, WriteKind};
 use crate::workspace::Project;
 
-/// What a call does to a variable. The variants are in ascending order.
+/// The effect of a call on a variable. The variants are in ascending order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum CallChange {
     /// The variable keeps its value.
@@ -38,6 +39,8 @@ struct ScannedCalls {
     callees: FxHashMap<StatementId, Vec<CalleeId>>,
     /// The arguments in which each statement passes each variable. `None` stands for any other write.
     writes: FxHashMap<(StatementId, SymbolId), Vec<Option<PassedArgument>>>,
+    /// The variables of hosts that their internal procedures may change.
+    changed_by_internal: BTreeSet<SymbolId>,
 }
 
 impl<'t> CalleeEffects<'t> {
@@ -46,7 +49,7 @@ impl<'t> CalleeEffects<'t> {
         CalleeEffects { procedures, project, definitions, calls: OnceCell::new() }
     }
 
-    /// Returns what the calls of a statement do to a scalar, as an argument or as a variable of a module or in COMMON.
+    /// Returns the effect of the calls in a statement on a scalar, which they may get or may know by its name.
     pub fn change(&self, statement: StatementId, symbol: SymbolId) -> CallChange {
         let FileProcedures { tree, resolved, .. } = *self.procedures;
         let calls = self.calls.get_or_init(|| ScannedCalls::new(self.procedures));
@@ -60,8 +63,9 @@ impl<'t> CalleeEffects<'t> {
                     |callee: &CalleeId| self.definitions.change_by(self.project, &calls.names[callee.index()], &shared);
                 callees.iter().map(change).max().unwrap_or(CallChange::None)
             }
-            // An internal procedure may know a variable that it does not get, and any procedure may know blank COMMON.
-            None if writes.is_empty() || variable.in_common || variable.is_doubtful => CallChange::Possible,
+            None if calls.changed_by_internal.contains(&symbol) => CallChange::Possible,
+            // Any procedure may know a variable in blank COMMON or in a missing module.
+            None if variable.in_common || variable.is_doubtful => CallChange::Possible,
             None => CallChange::None,
         };
         let is_changed = |write: &Option<PassedArgument>| {
@@ -80,7 +84,8 @@ impl ScannedCalls {
         let sites = DesignatedCalls::of_statements(FileProcedures::new(tree, resolved), tree.statements.indices());
         let text = ScannedText::new(&sites, None);
 
-        let mut calls = ScannedCalls { names: text.callees, ..ScannedCalls::default() };
+        let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
+        let mut calls = ScannedCalls { names: text.callees, changed_by_internal, ..ScannedCalls::default() };
         for call in text.mentions.iter().filter(|mention| mention.is_called) {
             calls.callees.entry(call.statement).or_default().push(call.callee);
         }

@@ -39,100 +39,98 @@ pub struct Combinations<'p> {
 impl<'p> Combinations<'p> {
     /// Finds the combinations for `statements`, whose spans refer to [`FileView::all_texts`].
     pub fn new(view: &FileView<'p>, statements: &BTreeSet<Span>) -> Self {
-        Combinations::with_surroundings(view, statements, &|_| None)
+        Combinations::with_surroundings(view, statements, &BTreeMap::new())
     }
 
-    /// Finds the combinations for the executable statements that have an edited line. Any code of its procedure may
-    /// decide whether an edit matters, so such a statement is also compiled with and without each branch of that.
+    /// Finds the combinations for the statements that have an edited line. Any code of its unit or of a callee may
+    /// decide whether an edit matters, so such a statement is also compiled with and without each of their branches.
     pub fn for_edits(view: &FileView<'p>, is_edited: &dyn Fn(&Path, u32) -> bool) -> Self {
         if !has_conditional_code(view) {
             return Combinations::default();
         }
-        let mut procedures = BTreeMap::new();
+        let mut surroundings: BTreeMap<Span, Vec<Span>> = BTreeMap::new();
         for configured_view in view.configurations() {
-            let tree = configured_view.tree();
+            let (tree, procedures) = (configured_view.tree(), configured_view.procedures());
             let translate = view.all_texts().span_converter(configured_view.texts());
             for (id, statement) in tree.statements.iter_enumerated() {
                 let (path, start, end) = configured_view.texts().locate(statement.span);
-                if !matches!(statement.kind, declarative!())
-                    && (start.line..=end.line).any(|line| is_edited(path, line))
-                {
-                    procedures.insert(translate(statement.span), enclosing_span(tree, id, None).map(&translate));
+                if (start.line..=end.line).any(|line| is_edited(path, line)) {
+                    let units = procedures.with_callees(Vec::from_iter(tree.unit_of[id]));
+                    let spans = units.into_iter().filter_map(|unit| enclosing_span(tree, tree.units[unit].first, None));
+                    surroundings.entry(translate(statement.span)).or_default().extend(spans.map(&translate));
                 }
             }
         }
-        Combinations::with_surroundings(view, &procedures.keys().copied().collect(), &|statement| {
-            procedures[&statement]
-        })
+        Combinations::with_surroundings(view, &surroundings.keys().copied().collect(), &surroundings)
     }
 
-    /// `surroundings` returns further code on which a statement depends.
+    /// `surroundings` has the further code on which some of the statements depend.
     fn with_surroundings(
         view: &FileView<'p>,
         statements: &BTreeSet<Span>,
-        surroundings: &dyn Fn(Span) -> Option<Span>,
+        surroundings: &BTreeMap<Span, Vec<Span>>,
     ) -> Self {
-        let limit = view.project().options().max_configurations;
-        if limit == 0 || statements.is_empty() || !has_conditional_code(view) {
+        if view.project().options().max_configurations == 0 || statements.is_empty() || !has_conditional_code(view) {
             return Combinations::default();
         }
-        let (views, texts) = (view.configurations(), view.all_texts());
+        let views = view.configurations();
         let definitions = ScalarDefinitions::new(view, &views);
+        let skipped = SkippedFunctions::new(view, &views);
         let lines = |span: Span| {
-            let (path, start, end) = texts.locate(span);
+            let (path, start, end) = view.all_texts().locate(span);
             (path, start.line..=end.line)
         };
 
-        // The reads of `b(i) = a(i+k)` also depend on the branch that defines `k`, and on the names in that definition.
-        let (skipped, mut function_users) = (SkippedFunctions::new(view, &views), BTreeSet::new());
-        let dependent_lines = |&statement: &Span| {
-            let (dependencies, names) = definitions.dependencies(statement);
+        let mut function_users = BTreeSet::new();
+        let mut dependent_lines = Vec::new();
+        for &statement in statements {
+            // The reads of `b(i) = a(i+k)` also depend on the branch that defines `k`, and on the names there.
+            let (mut dependencies, names) = definitions.dependencies(statement);
             if skipped.may_affect(&names, &dependencies) {
                 function_users.insert(statement);
             }
-            let (path, statement_lines) = lines(statement);
-            DependentLines {
-                statement: (path, *statement_lines.start()),
-                dependencies: dependencies.into_iter().chain(surroundings(statement)).map(lines).collect(),
-                interacting: definitions
-                    .latest(statement)
-                    .into_iter()
-                    .chain([statement])
-                    .chain(definitions.users(statement))
-                    .map(lines)
-                    .collect(),
-            }
-        };
-        let lines: Vec<DependentLines<'_>> = statements.iter().map(dependent_lines).collect();
+            dependencies.extend(surroundings.get(&statement).into_iter().flatten());
+            let mut interacting = definitions.latest(statement);
+            interacting.insert(statement);
+            interacting.extend(definitions.users(statement));
 
-        let mut function_views = Vec::new();
-        if !function_users.is_empty() {
-            function_views = view.function_configurations();
-            function_views.retain(|further| views.iter().all(|view| view.configuration() != further.configuration()));
+            let (path, own_lines) = lines(statement);
+            dependent_lines.push(DependentLines {
+                statement: (path, *own_lines.start()),
+                dependencies: dependencies.into_iter().map(lines).collect(),
+                interacting: interacting.into_iter().map(lines).collect(),
+            });
         }
+
+        let mut combinations = Combinations::default();
+        if !function_users.is_empty() {
+            let is_new =
+                |further: &FileView<'_>| views.iter().all(|view| view.configuration() != further.configuration());
+            let function_views = view.function_configurations().into_iter().filter(is_new);
+            combinations.views.extend(function_views.zip(repeat(Rc::new(function_users))));
+        }
+        combinations.cover(view, statements, &dependent_lines);
+        combinations
+    }
+
+    /// Adds the configurations that some statements still need. `lines` has an entry for each statement.
+    fn cover(&mut self, view: &FileView<'p>, statements: &BTreeSet<Span>, lines: &[DependentLines<'_>]) {
+        let usual_views = view.configurations();
+        let known_views = usual_views.iter().chain(self.views.iter().map(|(view, _)| view));
+        let mut known = Vec::from_iter(known_views.map(|view| view.configuration().clone()));
+        let usual_count = known.len();
+        let spans = Vec::from_iter(statements.iter().copied());
 
         // If the limit is reached, the simplest combinations have been tried.
-        let mut known = Vec::from_iter(views.iter().chain(&function_views).map(|view| view.configuration().clone()));
-        let usual_count = known.len();
-        let [untested, _, partly_tested] =
-            [BranchCoverage::Each, BranchCoverage::Pairs, BranchCoverage::All].map(|coverage| {
-                let remaining = limit - (known.len() - usual_count);
-                let (further, missed) =
-                    view.branch_model().combining_configurations(&lines, coverage, &known, remaining);
-                known.extend(further);
-                missed
-            });
-
-        let combinations = known.into_iter().skip(usual_count).map(|settings| view.in_configuration(settings));
-        let function_views = function_views.into_iter().zip(repeat(Rc::new(function_users)));
-        let combinations = combinations.zip(repeat(Rc::new(statements.clone())));
-        let statements = Vec::from_iter(statements);
-        let spans = |indices: Vec<usize>| indices.into_iter().map(|index| *statements[index]).collect();
-        Combinations {
-            views: function_views.chain(combinations).collect(),
-            untested: spans(untested),
-            partly_tested: spans(partly_tested),
+        for coverage in [BranchCoverage::Each, BranchCoverage::Pairs, BranchCoverage::All] {
+            let remaining = view.project().options().max_configurations - (known.len() - usual_count);
+            let (further, missed) = view.branch_model().combining_configurations(lines, coverage, &known, remaining);
+            known.extend(further);
+            let list = if coverage == BranchCoverage::Each { &mut self.untested } else { &mut self.partly_tested };
+            *list = missed.into_iter().map(|index| spans[index]).collect();
         }
+        let views = known.into_iter().skip(usual_count).map(|settings| view.in_configuration(settings));
+        self.views.extend(views.zip(repeat(Rc::new(statements.clone()))));
     }
 
     /// Returns the statements that lack some of their combinations.

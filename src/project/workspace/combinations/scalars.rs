@@ -136,9 +136,13 @@ impl<'v> ScalarDefinitions<'v> {
 
     /// Returns the later statements of a loop that use or replace the scalar that a statement assigns, directly or
     /// through other scalars. With `b(i) = s` the statement `s = a(i+1)` is a part of a stencil, and without it not.
+    /// The list is empty if no branch lies in the rest of the loop.
     pub(super) fn users(&self, statement: Span) -> Vec<Span> {
         let Some(&body) = self.in_loops.get(&statement) else { return Vec::new() };
         let rest = Span::new(statement.end, body.end);
+        if !self.primary.conditionals.iter().any(|lines| lines.start < rest.end && rest.start < lines.end) {
+            return Vec::new();
+        }
         let mut names = FxHashSet::from_iter(assigned_names(self.texts.bytes(statement)));
         let mut users = Vec::new();
         for (&later, _) in self.in_loops.range(Span::new(rest.start, rest.start)..) {
