@@ -125,12 +125,14 @@ impl Resolved {
             }
             let Some(origin) = self.origin(tree, id) else { return false };
             let UseTarget::Module(module) = other_index.use_target(origin.module) else { return false };
-            match other_index.find(module, origin.name, true) {
-                LookupResult::Symbol(_, ModuleSymbol { properties: other, .. }) if let Some(shape) = &symbol.shape => {
-                    other.elements != symbol.elements
-                        || other.shape.as_ref().is_none_or(|other| other.bounds != shape.bounds)
-                }
-                other => other.constant() != value,
+            let found = other_index.find(module, origin.name, true);
+            if let (LookupResult::Symbol(_, ModuleSymbol { properties: other, .. }), Some(shape)) =
+                (&found, &symbol.shape)
+            {
+                other.elements != symbol.elements
+                    || other.shape.as_ref().is_none_or(|other| other.bounds != shape.bounds)
+            } else {
+                found.constant() != value
             }
         })
     }
