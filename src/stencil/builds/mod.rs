@@ -22,8 +22,8 @@ pub(crate) use variation::Variations;
 use std::collections::BTreeSet;
 
 use camfort_project::workspace::FileView;
-use camfort_project::workspace::code_words::{assigned_words, word_ranges};
-use camfort_source::{Span, disabled_lines};
+use camfort_project::workspace::code_words::word_ranges;
+use camfort_source::{LineRole, SourceForm, Span, disabled_lines, line_role};
 use camfort_syntax::{StatementId, Tree, declarative};
 use rustc_hash::FxHashSet;
 
@@ -50,10 +50,20 @@ pub(crate) fn is_in_optional_term(tree: &Tree, statement: StatementId, name: &st
                 .any(|line| line.trim_ascii_start().starts_with(b"el"))
         };
         word_ranges(bytes).any(|word| bytes[word].eq_ignore_ascii_case(name.as_bytes()))
-            && (branch.end <= span.end || assigned_words(bytes).next().is_none())
+            && (branch.end <= span.end || continues_statement(bytes, source.form))
             && around.max_by_key(|conditional| conditional.start).is_some_and(|innermost| !has_alternative(innermost))
             && !is_disabled(text.line_at(branch.start - text.base))
     })
+}
+
+/// Returns whether some lines start with a continuation line of fixed form.
+fn continues_statement(lines: &[u8], form: SourceForm) -> bool {
+    let first = lines.split(|&byte| byte == b'\n').find(|line| line_role(line, form) == LineRole::Code);
+    form == SourceForm::Fixed
+        && first.is_some_and(|line| match line {
+            [b'\t', mark, ..] => (b'1'..=b'9').contains(mark),
+            _ => line.strip_prefix(b"     ").and_then(<[u8]>::first).is_some_and(|mark| !b" 0".contains(mark)),
+        })
 }
 
 /// Returns the test for the statements of a configuration that have some spans in [`FileView::all_texts`], or share

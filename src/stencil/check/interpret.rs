@@ -14,6 +14,7 @@ use super::conformance::region_violation;
 use super::input::CheckInput;
 use super::locate::{locate_claim, located_claims};
 use crate::attach::AttachedSpecification;
+use crate::builds::is_in_optional_term;
 use crate::computations::{
     ArrayAccess, Computation, ComputationId, Description, DimensionUse, FormulaKind, IndexReading, Interpretation,
     Reason, RelatedConstants, UndescribedArray, first_on_line, parts_of,
@@ -254,7 +255,13 @@ fn agreements(
             if locate_claim(whole_file, number, attachment, name).is_ok_and(is_elsewhere) {
                 continue;
             }
-            let Ok(claim) = locate_claim(input, number, attachment, name) else { continue };
+            let Ok(claim) = locate_claim(input, number, attachment, name) else {
+                // A claim on an optional term of an increment must not be taken for one on the earlier terms.
+                if is_in_optional_term(input.scopes.tree, attachment.statement, name.text.last_name()) {
+                    agreements.push(Agreement::Full);
+                }
+                continue;
+            };
             let description = fitting_description(input, &[claim], budget);
             let array = ComputationArray { access: description.as_ref(), ..claim.array };
             let claim = Claim { array, ..claim };

@@ -7,7 +7,7 @@ use camfort_math::region::Component;
 use camfort_project::workspace::{Combinations, FileView, has_conditional_code};
 use camfort_solve::{Answer, Native, Solver};
 use camfort_source::{Span, contains_word};
-use camfort_syntax::StatementId;
+use camfort_syntax::{StatementId, StatementKind, Tree};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::candidates::Candidates;
@@ -238,12 +238,25 @@ impl<'b> Ballot<'b> {
         let compiled_text = tree.source.text(&tree.source.statements[reads.statement.index()]);
         let is_named = contains_word(compiled_text, array.as_bytes());
         let may_read = is_named || reads.is_incomplete || reads.arrays.contains(array);
-        !may_read && is_in_optional_term(tree, reads.statement, name)
+        !may_read && is_in_optional_term(tree, reads.statement, name) && !tests_assigned_scalar(tree, reads.statement)
     }
 
     fn vote(&self, seat: Seat, array: &str) -> Option<&ArrayProposal> {
         self.proposals.get(&seat)?.arrays.get(array)
     }
+}
+
+/// Returns whether a statement is a one-line IF whose condition has a scalar that its unit has assigned before. That
+/// scalar may bring any array.
+fn tests_assigned_scalar(tree: &Tree, id: StatementId) -> bool {
+    let (StatementKind::If { condition, .. }, Some(unit)) = (&tree.statements[id].kind, tree.unit_of[id]) else {
+        return false;
+    };
+    let condition = tree.source.texts.bytes(condition.span);
+    tree.statements[tree.units[unit].first..id].iter().any(|earlier| {
+        let StatementKind::Assignment { target, .. } = earlier.kind.executed_statement() else { return false };
+        target.as_name().is_some_and(|scalar| contains_word(condition, tree.names.text(scalar.name).as_bytes()))
+    })
 }
 
 /// Weakens or withdraws each specification unless every configuration that compiles its line proposes it. `outcomes`

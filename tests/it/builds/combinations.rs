@@ -65,3 +65,25 @@ fn a_size_is_no_fact_in_a_build_that_changes_its_macro() {
     let folder = Folder::with(&[("main.F90", set_up), ("close.F90", user), ("mesh.f90", module)]);
     expect(&folder, ".", "shapes --error-on-warning", 0, "");
 }
+
+#[test]
+fn a_claim_on_an_optional_term_is_not_taken_for_one_on_the_earlier_terms_of_a_sum() {
+    let body = "s = q(i-1) + dx\ns = 0.5*(wet(i) - wet(i+2)) &\n#ifdef MIXING\n+ q(i+1) - q(i) &\n#endif\n+ s";
+    let folder = Folder::with(&[("a.F90", &flux(body))]);
+    inferred(&folder, "a.F90");
+    assert_eq!(folder.text("a.F90").matches(":: q").count(), 2);
+}
+
+#[test]
+fn a_later_statement_in_a_branch_is_no_optional_term() {
+    let body = "!= stencil value(dim=1, at=2) :: wet\nf(i) = q(i+1)\n#ifdef DRAG\nu(i) = wet(i+2)\n#endif";
+    expect(&Folder::with(&[("a.F90", &flux(body))]), ".", "check --primary-only", 1, "S014");
+}
+
+#[test]
+fn an_optional_term_gets_no_comment_if_a_scalar_brings_its_array_into_the_condition() {
+    let body = "s = q(i-1)\nif (s > 0) s = wet(i+1) - wet(i) &\n#ifdef MIXING\n+ q(i+2) - q(i+1) &\n#endif\n+ 1";
+    let folder = Folder::with(&[("a.F90", &flux(body))]);
+    inferred(&folder, "a.F90");
+    assert!(folder.text("a.F90").contains(":: wet"));
+}

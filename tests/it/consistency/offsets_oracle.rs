@@ -35,8 +35,9 @@ const WAYS: [(&str, &str, &str); 25] = [
 ];
 
 /// The ways in which the offset is an input of the procedure, with no formula that the gate could rely on. The gate
-/// compares the procedure for all inputs, so to read one in place of a number is a difference.
-const INPUTS: [&str; 3] = ["component", "COMMON", "dummy argument"];
+/// compares the procedure for all inputs, so to read one in place of a number is a difference. It takes the value of a
+/// module variable from the set-up only if a subscript names that variable, which no changed index does.
+const INPUTS: [&str; 5] = ["component", "COMMON", "dummy argument", "protected variable,", "set-up routine,"];
 
 /// A way to add 1 to an index: its name, the index, and the statements.
 const CHANGES: [(&str, &str, &str); 12] = [

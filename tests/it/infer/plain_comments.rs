@@ -387,3 +387,13 @@ fn the_html_report_lists_the_specifications() {
         assert!(page.contains("stencil diff2(dim=1) :: a") && page.contains("&lt;script&gt;x"), "{page}");
     }
 }
+
+#[test]
+fn a_fixed_index_may_be_written_both_with_a_constant_and_with_a_number() {
+    let text = "subroutine s(m, f, d)\nreal :: f(m,m), d(m,m)\ninteger, parameter :: one = 1\ndo i = 4, m-5\n\
+                d(i,1) = f(i+1,m-one) + 2*f(i+2,m-1)\nend do\nend\n";
+    let folder = Folder::with(&[("a.f90", text)]);
+    folder.run(&["infer"]);
+    assert!(folder.text("a.f90").contains("fixed(at=m-one, dim=2)"), "{}", folder.text("a.f90"));
+    assert_eq!(folder.run(&["check", "--require"]).status, 0);
+}

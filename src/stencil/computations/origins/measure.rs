@@ -231,15 +231,14 @@ fn fixed_name(index: &BasedIndex, listed_indices: &[i64]) -> Option<(i64, Box<st
     let number = index.form.as_constant().map(|_| encode_fixed_index(&index.form, None));
     let Some(usual_code) = base_name.as_ref().map(|&(code, _)| code).or(number) else { return written_name };
 
-    // If a specification lists both, the written name is meant for another read, at which it has another value.
-    match written_name {
-        Some((code, _))
-            if (index.hides_constant || listed_indices.contains(&code)) && !listed_indices.contains(&usual_code) =>
-        {
-            written_name
-        }
-        _ => base_name,
-    }
+    // If a specification lists both, the written name is meant for another read, at which it has another value. But a
+    // constant has one value, so in `f(m-one) + f(m-1)` each name is meant for its own read.
+    let is_written_meant = |code| match (listed_indices.contains(&code), listed_indices.contains(&usual_code)) {
+        (true, false) => true,
+        (true, true) | (false, false) => index.hides_constant,
+        (false, true) => false,
+    };
+    written_name.filter(|&(code, _)| is_written_meant(code)).or(base_name)
 }
 
 /// Returns the dimension of the left side (from 0) from whose subscript a read's differs by a constant, and that
