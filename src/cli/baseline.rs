@@ -9,7 +9,7 @@ use std::sync::{Mutex, PoisonError};
 use anyhow::{Context, ensure};
 use camfort_diagnostics::baseline::{Baseline, BaselineError, DEFAULT_FILE, KnownFinding};
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Levels, Rule, Severity, edit, paths};
+use camfort_diagnostics::{Finding, Levels, Rule, edit, paths};
 use camfort_project::workspace::revision::{self, Revision};
 use camfort_project::workspace::{FileView, Files, SourceRoots, files};
 use camfort_source::SourceTexts;
@@ -170,20 +170,21 @@ impl BaselineUse {
         })
     }
 
-    /// Returns whether the baseline accepts a finding of `guard`. If it is to be written, it accepts all that need a
-    /// review or have at least the severity `failing`.
-    pub(super) fn accepts_change(&self, texts: &SourceTexts, finding: &Finding, failing: Severity) -> bool {
+    /// Returns the entry that would accept a finding of `guard`, or `None` if the baseline accepts it already.
+    pub(super) fn missing_entry(&self, texts: &SourceTexts, finding: &Finding) -> Option<KnownFinding> {
         let entry = self.known.entries_for(texts, std::slice::from_ref(finding)).remove(0);
-        let known_entry = self.known.entry_hiding(&entry, &|path| self.files.read(path).ok());
-        let mut current_run = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-        let affects_status = finding.severity >= failing || finding.rule.needs_review(finding.severity);
-        match known_entry {
-            Some(_) if self.is_to_be_written => {}
-            Some(known_entry) => _ = current_run.findings.insert(known_entry.clone()),
-            None if self.is_to_be_written && affects_status => _ = current_run.findings.insert(entry),
-            None => return false,
+        let Some(known_entry) = self.known.entry_hiding(&entry, &|path| self.files.read(path).ok()) else {
+            return Some(entry);
+        };
+        if !self.is_to_be_written {
+            self.add(known_entry.clone());
         }
-        true
+        None
+    }
+
+    /// Counts an entry among those of the run.
+    pub(super) fn add(&self, entry: KnownFinding) {
+        self.current.lock().unwrap_or_else(PoisonError::into_inner).findings.insert(entry);
     }
 
     /// Ends a run of `guard`, and returns a sentence for the user, which is empty if the baseline played no part.

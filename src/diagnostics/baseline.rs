@@ -6,7 +6,8 @@
 //! finding moves with its procedure.
 //!
 //! An entry may also accept a [change](Finding::change) between two versions. Its line goes on after a tab, with a
-//! description for the reviewer.
+//! description for the reviewer. If it answers a question about several uses, their further fingerprints follow after
+//! another tab.
 //!
 //! The user's `#` lines are kept when the file is written again. Each stays above the entry that followed it, or takes
 //! that entry's place if it has gone.
@@ -44,13 +45,24 @@ pub struct KnownFinding {
     severity: Severity,
     /// The description of the change, if the entry accepts one.
     pub change: Option<String>,
+    /// The fingerprints of the other findings that the entry accepts, in any file.
+    further: Vec<String>,
+}
+
+impl KnownFinding {
+    /// Returns an entry that also accepts some others. It is described by the `question` that stands for them all.
+    pub fn with_others(self, others: impl Iterator<Item = KnownFinding>, question: &Finding) -> Self {
+        let further = others.map(|other| other.fingerprint).collect();
+        KnownFinding { change: Some(description(question)), further, ..self }
+    }
 }
 
 impl fmt::Display for KnownFinding {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let KnownFinding { path, code, fingerprint, unit, severity, change } = self;
+        let KnownFinding { path, code, fingerprint, unit, severity, change, further } = self;
         write!(formatter, "{code} {} {fingerprint} {unit} {path}", severity.name())?;
-        change.iter().try_for_each(|description| write!(formatter, "\t{description}"))
+        change.iter().try_for_each(|description| write!(formatter, "\t{description}"))?;
+        if further.is_empty() { Ok(()) } else { write!(formatter, "\t{}", further.join(" ")) }
     }
 }
 
@@ -151,6 +163,7 @@ impl Baseline {
                 unit: unit.unwrap_or_else(|| NO_UNIT.to_owned()),
                 severity: finding.severity,
                 change: finding.change.map(|_| description(finding)),
+                further: Vec::new(),
                 path,
             }
         };
@@ -164,7 +177,9 @@ impl Baseline {
             read(&path).is_none_or(|source| !has_unit(&path, &source, &entry.unit))
         };
         let mut entries = self.by_fingerprint.get(&finding.fingerprint)?.iter();
-        let entry = entries.clone().find(|entry| entry.path == finding.path).or_else(|| entries.find(has_moved))?;
+        let is_here =
+            |entry: &&KnownFinding| entry.path == finding.path || entry.further.contains(&finding.fingerprint);
+        let entry = entries.clone().find(is_here).or_else(|| entries.find(has_moved))?;
         (entry.severity >= finding.severity).then_some(entry)
     }
 
@@ -186,9 +201,11 @@ impl Baseline {
     /// Returns a baseline for the same directory with different findings.
     pub fn with_findings(&self, findings: BTreeSet<KnownFinding>) -> Self {
         let mut by_fingerprint: HashMap<_, Vec<_>> = HashMap::new();
-        findings
-            .iter()
-            .for_each(|entry| by_fingerprint.entry(entry.fingerprint.clone()).or_default().push(entry.clone()));
+        for entry in &findings {
+            for fingerprint in entry.further.iter().chain([&entry.fingerprint]) {
+                by_fingerprint.entry(fingerprint.clone()).or_default().push(entry.clone());
+            }
+        }
         let mut baseline = Baseline { findings, by_fingerprint, ..Baseline::new(&self.directory) };
         for (entry, comment) in &self.comments {
             let entry = entry.as_ref().map(|entry| baseline.successor(entry).unwrap_or(entry).clone());
@@ -223,10 +240,9 @@ fn description(finding: &Finding) -> String {
 
 /// Parses one line of a baseline.
 fn parse_known_finding(line: &str) -> Option<KnownFinding> {
-    let (line, change) = match line.split_once('\t') {
-        Some((entry, description)) => (entry, Some(description.to_owned())),
-        None => (line, None),
-    };
+    let mut fields = line.splitn(3, '\t');
+    let (line, change) = (fields.next()?, fields.next().map(str::to_owned));
+    let further = fields.flat_map(str::split_whitespace).map(str::to_owned).collect();
     let [code, severity, fingerprint, unit, path] = line.splitn(5, ' ').collect::<Vec<_>>().try_into().ok()?;
     let severity =
         [Severity::Note, Severity::Warning, Severity::Error].into_iter().find(|known| known.name() == severity)?;
@@ -239,6 +255,7 @@ fn parse_known_finding(line: &str) -> Option<KnownFinding> {
         unit,
         severity,
         change,
+        further,
     })
 }
 

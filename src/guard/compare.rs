@@ -11,6 +11,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::correspondence::{Correspondence, StaleMember};
+use crate::align::lifetimes::separate_lifetimes;
 use crate::align::namesakes::NamesakeIndex;
 use crate::align::{AlignedVersions, disambiguate, matching, types};
 use crate::footprint::{self, UnitDifferences};
@@ -68,8 +69,8 @@ pub struct ProgramComparison {
     kept: KeptArrays,
     /// The arrays whose layout `--fix-code` would not change. The set is empty during a repair.
     pub(crate) fixed_arrays: KeptArrays,
-    /// Whether a rewritten statement may pass. A [repair](Goal::Repair) must not trust its own edits.
-    trusts_edits: bool,
+    /// The arrays that would follow the edited ones in a repair. The list is empty unless the goal is a report.
+    pub(crate) followers: Vec<EntityId>,
 }
 
 /// The purpose of a comparison.
@@ -146,6 +147,7 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot, goal: Goal<'_>) ->
     let units = matching::match_units(old, new, &correspondence);
     disambiguate::disambiguate_common_blocks(old, new, &units);
     let indirect_allocations = Arc::new([&mut *old, &mut *new].map(inline_allocations));
+    separate_lifetimes([old, new], &units);
 
     let mut kept = KeptArrays::default();
     if let Goal::Repair { kept_names } = goal {
@@ -153,19 +155,14 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot, goal: Goal<'_>) ->
         let arrays = new.units.iter().flat_map(|unit| &unit.arrays).map(|declaration| &declaration.array);
         kept.extend(arrays.filter(|array| kept_names.iter().any(|name| is_named(array, name))).cloned());
     }
-    let matched = ProgramComparison {
-        correspondence,
-        units,
-        indirect_allocations,
-        trusts_edits: !matches!(goal, Goal::Repair { .. }),
-        ..ProgramComparison::default()
-    };
+    let matched = ProgramComparison { correspondence, units, indirect_allocations, ..ProgramComparison::default() };
     let (versions, changes) = matched.deduce_layouts([old, new], &kept);
     let calls = ProceduresByName::new(&versions, &changes);
     let mut comparison = matched.classify(&versions, &calls);
     comparison.footprints = footprint::compare(&versions, &calls);
     if matches!(goal, Goal::Report) && changes.has_followers() {
         comparison.fixed_arrays = ChangedArrays::fixed_arrays(&versions);
+        comparison.add_followers([old, new]);
     }
     comparison
 }
@@ -185,6 +182,18 @@ impl ProgramComparison {
             changes = ChangedArrays::new(&versions, kept.clone(), &self.indirect_allocations[Old]);
         }
         (versions, changes)
+    }
+
+    /// Lists all arrays that a repair would let follow, and asks for the files in which there may be further ones.
+    fn add_followers(&mut self, snapshots: [&Snapshot; 2]) {
+        let (versions, mut changes) = self.deduce_layouts(snapshots, &self.fixed_arrays);
+        let must_follow = |array: &&ArrayReport| array.uses.iter().any(|report| report.asks_to_follow(&array.array));
+        let first = self.arrays.iter().filter(must_follow).map(|array| array.array.clone()).collect();
+        changes.complete_groups(&versions, &first, &FxHashSet::default());
+        let followers = changes.leads().map(|(array, _)| array.clone()).collect();
+        let words = changes.wanted_words(&versions, std::iter::empty());
+        self.followers = followers;
+        self.wanted_words.extend(words);
     }
 
     /// Compares the layouts again, with further arrays that stay as they are. The new snapshot may have other bounds.
@@ -228,7 +237,7 @@ impl ProgramComparison {
             arrays.add(array, report);
         }
         let (other_edits, followed_names, nests) =
-            report_uses(versions, calls, &edits, &scalars, &removed_uses, self.trusts_edits, &mut arrays);
+            report_uses(versions, calls, &edits, &scalars, &removed_uses, &mut arrays);
 
         report_indirect_allocations(&self.indirect_allocations, &versions.renamings, &mut arrays);
         report_namesake_callees(calls, namesakes, &mut arrays);
@@ -236,13 +245,13 @@ impl ProgramComparison {
         changes.report_followers(&mut arrays);
         withhold_beside_reallocations(changes, &mut arrays);
         report_stale_members(&correspondence.stale_members, &mut arrays);
-        report_mentions(versions, changes, &scalars, namesakes, self.trusts_edits, &mut arrays);
+        report_mentions(versions, changes, &scalars, namesakes, &mut arrays);
         report_storage_accesses(changes, &scalars, &mut arrays);
         report_former_arrays(versions, calls, &mut arrays);
         report_redirected_uses(versions, &mut arrays);
         scalars.complete_reports(calls, &mut arrays);
         report_redefined_bounds(changes, &edits, &mut arrays);
-        let mut examined = report_new_elements(versions, changes, &edits, &mut arrays);
+        let mut examined = report_new_elements(versions, calls, &edits, &mut arrays);
         examined.extend(changes.report_lost_values(versions, &mut arrays));
 
         let arrays = sorted_reports(changes, &removed_uses, arrays);
@@ -269,7 +278,7 @@ impl ProgramComparison {
             indirect_allocations: Arc::clone(&self.indirect_allocations),
             kept: changes.kept.clone(),
             fixed_arrays: KeptArrays::default(),
-            trusts_edits: self.trusts_edits,
+            followers: Vec::new(),
         }
     }
 }
@@ -318,7 +327,6 @@ fn report_uses<'s>(
     edits: &Influence,
     scalars: &FormerScalars<'s>,
     removed_uses: &RemovedUses<'s>,
-    trusts_edits: bool,
     arrays: &mut ArrayReports,
 ) -> (Vec<Provenance>, BTreeSet<String>, Vec<StridedNest>) {
     let (mut other_edits, mut nests) = (Vec::new(), Vec::new());
@@ -353,7 +361,6 @@ fn report_uses<'s>(
                 loops,
                 new_dimensions,
                 removed_uses,
-                trusts_edits,
                 index,
                 statement,
             };

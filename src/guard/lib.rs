@@ -65,5 +65,5 @@ pub use index_changes::{IndexChange, IndexChanges};
 pub use plan::{RepairLimits, RepairPlan, plan_repair};
 pub use record::affected::Reach;
 pub use record::{Guard, ProgramRecorder, RecordedProgram, RecordedVersions};
-pub use rules::LATER_RULES;
+pub use rules::{LATER_RULES, USE_NOT_COMPARED};
 pub use scope::Scope;

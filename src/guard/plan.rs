@@ -24,7 +24,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::compare::{Follower, ProgramComparison, merge_meanings};
 use crate::findings::{complete_comparison, unsuppressed_findings};
-use crate::layout::array_report::{Cause, ComparedUse};
+use crate::layout::array_report::ComparedUse;
 use crate::layout::repair::{Purpose, UseEdit};
 use crate::record::{RecordedVersions, Sources};
 use crate::rewrite::{Rewriter, Rewriting};
@@ -115,9 +115,8 @@ fn plan_within_border(
         return RepairPlan::default();
     }
 
-    let (followers, others): (Vec<_>, Vec<_>) = reports()
-        .filter(|(_, report)| report.edits_bounds())
-        .partition(|(array, report)| is_about_follower(array, report));
+    let (followers, others): (Vec<_>, Vec<_>) =
+        reports().filter(|(_, report)| report.edits_bounds()).partition(|(array, report)| report.asks_to_follow(array));
     let mut planner = Planner {
         sources,
         limits,
@@ -132,11 +131,6 @@ fn plan_within_border(
             return plan;
         }
     }
-}
-
-/// Returns whether a report about bounds asks an array to take the layout of another.
-fn is_about_follower(array: &EntityId, report: &ComparedUse) -> bool {
-    matches!(&report.cause, Some(Cause::Bounds(follower)) if follower == array)
 }
 
 struct Planner<'p> {

@@ -134,7 +134,8 @@ in a separate commit.
     ..Rule::DEFAULT
 };
 
-pub(crate) static USE_NOT_COMPARED: Rule = Rule {
+/// G004, the review of a use.
+pub static USE_NOT_COMPARED: Rule = Rule {
     code: "G004",
     name: "use-not-compared",
     level: Level::Warning,
@@ -315,7 +316,7 @@ pub(crate) static SPECIFICATION_REMOVED: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports an assignment whose reads or formula changed, if the same change removes its specification of
-an array that it still reads.
+an array that it still reads, and `infer` would write one.
 
 **Why it matters.** `check` cannot object to a comment that is gone, so a slip would pass unseen. If both changes are
 intended, accept the finding with `--write-baseline`.",

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use camfort_comparison::ResultOutcome;
 use camfort_diagnostics::Severity;
 use camfort_diagnostics::fingerprint::{enclosing_unit, identity};
-use camfort_guard::GuardOutcome;
+use camfort_guard::{GuardOutcome, USE_NOT_COMPARED};
 use camfort_project::workspace::{SourceOptions, digest};
 
 use super::report::quotable_text;
@@ -26,13 +26,16 @@ pub(super) fn apply_baseline(
     results: Option<&mut ResultOutcome>,
     is_incomplete: bool,
 ) -> anyhow::Result<String> {
-    let GuardOutcome { groups, footprints, comments, syntax_errors, unread_changes, unused_suppressions, .. } = outcome;
+    let GuardOutcome {
+        groups, causes, footprints, comments, syntax_errors, unread_changes, unused_suppressions, ..
+    } = outcome;
     let uses = groups.iter_mut().map(|group| &mut group.uses);
     let lists = uses.chain([footprints, comments, syntax_errors, unread_changes, unused_suppressions]);
 
     let failing = if settings.exit.error_on_warning { Severity::Warning } else { Severity::Error };
     let mut texts = HashMap::new();
     let mut occurrences: HashMap<_, u64> = HashMap::new();
+    let mut reviews: HashMap<_, Vec<_>> = HashMap::new();
     for findings in lists.chain(results.map(|results| &mut results.findings)) {
         settings.stencils.levels.apply(findings);
         // Such a finding, as of a new overrun, describes the fault that the change has caused.
@@ -50,8 +53,39 @@ pub(super) fn apply_baseline(
                 finding.add_change((*earlier).into());
             }
             *earlier += 1;
-            !baseline.accepts_change(texts, finding, failing)
+            let Some(entry) = baseline.missing_entry(texts, finding) else { return false };
+            if !baseline.is_to_be_written || finding.severity < failing && !finding.rule.needs_review(finding.severity)
+            {
+                return true;
+            }
+            if finding.rule == &USE_NOT_COMPARED {
+                reviews.entry(finding.location.clone()).or_default().push(entry);
+                return true;
+            }
+            baseline.add(entry);
+            false
         });
+    }
+
+    // One entry accepts all uses of a question.
+    if baseline.is_to_be_written {
+        let mut accepted = groups.clone();
+        for (accepted, group) in accepted.iter_mut().zip(groups) {
+            accepted.uses = group
+                .uses
+                .extract_if(.., |finding| finding.rule == &USE_NOT_COMPARED && reviews.contains_key(&finding.location))
+                .collect();
+        }
+        causes.merge(&mut accepted);
+        for question in causes.take_questions(&mut accepted) {
+            let places = [&question.location].into_iter().chain(&question.repeats);
+            let mut entries = places.filter_map(|place| reviews.remove(place)).flatten();
+            if let Some(first) = entries.next() {
+                baseline.add(first.with_others(entries, &question));
+            }
+        }
+        // The gate may have turned an error into a review, which has no question.
+        reviews.into_values().flatten().for_each(|entry| baseline.add(entry));
     }
     baseline.close_changes(is_incomplete)
 }

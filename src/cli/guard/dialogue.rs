@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use anyhow::bail;
 use camfort_comparison::{Caller, Step};
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Location, Severity, paths};
+use camfort_diagnostics::{Finding, Location, paths};
 use camfort_guard::{Follower, RepairPlan};
 use camfort_project::workspace::{Side, SourceOptions};
 use camfort_source::SourceTexts;
@@ -70,7 +70,7 @@ impl Caller for Dialogue<'_> {
         let path = &finding.location.path;
         let mut texts = self.texts.borrow_mut();
         let text = texts.entry(path.clone()).or_insert_with(|| quotable_text(source, path));
-        baseline.accepts_change(text, finding, Severity::Error)
+        baseline.missing_entry(text, finding).is_none()
     }
 }
 

@@ -19,8 +19,11 @@ use crate::terminal::Terminal;
 /// The number of examples of the uses that `--fix-code` can repair.
 const MAX_EXAMPLES: Hint = 3;
 
-/// Prints the findings, grouped by array. An `overview` takes the place of the headings of the arrays, and of all but
-/// a few of the uses that can be repaired.
+/// The number of errors and questions that a brief report shows with their source lines. The others take one line each.
+const MAX_QUOTED: Hint = 5;
+
+/// Prints the findings, grouped by array. An `overview` makes the report brief: it takes the place of the headings of
+/// the arrays and of all but a few of the uses that can be repaired, and the reviews follow the errors as questions.
 pub(super) fn print_findings(
     mut outcome: GuardOutcome,
     overview: Option<Vec<Finding>>,
@@ -48,7 +51,15 @@ pub(super) fn print_findings(
         printer.counts = counts;
         output_settings.print(&if text.is_empty() { text } else { text + "\n" }, terminal)?;
     }
+    let questions = if is_brief { outcome.causes.take_questions(&mut outcome.groups) } else { Vec::new() };
+    let omitted_notes = if is_brief { outcome.omit_unrelated_notes() } else { Vec::new() };
     let (mut examples, mut omitted_uses) = (0, 0);
+    let short = Output { format: Format::Concise, ..output.clone() };
+    let mut quoted = 0;
+    let mut output_for = |finding: &Finding| {
+        quoted += usize::from(finding.severity > Severity::Note);
+        if is_brief && quoted > MAX_QUOTED { &short } else { output }
+    };
     for ArrayFindings { heading, uses, is_harmless, .. } in std::mem::take(&mut outcome.groups) {
         let heading_output = if is_harmless { output } else { &with_notes };
         let mut text = printer.report(heading_output, heading.into_iter().collect(), &mut document)?;
@@ -60,7 +71,11 @@ pub(super) fn print_findings(
             let is_example = is_brief && !finding.rule.asks_for_review && outcome.is_repairable(&finding);
             let use_count = 1 + finding.repeats.len();
             let is_omitted = is_example && examples == MAX_EXAMPLES;
-            match printer.report(if is_omitted { &one_line } else { output }, vec![finding], &mut document)? {
+            match printer.report(
+                if is_omitted { &one_line } else { output_for(&finding) },
+                vec![finding],
+                &mut document,
+            )? {
                 shown if shown.is_empty() => {}
                 _ if is_omitted => omitted_uses += use_count,
                 shown => {
@@ -82,9 +97,20 @@ pub(super) fn print_findings(
             .print(&format!("`--fix-code` repairs {uses} (--verbose shows them). {advice}\n\n"), terminal)?;
     }
 
+    for question in questions {
+        output_settings.print(&printer.report(output_for(&question), vec![question], &mut document)?, terminal)?;
+    }
+
+    // After a change of layout, the notes must not bury the errors and the questions.
+    let is_short = |finding: &mut Finding| {
+        is_brief && outcome.comparison.has_changed_layout() && finding.severity == Severity::Note
+    };
+    let notes = Vec::from_iter(outcome.footprints.extract_if(.., is_short));
+    printer.report(&one_line, omitted_notes, &mut document)?;
     let (compared, result_findings) = results.map(|results| (results.compared, results.findings)).unzip();
     let findings = [outcome.unread_changes, outcome.footprints, result_findings.unwrap_or_default()].concat();
     let mut text = printer.report(&with_notes, findings, &mut document)?;
+    text.push_str(&printer.report(&one_line, notes, &mut document)?);
     text.push_str(&printer.report(output, [outcome.comments, outcome.unused_suppressions].concat(), &mut document)?);
     let pairs = outcome.comparison.correspondence().records();
     if !pairs.is_empty() {

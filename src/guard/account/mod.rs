@@ -6,10 +6,11 @@
 //! The account starts from the text and not from the snapshot: [`names`] finds the words to look for, and
 //! [`occurrences`] finds their tokens. A token is cleared only by one of the proofs in [`Verdict`]. The files are read
 //! again, so the account costs nothing unless a layout changed. They are the recorded files, which `scope` extends to
-//! all that mention a changed array.
+//! all that mention a changed array. [`skipped`] searches the text that is in no recorded file.
 
 mod names;
 mod occurrences;
+mod skipped;
 #[cfg(test)]
 mod tests;
 
@@ -92,6 +93,7 @@ pub(crate) fn account_for_names(sources: Sources<'_>, comparison: &mut ProgramCo
         };
         report.uses.push(ComparedUse::not_compared(doubt, &provenance, &unit, message));
     }
+    skipped::report_skipped_text(sources, &mut comparison.arrays);
     // A scalar has no elements that the later steps could map, so it stays only if it has a fault.
     comparison.arrays.retain(|array| !array.was_scalar() || !array.uses.is_empty());
     comparison.arrays.iter_mut().for_each(merge_meanings);
@@ -313,6 +315,10 @@ impl SoughtArray<'_> {
 
         let mut recorded = evidence.recorded_arrays(occurrence, file);
         recorded.retain(|other| shared_identity(other) == self.shared_identity);
+        // The use belongs to another lifetime of a work array.
+        if self.procedure.is_some() && !recorded.is_empty() && !recorded.contains(&self.array) {
+            return Verdict::AnotherEntity;
+        }
         // Other bounds in COMMON are reported at the declaration, and a directive is compared with each namesake.
         let covers_all = self.array.is_in_common() || occurrence.text_kind == TextKind::Directive;
         if recorded.iter().any(|other| covers_all || evidence.layouts.get(other) == Some(&layout)) {

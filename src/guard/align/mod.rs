@@ -6,6 +6,7 @@
 pub(crate) mod correspondence;
 pub(crate) mod dimensions;
 pub(crate) mod disambiguate;
+pub(crate) mod lifetimes;
 pub(crate) mod matching;
 pub(crate) mod namesakes;
 pub(crate) mod pairs;

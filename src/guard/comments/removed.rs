@@ -1,4 +1,4 @@
-//! Limits G011 to the comments that `infer` would write, in a project that keeps only named schemes.
+//! Limits G011 to the comments that `infer` would write.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -14,9 +14,9 @@ use crate::footprint::{FootprintChange, UnitDifferences};
 use crate::rules::SPECIFICATION_REMOVED;
 
 impl CommentChecker<'_> {
-    /// Withdraws the reports of removed specifications where no statement of the new formula lacks a named scheme.
+    /// Withdraws the reports of removed specifications where no statement of the new formula lacks a comment.
     pub(crate) fn excuse_removals(&self, units: &mut [UnitDifferences]) {
-        if !self.options.stencils.schemes {
+        if units.iter().flat_map(|unit| &unit.changes).all(|change| change.rule != &SPECIFICATION_REMOVED) {
             return;
         }
         let session = Session::<Check>::new(&self.sources.recordings.project, self.options.clone());

@@ -262,7 +262,12 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
     let blamed_subscripts =
         array_use.wrong_subscripts.iter().map(|(provenance, label)| (provenance.location(), print(label)));
     finding.marks = blamed_subscripts.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
-    array_use.evidence.iter().for_each(|(provenance, label)| finding.cite(provenance.location(), print(label)));
+    for (provenance, label) in &array_use.evidence {
+        match provenance.location() {
+            place if place == location => finding.blame(place, print(label)),
+            place => finding.cite(place, print(label)),
+        }
+    }
     if array_use.cause == Some(Cause::Doubt(Doubt::Namesake)) {
         let help = "if the project has several copies of the program, list the others under `exclude` in camfort.toml";
         finding.set_help(help);

@@ -1,18 +1,19 @@
-//! Merges the findings that have one cause.
+//! Merges the findings that have one cause. A merged review is one [question](super::questions).
 //!
 //! This comes last, because `allow` comments, the baseline, fixes and `--same-results` apply to single findings.
 
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Location, Suppressions, paths};
+use camfort_diagnostics::{Finding, Location, Note, Suppressions, paths};
 use camfort_semantics::identity::EntityId;
 use camfort_source::limits::Hint;
 use rustc_hash::FxHashMap;
 
 use super::by_array::ArrayFindings;
+use super::questions::{Destination, question};
 use crate::align::dimensions::Growth;
-use crate::layout::array_report::{ArrayReport, Cause, Doubt};
+use crate::layout::array_report::{ArrayReport, Cause, UseClass};
 use crate::message::quoted;
 use crate::record::spelling::Speller;
 use crate::rules;
@@ -24,15 +25,29 @@ pub(super) const MAX_NAMED_PLACES: Hint = 3;
 /// The findings with equal keys are merged.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 enum Key {
-    /// One reason, for this array.
-    Array(Doubt, EntityId),
-    /// One reason, for all arrays whose indices stay, and whose first resized dimension has changed by this width.
-    Width(Doubt, Growth),
+    Review(Change, Destination),
     /// The bounds of this array.
     Bounds(EntityId),
     /// A procedure without source, for all arrays that it gets.
     Callee(PartName),
     Header(Location),
+}
+
+/// The arrays whose reviews count as those of one change.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+enum Change {
+    /// All arrays whose indices stay, and whose first resized dimension has changed by this width.
+    Width(Growth),
+    Array(EntityId),
+}
+
+impl Change {
+    fn new(ArrayReport { array, layout, .. }: &ArrayReport) -> Self {
+        match layout.bounds.iter().find(|change| change.is_resized()) {
+            Some(change) if !layout.moves_indices() => Change::Width(change.growth.clone()),
+            _ => Change::Array(array.clone()),
+        }
+    }
 }
 
 /// The causes of the findings about uses.
@@ -42,6 +57,8 @@ pub struct Causes {
     keys: FxHashMap<(EntityId, Location), Key>,
     /// The findings that replace those in each loop with a wrong header.
     headers: FxHashMap<Key, Finding>,
+    /// The destination and the question of each review, by its array and its location.
+    questions: FxHashMap<(EntityId, Location), (Destination, String)>,
     /// The quoted names of the arrays.
     names: FxHashMap<EntityId, String>,
 }
@@ -49,17 +66,23 @@ pub struct Causes {
 impl Causes {
     pub(super) fn new(arrays: &[ArrayReport], speller: Speller<'_>) -> Self {
         let mut causes = Causes::default();
-        for ArrayReport { array, layout, uses, .. } in arrays {
-            let resized =
-                if layout.moves_indices() { None } else { layout.bounds.iter().find(|change| change.is_resized()) };
+        let by_identity = FxHashMap::from_iter(arrays.iter().map(|report| (&report.array, report)));
+        for own @ ArrayReport { array, uses, .. } in arrays {
             for array_use in uses {
-                let key = match (&array_use.cause, resized) {
-                    (None, _) => continue,
-                    (Some(Cause::Doubt(doubt)), Some(change)) => Key::Width(*doubt, change.growth.clone()),
-                    (Some(Cause::Doubt(doubt)), None) => Key::Array(*doubt, array.clone()),
-                    (Some(Cause::Bounds(array)), _) => Key::Bounds(array.clone()),
-                    (Some(Cause::Callee(procedure)), _) => Key::Callee(procedure.clone()),
-                    (Some(Cause::Header { location, message }), _) => {
+                let leader = array_use.leader.as_ref().and_then(|leader| by_identity.get(leader).copied());
+                let changed = if own.is_changed() { own } else { leader.unwrap_or(own) };
+                if array_use.class == UseClass::NotCompared {
+                    let place = array_use.location.location();
+                    let text = speller.print(&question(array_use, changed), &place);
+                    causes.questions.insert((array.clone(), place), (Destination::new(array_use), text));
+                }
+
+                let key = match &array_use.cause {
+                    None => continue,
+                    Some(Cause::Doubt(_)) => Key::Review(Change::new(changed), Destination::new(array_use)),
+                    Some(Cause::Bounds(array)) => Key::Bounds(array.clone()),
+                    Some(Cause::Callee(procedure)) => Key::Callee(procedure.clone()),
+                    Some(Cause::Header { location, message }) => {
                         let key = Key::Header(location.clone());
                         let message = speller.print(message, location);
                         causes
@@ -90,6 +113,29 @@ impl Causes {
             let header = |finding: &Finding| self.headers.get(self.key(array, finding)?);
             uses.retain(|finding| header(finding).is_none_or(|header| !suppressions.suppress(header, None)));
         }
+    }
+
+    pub(super) fn is_question(&self, array: &EntityId, finding: &Finding) -> bool {
+        self.questions.contains_key(&(array.clone(), finding.location.clone()))
+    }
+
+    /// Takes the reviews out of some [merged](Self::merge) groups, and returns them as questions, the most urgent first.
+    pub fn take_questions(&self, groups: &mut [ArrayFindings]) -> Vec<Finding> {
+        let mut questions = Vec::new();
+        for ArrayFindings { array, uses, .. } in groups {
+            for mut finding in uses.extract_if(.., |finding| self.is_question(array, finding)) {
+                let (destination, text) = &self.questions[&(array.clone(), finding.location.clone())];
+                let reason = std::mem::replace(&mut finding.message, text.clone());
+                if finding.marks.is_empty() {
+                    finding.blame(finding.location.clone(), reason);
+                } else if finding.marks.iter().all(|mark| mark.location != finding.location) {
+                    finding.notes.insert(0, Note::Remark(reason));
+                }
+                questions.push((destination, finding));
+            }
+        }
+        questions.sort_by(|(left, first), (right, second)| (left, &first.location).cmp(&(right, &second.location)));
+        questions.into_iter().map(|(_, finding)| finding).collect()
     }
 
     /// Adds the further arguments of a procedure without source to its finding. All are named, as each needs a review.

@@ -4,12 +4,14 @@
 
 pub(crate) mod by_array;
 pub(crate) mod causes;
+mod data_files;
 pub(crate) mod overview;
+mod questions;
 pub(crate) mod stencils;
+mod syntax_errors;
 pub(crate) mod withdrawal;
 
-use camfort_diagnostics::fingerprint::without_layout;
-use camfort_diagnostics::{Finding, Location, Severity, Suppressions, sort_findings};
+use camfort_diagnostics::{Finding, Location, Suppressions};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Versions;
@@ -19,6 +21,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use self::by_array::{ArrayFindings, findings_by_array};
 use self::causes::Causes;
 use self::stencils::Origins;
+use self::syntax_errors::new_syntax_errors;
 use crate::account::account_for_names;
 use crate::comments::CommentChecker;
 use crate::compare::{Goal, ProgramComparison, compare};
@@ -73,6 +76,7 @@ pub fn compare_versions(
     if !recordings.has_users_of(&comparison.wanted_words) {
         return GuardOutcome { comparison, ..GuardOutcome::default() };
     }
+    data_files::name_files(sources, &mut comparison.arrays);
     let checker = CommentChecker { sources, options };
     checker.excuse_removals(&mut comparison.footprints);
     let mut comments = checker.out_of_date_findings(&comparison);
@@ -83,7 +87,7 @@ pub fn compare_versions(
     let rewriter = Rewriter::new(driver, &recordings.project, speller);
     let repairable_uses = add_repairs(&rewriter, &comparison, goal, &mut groups, &mut causes);
 
-    let mut syntax_errors = new_syntax_errors(&recordings.old.syntax_errors, &recordings.new.syntax_errors);
+    let mut syntax_errors = new_syntax_errors([&recordings.old.syntax_errors, &recordings.new.syntax_errors], versions);
     // A line beyond column 72 is an error only if nothing shows that the old version was compiled with long lines.
     if recordings.old.long_lines.is_empty() && !recordings.new.long_lines.is_empty() && !versions.old.has_long_lines() {
         syntax_errors.append(&mut recordings.new.long_lines);
@@ -208,7 +212,7 @@ fn follower_test<'c>(
 
 /// Compares only layouts. The outcome has their unsuppressed findings without fixes, once all users are recorded.
 fn compare_layouts(driver: &Driver, recordings: &mut RecordedVersions, versions: &Versions) -> GuardOutcome {
-    let mut comparison = compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot, Goal::Report);
+    let mut comparison = compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot, Goal::Layouts);
     if !recordings.has_users_of(&comparison.wanted_words) {
         return GuardOutcome { comparison, ..GuardOutcome::default() };
     }
@@ -217,21 +221,4 @@ fn compare_layouts(driver: &Driver, recordings: &mut RecordedVersions, versions:
     let groups = findings_by_array(&comparison, recordings.speller()).into_iter();
     let groups = groups.map(|group| group.without_suppressed(&mut recordings.new.suppressions)).collect();
     GuardOutcome { comparison, groups, ..GuardOutcome::default() }
-}
-
-/// Returns the findings in `new` that have no counterpart in `old`, as errors: the comparison is incomplete, and the
-/// program probably does not compile.
-fn new_syntax_errors(old: &[(String, Finding)], new: &[(String, Finding)]) -> Vec<Finding> {
-    let key = |(line, finding): &(String, Finding)| (finding.rule, without_layout(line.as_bytes()));
-    let mut known = Vec::from_iter(old.iter().map(key));
-    let mut errors = Vec::new();
-    for error in new {
-        match known.iter().position(|old_key| *old_key == key(error)) {
-            Some(position) => _ = known.swap_remove(position),
-            None => errors.push(Finding { severity: Severity::Error, ..error.1.clone() }),
-        }
-    }
-    sort_findings(&mut errors);
-    errors.dedup_by(|one, other| one.location == other.location);
-    errors
 }

@@ -96,10 +96,13 @@ impl GuardOutcome {
         });
 
         self.comparison.arrays.retain_mut(|array| {
-            let is_refuted =
-                |report: &mut ComparedUse| procedures.iter().any(|procedure| procedure.refutes(&array.array, report));
-            let refuted =
-                FxHashSet::from_iter(array.uses.extract_if(.., is_refuted).map(|report| report.location.location()));
+            let mut refuted = FxHashSet::default();
+            for report in &mut array.uses {
+                if procedures.iter().any(|procedure| procedure.refutes(&array.array, report)) {
+                    report.class = UseClass::UpToDate;
+                    refuted.insert(report.location.location());
+                }
+            }
             let is_local = procedures.iter().any(|procedure| procedure.has_local(&array.array));
             let is_settled = !array.has_fault();
             // The heading goes too if no fault is left, and the array is local or was listed only for the refuted uses.

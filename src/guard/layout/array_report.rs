@@ -9,7 +9,7 @@ use crate::align::dimensions::LayoutChange;
 use crate::message::Message;
 use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::designators::PartName;
-use crate::snapshot::{ArrayDeclaration, Provenance, subscripts_text};
+use crate::snapshot::{ArrayDeclaration, Provenance, UseKind, subscripts_text};
 
 /// The possible verdicts on an array use, the most suspicious first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -44,7 +44,7 @@ impl UseClass {
 }
 
 /// The reasons why a use is not compared.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum Doubt {
     /// The new layout is not known.
     Layout,
@@ -66,6 +66,8 @@ pub(crate) enum Doubt {
     Intrinsic,
     /// The array may no longer have the shape of one that it meets.
     Shapes,
+    /// An assignment may reallocate the array with other lower bounds.
+    Reallocation,
     /// An assumed-shape dummy array gets other extents.
     Extents,
     /// The elements may have to be next to each other in memory.
@@ -94,7 +96,7 @@ impl Doubt {
             Doubt::NewElements => "the new layout does not show what the new elements are for",
             Doubt::InitialValue => "the new layout does not show where the array should get its values",
             Doubt::Iterations => "the new layout does not show which values the iterations must share",
-            Doubt::Shapes | Doubt::Extents | Doubt::SharedBounds => {
+            Doubt::Shapes | Doubt::Reallocation | Doubt::Extents | Doubt::SharedBounds => {
                 "the bounds of the arrays that meet here could not be compared"
             }
             Doubt::Strides => "the elements may have to stay next to each other in memory",
@@ -126,6 +128,40 @@ pub(crate) enum Cause {
     },
 }
 
+/// What takes the elements of a use, as far as a review is concerned.
+#[derive(Clone, Debug)]
+pub(crate) enum Consumer {
+    /// The use is an allocation.
+    Bounds,
+    /// The use is an item of an I/O statement, whose file is looked up only for a review.
+    Transfer(Option<DataFile>),
+    Namelist,
+    Procedure,
+    Other,
+}
+
+impl Consumer {
+    pub(crate) fn new(role: &UseKind) -> Self {
+        match role {
+            UseKind::Allocate => Consumer::Bounds,
+            UseKind::InputOutput => Consumer::Transfer(None),
+            UseKind::Namelist => Consumer::Namelist,
+            UseKind::Argument(_, Some(_)) => Consumer::Procedure,
+            _ => Consumer::Other,
+        }
+    }
+}
+
+/// The file of an I/O statement.
+#[derive(Clone, Debug)]
+pub(crate) struct DataFile {
+    /// A phrase that names it.
+    pub name: String,
+    pub is_read: bool,
+    /// A statement that writes what this one reads, or the reverse.
+    pub counterpart: Option<Location>,
+}
+
 /// An array use with its verdict.
 #[derive(Clone, Debug)]
 pub(crate) struct ComparedUse {
@@ -140,6 +176,9 @@ pub(crate) struct ComparedUse {
     /// The declarations that explain the verdict, each with a label.
     pub evidence: Vec<(Provenance, Message)>,
     pub(crate) cause: Option<Cause>,
+    pub consumer: Consumer,
+    /// A changed array among this one and those that the use meets.
+    pub leader: Option<EntityId>,
     pub statement_location: Provenance,
     /// The repair of the fault or the obstacle to it, if the right text is known.
     pub repair: Option<UseRepair>,
@@ -165,6 +204,8 @@ impl ComparedUse {
             branch: None,
             evidence: Vec::new(),
             cause: None,
+            consumer: Consumer::Other,
+            leader: None,
             statement_location: location.clone(),
         }
     }
@@ -183,6 +224,11 @@ impl ComparedUse {
     /// Returns whether the repair edits the bounds of an array.
     pub(crate) fn edits_bounds(&self) -> bool {
         self.edits().iter().any(|edit| matches!(edit.purpose, Purpose::Bounds))
+    }
+
+    /// Returns whether the report is about the bounds of an array that must take the layout of another.
+    pub(crate) fn asks_to_follow(&self, array: &EntityId) -> bool {
+        self.edits_bounds() && matches!(&self.cause, Some(Cause::Bounds(follower)) if follower == array)
     }
 
     /// Returns the reason why a fault has no [`repair`](Self::repair) at all.

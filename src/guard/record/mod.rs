@@ -30,7 +30,9 @@ pub(crate) mod written;
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
+
+use camfort_source::SourceText;
 
 use camfort_diagnostics::rules::{SOURCE_FORM_GUESSED, SYNTAX};
 use camfort_diagnostics::{Finding, Location, Registry, Rule, Severity, Suppressions};
@@ -47,7 +49,7 @@ use camfort_source::limits::{self, ReachedCutoffs};
 use camfort_source::{Configuration, SourceNote};
 use camfort_stencil::computations::FileReadSummaries;
 use camfort_syntax::UnitKind;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::affected::{Reach, Relevance, retain_affected_uses};
 use self::branches::{add_configuration, users_of_conditional_indices};
@@ -108,7 +110,9 @@ impl Analysis for Guard {
             result.suppressions.merge(configuration.suppressions);
         }
         result.source = unexpanded_source(&views);
-        result.units.retain(|unit| !unit.is_empty());
+        // An empty host still tells its procedures from those of a namesake.
+        let hosts = FxHashSet::from_iter(result.units.iter().filter_map(|unit| unit.path.host().cloned()));
+        result.units.retain(|unit| !unit.is_empty() || hosts.contains(&unit.path));
         result
     }
 }
@@ -151,6 +155,8 @@ pub struct RecordedVersions {
     pub(crate) unrecorded_words: FileWords,
     /// The names whose users were all recorded.
     pub(crate) wanted_words: BTreeSet<String>,
+    /// The [skipped texts](Versions::skipped_texts), which are read only if a layout has changed.
+    pub(crate) skipped_texts: OnceLock<Vec<SourceText>>,
 }
 
 impl RecordedVersions {
@@ -368,6 +374,7 @@ impl ProgramRecorder<'_> {
             unaffected_files: unaffected_count,
             unrecorded_words,
             wanted_words: self.wanted_words.clone(),
+            skipped_texts: OnceLock::new(),
         }
     }
 }

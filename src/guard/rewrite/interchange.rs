@@ -2,16 +2,17 @@
 //! memory.
 //!
 //! The loops must be perfectly nested and rectangular, have no directive, and their iterations must be independent.
-//! Any order of the iterations then gives the same results, bit for bit.
+//! Any order of the iterations then gives the same results, bit for bit. Each configuration of the preprocessor is
+//! tested by itself, and all must agree.
 
 use std::cmp::Reverse;
 
-use camfort_semantics::names::{PartClass, SymbolKind};
+use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
 use camfort_semantics::values::accesses::{AccessKind, AccessLoopId, DataAccess};
 use camfort_source::Span;
 use camfort_syntax::intrinsics::IntrinsicClass;
 use camfort_syntax::visit::{walk_expressions, walk_references};
-use camfort_syntax::{BinaryOperator, Construct, DoControl, ExpressionKind, StatementId, StatementKind};
+use camfort_syntax::{BinaryOperator, Construct, DoControl, ExpressionKind, StatementId, StatementKind, Unit, UnitId};
 use rustc_hash::FxHashSet;
 
 use super::draft::{Change, Draft};
@@ -90,14 +91,28 @@ impl<'w> FileWriter<'w> {
         Span::new(statements[loops[0].header()].span.start, statements[loops[0].construct.last].span.end)
     }
 
-    /// Returns whether some loops have a directive before or in them, or enclose a part of an `#if` or a missing file.
+    /// Returns whether some loops have a directive before or in them, text that is not analysed, or an `#if` that
+    /// reaches out of their body.
     fn has_directive(&self, loops: &[NestLoop<'_>]) -> bool {
         let (source, span) = (&self.recorder.tree.source, self.span_of(loops));
         let statements = loops[0].header().raw()..=loops[0].construct.last.raw();
         let is_inside = |offset| (span.start..span.end).contains(&offset);
+        let body = self.body_of(loops);
+        let (path, start, end) = source.texts.locate(span);
         source.directives.iter().any(|directive| statements.contains(&directive.statements_before))
-            || source.conditionals.iter().any(|lines| is_inside(lines.start) || is_inside(lines.end))
+            || source
+                .conditionals
+                .iter()
+                .any(|&lines| (is_inside(lines.start) || is_inside(lines.end)) && !body.encloses(lines))
             || source.missing_includes.iter().any(|(line, _)| is_inside(line.start))
+            || self.gaps.iter().any(|gap| gap.path == path && gap.first_line <= end.line && start.line <= gap.last_line)
+    }
+
+    /// Returns the text between the first and the last statement of the innermost of some loops.
+    fn body_of(&self, loops: &[NestLoop<'_>]) -> Span {
+        let (statements, inner) = (&self.recorder.tree.statements, loops[loops.len() - 1]);
+        let start = statements[inner.header()].span.end;
+        Span::new(start, statements[inner.construct.last].span.start.max(start))
     }
 
     /// Returns whether some loops only assign and branch, and call no procedure but the pure intrinsic functions.
@@ -180,9 +195,13 @@ impl<'w> FileWriter<'w> {
         let mut accesses = Vec::from_iter(unit.accesses_in(outer.headers[0]..=outer.last));
         accesses.retain(|access| access.kind != AccessKind::Inquire);
 
+        let tree = self.recorder.tree;
+        let body = self.body_of(loops);
+        let conditionals = Vec::from_iter(tree.source.conditionals.iter().filter(|&&lines| body.encloses(lines)));
+        let is_fixed = |access: &&DataAccess| !conditionals.iter().any(|lines| lines.encloses(access.span));
         let is_independent = |write: &&DataAccess| {
             let symbol = write.variable.symbol;
-            let mut others = accesses.iter().filter(|other| {
+            let mut others = accesses.iter().copied().filter(|other| {
                 other.variable.symbol == symbol
                     && other
                         .variable
@@ -191,23 +210,54 @@ impl<'w> FileWriter<'w> {
                         .zip(&write.variable.components)
                         .all(|(left, right)| left == right)
             });
+            let writes = others.clone().filter(|other| other.kind.may_change());
             // Each iteration has its own `b(i,j)`.
             if !write.subscripts.is_empty()
                 && others.clone().all(|other| unit.is_owned_by_iteration([write, other], &ids))
             {
-                return true;
+                // Two branches may meet only in a build that is not tried. A write outside them is compared with both.
+                let name = self.recorder.resolved.symbol(symbol).name;
+                return conditionals.len() < 2
+                    || writes.clone().any(|other| is_fixed(&other))
+                    || !self.accesses().hidden.may_hide(name, inner.headers[0], inner.last);
             }
             // Any other variable must be a loop variable or a temporary such as `t = a(i,j)`, which no range reads and
             // no later statement needs.
             let is_counter = headers.contains(&write.statement);
-            let is_private = || !liveness.is_live_after(&(inner.headers[0]..inner.headers[0] + 1), symbol);
+            let is_first = |first: &DataAccess| {
+                let is_in_body = tree.construct_of[first.statement]
+                    .is_some_and(|around| std::ptr::eq(&tree.constructs[around], inner));
+                let is_plain = matches!(tree.statements[first.statement].kind, StatementKind::Assignment { .. });
+                is_fixed(&first) && first.is_whole && is_in_body && is_plain
+            };
+            let is_private = !liveness.is_live_after(&(inner.headers[0]..inner.headers[0] + 1), symbol)
+                && (writes.clone().all(|other| is_fixed(&other)) || writes.clone().next().is_some_and(is_first));
+            let is_needed = liveness.is_live_after(&(outer.headers[0]..outer.last + 1), symbol);
             !others.any(|other| headers.contains(&other.statement) && other.kind.may_read())
-                && !liveness.is_live_after(&(outer.headers[0]..outer.last + 1), symbol)
-                && (is_counter || is_private())
+                && if is_counter {
+                    !is_needed || self.only_counts(symbol, outer.unit)
+                } else {
+                    !is_needed && is_private
+                }
         };
         ids.len() == loops.len()
             && accesses.iter().filter(|access| access.kind.may_change()).all(is_independent)
             && !self.may_overlap(&accesses)
+    }
+
+    /// Returns whether a unit reads a variable of a module or of COMMON only in the loops that it counts. An interchange
+    /// leaves such a counter with its old value, unless one of the loops is empty.
+    fn only_counts(&self, symbol: SymbolId, unit: UnitId) -> bool {
+        let (tree, resolved) = (self.recorder.tree, self.recorder.resolved);
+        let Unit { first, last, .. } = &tree.units[unit];
+        let unit = self.accesses().unit(unit);
+        let is_counted = |read: &DataAccess| {
+            let mut around = std::iter::successors(read.innermost_loop, |&id| unit.loops[id].parent);
+            around.any(|id| unit.loops[id].counter.as_ref().is_some_and(|counter| counter.symbol == symbol))
+        };
+        let accesses = unit.accesses_in(*first..=*last).iter();
+        resolved.storage(tree, symbol).is_global()
+            && accesses.filter(|access| access.variable.symbol == symbol && access.kind.may_read()).all(is_counted)
     }
 
     /// Returns whether a variable that is changed may share its storage with another one in some accesses.

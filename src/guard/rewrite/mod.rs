@@ -28,7 +28,7 @@ use std::path::{Path, PathBuf};
 use camfort_diagnostics::edit::LineRules;
 use camfort_diagnostics::{Location, Suggestion};
 use camfort_project::program::definitions::{Definitions, ExpressionClass};
-use camfort_project::workspace::{Driver, FileView, Project};
+use camfort_project::workspace::{Coverage, Driver, FileView, Project};
 use camfort_syntax::Tree;
 use camfort_syntax::directives::Directives;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -163,6 +163,7 @@ impl<'r> Rewriter<'r> {
         disputed: &FxHashSet<&Location>,
     ) -> EditTexts {
         let (mut results, mut array_uses) = (Vec::new(), FxHashSet::default());
+        let coverage = if work.nests.is_empty() { Coverage::default() } else { Coverage::new(reader) };
         for view in reader.all_builds().iter().filter(|view| view.copies_of(path).next().is_some()) {
             let tree = &with_needed_names(view.tree(), work);
             let writer = FileWriter {
@@ -173,6 +174,7 @@ impl<'r> Rewriter<'r> {
                 directives: Directives::parse(tree),
                 edits: &work.edits,
                 disputed,
+                gaps: coverage.gaps(),
                 accesses: OnceCell::new(),
                 liveness: tree.units.iter().map(|_| OnceCell::new()).collect(),
             };

@@ -1,9 +1,10 @@
 //! The facts about one configuration of a file that the writing of any edit needs.
 
 use std::cell::OnceCell;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use camfort_diagnostics::Location;
+use camfort_diagnostics::{Gap, Location};
 use camfort_project::program::definitions::Definitions;
 use camfort_project::workspace::Project;
 use camfort_semantics::values::accesses::{FileAccesses, Liveness, OuterConstants};
@@ -28,6 +29,8 @@ pub(super) struct FileWriter<'w> {
     pub(super) edits: &'w FxHashMap<Location, &'w UseEdit>,
     /// The edits whose text must not depend on the configuration.
     pub(super) disputed: &'w FxHashSet<&'w Location>,
+    /// The text that no configuration of the reader compiles. It is known only if there are loops to interchange.
+    pub(super) gaps: &'w BTreeSet<Gap>,
     pub(super) accesses: OnceCell<Rc<FileAccesses<'w>>>,
     pub(super) liveness: IndexVec<UnitId, OnceCell<Liveness<'w>>>,
 }

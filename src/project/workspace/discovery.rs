@@ -16,6 +16,7 @@ use camfort_diagnostics::paths;
 use globset::{Glob, GlobBuilder, GlobSet, GlobSetBuilder};
 use walkdir::{DirEntry, WalkDir};
 
+use super::extensions::is_template;
 use super::ignored::IgnoreRules;
 use super::nested::{is_in_other_worktree, is_worktree};
 use super::roots::SourceRoots;
@@ -281,6 +282,18 @@ pub(super) fn spelled_like(named_paths: &[PathBuf], files: Vec<PathBuf>) -> Vec<
 /// files are among them, because a configuration script often writes an include file.
 pub(super) fn files_of_any_kind(root: &Path, exclusions: &Exclusions) -> Vec<PathBuf> {
     readable_files(root, exclusions, |directory| !exclusions.ignore_rules.is_build_output(directory))
+}
+
+/// Returns the Fortran files and their templates below a directory, even if they are excluded or git ignores them.
+/// Hidden entries, build directories and other worktrees are left out.
+pub(super) fn sources_and_templates(root: &Path) -> Vec<PathBuf> {
+    let exclusions = &Exclusions::default();
+    let is_wanted = |directory: &Path| {
+        !exclusions.ignore_rules.is_build_output(directory) && !directory.join("CACHEDIR.TAG").exists()
+    };
+    let mut files = readable_files(root, exclusions, is_wanted);
+    files.retain(|file| (is_fortran(file) || is_template(file)) && !file.file_name().is_some_and(paths::is_hidden));
+    files
 }
 
 /// Returns the generated files below a directory, whatever their names.

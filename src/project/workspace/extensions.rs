@@ -16,6 +16,13 @@ pub fn is_fortran(path: &Path) -> bool {
     has_extension(path, &EXTENSIONS)
 }
 
+/// Returns whether a build may make a Fortran file from this one, as from `probe.F90.in`. Backups and the output of
+/// tools are named in the same way.
+pub(super) fn is_template(path: &Path) -> bool {
+    let others = ["bak", "d", "gcov", "html", "i", "o", "obj", "old", "orig", "rej", "s", "save"];
+    is_fortran(&path.with_extension("")) && !has_extension(path, &others)
+}
+
 /// Returns whether a path has one of some extensions, in any letter case.
 pub(super) fn has_extension(path: &Path, extensions: &[&str]) -> bool {
     path.extension()

@@ -190,6 +190,28 @@ impl Versions {
         })
     }
 
+    /// Returns the texts that the new version may be built from, although they are not among its files: templates, and
+    /// the sources that are excluded or that git ignores.
+    pub fn skipped_texts(&self) -> Vec<SourceText> {
+        let Versions { old, new } = self;
+        let roots = if old.revision.is_some() { new.options.roots.projects() } else { &new.roots };
+        let known =
+            HashSet::<_>::from_iter(new.files.iter().chain(&new.fragments).map(|file| paths::canonical(&file.path)));
+        // The directory of the old version may lie inside the new one.
+        let old_roots = old.roots.iter().filter(|root| old.revision.is_none() && !roots.contains(root));
+        let old_roots = Vec::from_iter(old_roots.map(|root| paths::canonical(root)));
+        let is_skipped = |path: &PathBuf| {
+            !known.contains(path)
+                && !old_roots.iter().any(|root| path.starts_with(root))
+                && new.revision.as_ref().is_none_or(|staged| staged.contains(path))
+        };
+
+        let files = roots.iter().flat_map(|root| discovery::sources_and_templates(&paths::canonical(root)));
+        let files =
+            discovery::spelled_like(&new.paths(), Vec::from_iter(BTreeSet::from_iter(files.filter(is_skipped))));
+        files.iter().filter_map(|path| Some(SourceText::new(path, new.options.files.read(path).ok()?))).collect()
+    }
+
     /// Returns both versions with the [other files](Versions::other_files) of the project. Returns `None` if `base` is
     /// a directory that may hold only a part of the old project.
     pub fn whole_project(&self, base: &Path, named_paths: &[PathBuf], exclusions: &Exclusions) -> Option<Versions> {

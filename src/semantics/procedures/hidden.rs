@@ -93,7 +93,7 @@ impl<'t> HiddenText<'t> {
 /// Tests whether a missing include file may hold executable statements. It cannot if it belongs to a known library,
 /// precedes a declaration, or lies between program units.
 pub fn may_lack_code(tree: &Tree) -> bool {
-    statements_after_missing_includes(tree, 0..tree.statements.len()).any(|id| {
+    statements_after_missing_includes(tree, 0..tree.statements.len()).any(|(_, id)| {
         let unit = tree.unit_of[id].map(|unit| &tree.units[unit]);
         may_follow_code(tree, id) || unit.is_some_and(|unit| unit.first == id && unit.parent.is_some())
     })
@@ -102,16 +102,22 @@ pub fn may_lack_code(tree: &Tree) -> bool {
 /// Like [`may_lack_code`], for the statements of one unit and of the procedures that it contains.
 pub fn unit_may_lack_code(tree: &Tree, unit: UnitId) -> bool {
     let Unit { first, last, .. } = tree.units[unit];
-    statements_after_missing_includes(tree, first.index()..last.index() + 1).any(|id| may_follow_code(tree, id))
+    statements_after_missing_includes(tree, first.index()..last.index() + 1).any(|(_, id)| may_follow_code(tree, id))
 }
 
-/// Returns, for each missing include file that no known library has, the next statement with one of these indices.
-fn statements_after_missing_includes(tree: &Tree, indices: Range<usize>) -> impl Iterator<Item = StatementId> {
+/// Returns the line of each missing include file that may hold executable statements, with the next statement.
+pub fn includes_among_code(tree: &Tree) -> impl Iterator<Item = (Span, StatementId)> {
+    statements_after_missing_includes(tree, 0..tree.statements.len()).filter(|&(_, id)| may_follow_code(tree, id))
+}
+
+/// Returns each missing include file that no known library has, with the next statement that has one of these indices.
+fn statements_after_missing_includes(tree: &Tree, indices: Range<usize>) -> impl Iterator<Item = (Span, StatementId)> {
     let includes = tree.source.missing_includes.iter().filter(|(_, file)| external_include(file).is_none());
     includes.filter_map(move |(span, _)| {
         let text = tree.source.texts.text_at(span.start);
         let rest = span.start..text.base + text.bytes.len() as u32;
-        indices.clone().map(StatementId::new).find(|&id| rest.contains(&tree.statements[id].span.start))
+        let next = indices.clone().map(StatementId::new).find(|&id| rest.contains(&tree.statements[id].span.start))?;
+        Some((*span, next))
     })
 }
 

@@ -31,7 +31,7 @@ mod tests;
 pub use effects::{effects, effects_with_known_callees};
 pub use file::{FileProcedures, ProcedureLocation, SharedImplicitEffects};
 pub use heading::{HeadingVariable, ProcedureHeading, dummy_symbols};
-pub use hidden::{HiddenText, may_lack_code, parse_fragment, unit_may_lack_code};
+pub use hidden::{HiddenText, includes_among_code, may_lack_code, parse_fragment, unit_may_lack_code};
 pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalArrays};
 pub use namelist::{namelist_symbols, transferred_namelist};
 pub use sharing::{Sharing, common_members, listed_names};

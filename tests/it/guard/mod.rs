@@ -20,6 +20,7 @@ mod long;
 mod moves;
 mod mutants_oracle;
 mod overview;
+mod questions;
 mod relayout_oracle;
 mod repaired_lines;
 mod rewrites;

@@ -87,7 +87,7 @@ fn a_repair_keeps_the_note_on_a_constant_from_another_file() {
     let user = "subroutine u\n  use m\n  a(1,2) = 1\n  do i = 2, 9\n    r(i) = c*(t(i) - t(i-1))\n  end do\nend\n";
     let folder = committed(&[("m.f90", module), ("u.f90", user)]);
     edit(&folder, "m.f90", "0.5\n  real :: a(3,4)", "0.25\n  real :: a(4,3)");
-    assert!(folder.run(&["guard", "--fix-code"]).output.contains("note[G010]"));
+    assert!(folder.run(&["guard", "--fix-code", "--verbose"]).output.contains("note[G010]"));
 }
 
 #[test]

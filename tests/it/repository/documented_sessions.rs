@@ -152,7 +152,10 @@ fn the_readme_the_help_and_the_guide_give_the_same_first_step() {
 
 #[test]
 fn the_guide_to_layouts_shows_what_happens() {
-    assert_eq!(run_session(&read("docs/how-to/layout.md"), "docs", "basin.f90"), 2);
+    let guide = read("docs/how-to/layout.md");
+    let (shift, halo) = guide.split_once("## Widening a halo").unwrap();
+    assert_eq!(run_session(shift, "docs", "basin.f90"), 2);
+    assert_eq!(run_session(halo, "docs", "rod.f90"), 2);
 }
 
 #[test]

@@ -57,8 +57,8 @@ struct ArgumentEdit {
     bounds: Option<Arc<[SymbolicSubscript]>>,
 }
 
-/// Turns the arguments that a callee allocates into allocations, if the call or the ALLOCATE statement is in a changed
-/// file. Returns the other calls in the changed files that may allocate an array.
+/// Turns the arguments that a callee allocates into allocations. Returns the other calls in the changed files that may
+/// allocate an array.
 pub(crate) fn inline_allocations(program: &mut Snapshot) -> Vec<IndirectAllocation> {
     let (mut edits, mut indirect_allocations) = find_allocations(program);
     // If the argument is a dummy array itself, the next pass finds that the caller allocates its argument too.
@@ -153,7 +153,7 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
     (edits, indirect_allocations)
 }
 
-/// Returns the place and the bounds of an argument in an unchanged file, if it gets them from a changed one.
+/// Returns the place and the bounds of an argument in an unchanged file, if its callee allocates it.
 fn allocation_elsewhere(
     procedures: &Procedures<'_>,
     unit: &UnitSnapshot,
@@ -162,10 +162,7 @@ fn allocation_elsewhere(
     let is_whole = argument.subscripts.is_none() && argument.storage == StorageUse::Variable;
     let (callee, dummy) =
         procedures.dummy(unit, argument).filter(|(_, dummy)| is_whole && dummy.has_deferred_shape())?;
-    let (allocation, _) = allocations(callee).find(|(allocation, _)| allocation.array == dummy.array)?;
-    if callee.footprints.is_none() && allocation.written_bounds.is_some() {
-        return None;
-    }
+    allocations(callee).find(|(allocation, _)| allocation.array == dummy.array)?;
     let choices = allocated_arrays(callee, &|dummy| argument.actual_argument(callee, dummy)).remove(&dummy.array)?;
     let [Some(bounds)] = &Vec::from_iter(choices)[..] else { return None };
     Some((argument.provenance.clone(), bounds[..].into()))

@@ -15,8 +15,9 @@ use crate::layout::subscripts::ranges::{Misfit, RangedUse, has_tested_index, ran
 use crate::snapshot::affine::SymbolicSum;
 
 impl<'s> ChangedArrays<'s> {
-    /// Lets the elements of each array keep their indices, if its unchanged subscripts fit only the new bounds.
-    pub(super) fn withdraw_mended_layouts(&mut self, versions: &AlignedVersions<'s>) {
+    /// Lets the elements of an array keep their indices, if none of its uses has moved, and the unchanged ones fit only
+    /// the new bounds. Otherwise each use is [judged by itself](crate::layout::statement).
+    pub(super) fn keep_mended_indices(&mut self, versions: &AlignedVersions<'s>) {
         let is_moved = |array: &EntityId| {
             self.layouts.get(array).is_some_and(|layout| layout.moves_indices() && layout.rank() == layout.old_rank)
         };
@@ -25,7 +26,11 @@ impl<'s> ChangedArrays<'s> {
         }
         for (array, uses) in ranged_uses(versions, self, &is_moved) {
             let Some(bounds) = self.bounds(array) else { continue };
-            let uses = Vec::from_iter(uses.iter().filter(|ranged| ranged.old_ranges.is_some()));
+            let (uses, edited): (Vec<_>, Vec<_>) = uses.iter().partition(|ranged| ranged.is_unchanged());
+            let has_moved = |ranged: &RangedUse<'_>| {
+                ranged.old_ranges.as_ref().and_then(|old| self.layouts[array].moved_subscripts(old)).as_ref()
+                    == Some(&ranged.ranges)
+            };
             // `if (i > 1)` may have kept `a(i-1)` inside the old bounds.
             let untested =
                 Vec::from_iter(uses.iter().filter(|ranged| !has_tested_index(ranged.array_use, ranged.unit)));
@@ -35,7 +40,7 @@ impl<'s> ChangedArrays<'s> {
                 new.mends(&old)
             };
             let rank = bounds[New].len();
-            if bounds[Old].len() != rank || !is_mended(0..rank) || !uses.iter().copied().all(RangedUse::is_unchanged) {
+            if bounds[Old].len() != rank || !is_mended(0..rank) || edited.into_iter().any(has_moved) {
                 continue;
             }
             let was_permuted = self.layouts[array].is_permuted();

@@ -5,7 +5,7 @@
 //! be the [`forgotten`] edit, and if they suit only the new bounds, the edit [`mends`] a fault. The result is in
 //! [`arrays`].
 //!
-//! [`callee_allocations`], [`sizes`], [`relations`] and [`halo_widths`] supply what the text of the
+//! [`callee_allocations`], [`sizes`], [`relations`], [`remappings`] and [`halo_widths`] supply what the text of the
 //! bounds does not show. [`elements`] states the result element by element, and [`initial_values`] checks what a new
 //! kind of declaration loses.
 
@@ -19,6 +19,7 @@ pub(crate) mod halo_widths;
 mod initial_values;
 mod mends;
 mod relations;
+mod remappings;
 pub(crate) mod sizes;
 mod votes;
 mod written;
@@ -89,7 +90,8 @@ impl<'s> ChangedArrays<'s> {
             correspondence: versions.correspondence,
         };
         changes.layouts = deduce_layouts(versions, &changes);
-        changes.withdraw_mended_layouts(versions);
+        changes.keep_mended_indices(versions);
+        changes.follow_halos_of_targets(versions);
         changes.spread_layouts(versions);
 
         for (array, layout) in forgotten::layouts_of_uses(versions, &changes) {

@@ -1,11 +1,13 @@
 //! Shows that a procedure does not depend on an extent of its assumed-shape dummy array.
 
+use camfort_project::workspace::Side::New;
+use camfort_semantics::identity::EntityId;
 use camfort_source::limits::Cutoff;
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
 
 use crate::layout::calls::ProceduresByName;
 use crate::layout::procedures::Dummy;
-use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::affine::{SymbolicSubscript, designators_in_list};
 use crate::snapshot::{ArrayUse, DeclarationKind, Site, UseKind};
 
 /// The maximum number of further procedures through which a dummy array is followed.
@@ -20,15 +22,17 @@ pub(crate) struct NewExtent<'a, 's> {
     pub only_grows: bool,
     /// Whether the further elements hold values of the caller, which must not be overwritten.
     pub has_other_values: bool,
+    /// The actual argument, if it is a whole array.
+    pub actual: Option<&'a EntityId>,
 }
 
-impl NewExtent<'_, '_> {
+impl<'s> NewExtent<'_, 's> {
     /// Returns whether no use of a dummy array can notice the extent.
-    pub(crate) fn is_ignored_by(&self, dummy: Dummy<'_>) -> bool {
+    pub(crate) fn is_ignored_by(&self, dummy: Dummy<'s>) -> bool {
         self.is_ignored_at_depth(dummy, 0)
     }
 
-    fn is_ignored_at_depth(&self, (callee, dummy): Dummy<'_>, depth: usize) -> bool {
+    fn is_ignored_at_depth(&self, (callee, dummy): Dummy<'s>, depth: usize) -> bool {
         let Some(units) = self.calls.units_of(callee) else { return false };
         // In an unchanged file, only a procedure that gets a changed array is sure to have all its uses recorded.
         let is_recorded = depth == 0 || units[0].footprints.is_some();
@@ -47,6 +51,16 @@ impl NewExtent<'_, '_> {
             }
         }
         true
+    }
+
+    /// Returns whether a dummy array declares exactly the new bounds of the actual argument, in the same variables.
+    fn is_needed_by(&self, (callee, dummy): Dummy<'s>) -> bool {
+        let changes = self.calls.changes;
+        let Some(actual) = self.actual.filter(|actual| changes.has_unique_bounds(actual)) else { return false };
+        let owners = changes.size_context(actual, New, None).units;
+        let is_shared = |size| owners.iter().all(|owner| changes.sizes(New).is_shared(size, [callee, owner]));
+        changes.bounds(actual).is_some_and(|[_, bounds]| *bounds == *dummy.bounds)
+            && designators_in_list(&dummy.bounds).all(is_shared)
     }
 
     fn is_ignored_by_use(&self, site: Site<'_, '_>, depth: usize) -> bool {
@@ -82,8 +96,9 @@ impl NewExtent<'_, '_> {
             }
             // `call f(x)` leaves the question to `f`, but in `call f(x+y)` the extent must match that of `y`.
             UseKind::Argument(_, Some(_)) => {
-                let extent = NewExtent { dimension, ..*self };
-                let is_ignored = |dummy| extent.is_ignored_at_depth(dummy, depth + 1);
+                let actual = self.actual.filter(|_| array_use.has_all_elements());
+                let extent = NewExtent { dimension, actual, ..*self };
+                let is_ignored = |dummy| extent.is_needed_by(dummy) || extent.is_ignored_at_depth(dummy, depth + 1);
                 operands.next().is_none() && self.calls.dummy(site.unit, array_use).is_some_and(is_ignored)
             }
             _ => false,

@@ -3,7 +3,7 @@
 //! A use that depends on something that may have moved always needs one. That is an index after a change of a lower
 //! bound, the order or the rank, or else a position in storage. Any other use needs a review only on *evidence*: it
 //! still goes by a *lost* bound, whose name is gone from the new bounds, it may leave the array, it is I/O of the whole
-//! array, or it hands the array to a procedure without source. A statement that the author has rewritten needs none.
+//! array, or it hands the array to a procedure without source. Other edits of its statement clear no use.
 
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::identity::EntityId;
@@ -15,9 +15,9 @@ use crate::layout::shapes::agreement::Meeting;
 use crate::layout::subscripts::UseVerdict;
 use crate::layout::subscripts::loops::UnitLoops;
 use crate::layout::subscripts::ranges::ranges_of;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, designators_in_list, is_zero, shifted};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_zero, shifted};
 use crate::snapshot::footprints::range_ends;
-use crate::snapshot::{ArgumentPosition, ArrayUse, DeclarationKind, UseKind};
+use crate::snapshot::{Action, ArgumentPosition, ArrayUse, DeclarationKind, UseKind};
 
 impl<'s> ComparedStatement<'_, 's> {
     /// Clears a use of a review if nothing that it depends on has moved, and there is no evidence against it. A new
@@ -28,21 +28,17 @@ impl<'s> ComparedStatement<'_, 's> {
         array_use: &ArrayUse,
         context: Option<&UseContext<'s>>,
     ) -> UseVerdict {
-        let old = || self.old_use(array_use, context?);
-        if verdict.class != UseClass::NotCompared
-            || self.may_have_moved(array_use) && !old().is_some_and(|old| self.passes_new_extents([old, array_use]))
-        {
+        if verdict.class != UseClass::NotCompared {
             return verdict;
         }
-        let is_rewritten = || context.is_none_or(|context| self.is_rewritten(array_use, context));
-        if self.trusts_edits && is_rewritten() || !self.has_evidence(&verdict, array_use) {
-            return UseVerdict::up_to_date();
-        }
-        verdict
+        let old = context.and_then(|context| self.old_use(array_use, context));
+        let is_in_place = old.is_some_and(|old| self.passes_new_extents([old, array_use]))
+            || !self.may_have_moved(array_use) && !self.has_evidence(&verdict, array_use);
+        if is_in_place { UseVerdict::up_to_date() } else { verdict }
     }
 
     /// Returns the array of a use, and those that it meets as an operand or as an actual argument.
-    fn arrays_at<'u>(&'u self, array_use: &'u ArrayUse) -> impl Iterator<Item = &'u EntityId> {
+    pub(super) fn arrays_at<'u>(&'u self, array_use: &'u ArrayUse) -> impl Iterator<Item = &'u EntityId> {
         let dummy = self.calls.dummy(self.unit, array_use).map(|(_, dummy)| &dummy.array);
         self.statement.operands_with(array_use).chain([array_use]).map(|operand| &operand.array).chain(dummy)
     }
@@ -64,12 +60,16 @@ impl<'s> ComparedStatement<'_, 's> {
         let counts = Vec::from_iter(old_counts.zip(new_counts));
         let is_passed =
             |(old, new): (&SymbolicSum, &SymbolicSum)| old == new || counts.contains(&(old.clone(), new.clone()));
+        let own_size = SymbolicSum::atom(Atom::intrinsic_call("size", [uses[New].name.clone()]));
+        let passes_any = old.iter().zip(&new).any(|extents @ (old, new)| old != new && is_passed(extents));
         let is_size = |(old, new): &(SymbolicSum, SymbolicSum)| {
-            self.changes.is_size(array, Old, old) && self.changes.is_size(array, New, new)
+            old != new
+                && self.changes.is_size(array, Old, old)
+                && (*new == own_size || self.changes.is_size(array, New, new))
         };
         self.changes.layout(array, 0).keeps_indices()
             && self.calls.dummy(self.unit, uses[New]).is_none()
-            && (counts.iter().any(is_size) || old.iter().zip(&new).rev().skip(1).all(is_passed))
+            && (counts.iter().any(is_size) || passes_any && old.iter().zip(&new).rev().skip(1).all(is_passed))
             && !uses[New].integer_arguments().any(|count| self.is_old_count(array, count))
     }
 
@@ -112,15 +112,16 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    /// Returns whether the statement was edited, or the loops or the index variables that a use goes by.
-    fn is_rewritten(&self, array_use: &ArrayUse, context: &UseContext<'s>) -> bool {
-        let has_same_subscripts = |new: &ArrayUse| {
-            context.has_unedited(new)
-                && self.edits.redefined_name(self.unit, designators_in_list(new.subscript_list())).is_none()
+    /// Returns whether the size or a bound of an array goes into a value of its own, as in `dx = length/size(x)`. In a
+    /// subscript, or beside its array in a call, it only counts the elements.
+    fn takes_size_as_value(&self, inquiry: &ArrayUse) -> bool {
+        let mut uses = self.statement.uses.iter();
+        let is_consumed = match self.statement.head.action {
+            Action::Assignment => true,
+            Action::Other("call") => uses.all(|other| other.array != inquiry.array || other.is_inquiry()),
+            _ => false,
         };
-        self.is_edited(context)
-            || !self.statement.operands_with(array_use).chain([array_use]).all(has_same_subscripts)
-            || ranges_of(array_use, &context.old_loops) != ranges_of(array_use, &context.new_loops)
+        inquiry.is_inquiry() && inquiry.nested_reference.is_none() && is_consumed
     }
 
     /// Returns whether the doubt about a use remains, although only upper ends have changed.
@@ -128,7 +129,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let mut changed = self.arrays_at(array_use).filter(|array| self.changes.is_changed(array));
         let takes_extent = match verdict.cause {
             Some(Cause::Doubt(Doubt::Extents)) => true,
-            Some(Cause::Doubt(Doubt::Intrinsic)) => adapts_to_extent(array_use),
+            Some(Cause::Doubt(Doubt::Intrinsic)) => adapts_to_extent(array_use) && !self.takes_size_as_value(array_use),
             Some(Cause::Doubt(Doubt::Callee))
                 if array_use.spanned_dimensions == 0 || self.calls.missing_callee(self.unit, array_use).is_none() =>
             {

@@ -2,7 +2,7 @@
 //!
 //! Their dimensions must correspond, which the layouts show, and their extents must still agree.
 
-use camfort_project::workspace::Side::New;
+use camfort_project::workspace::Side::{New, Old};
 use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
@@ -15,12 +15,13 @@ use crate::layout::shapes::ShapeChange;
 use crate::layout::shapes::agreement::{Agreement, Meeting, Party};
 use crate::layout::shapes::assumed_shapes::NewExtent;
 use crate::layout::subscripts::UseVerdict;
-use crate::message::{Message, message, quoted};
+use crate::message::{Message, fortran, message, quoted};
 use crate::snapshot::affine::{
-    Atom, SymbolicSubscript, designators_in_list, is_inquiry, is_never_negative, is_zero, names_in_sum,
+    Atom, SymbolicSubscript, SymbolicSum, designators_in_list, is_inquiry, is_never_negative, is_zero, names_in_sum,
+    written,
 };
 use crate::snapshot::footprints::substituted_subscript;
-use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, Site, UseKind, subscripted};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, Provenance, Site, UseKind, subscripted};
 
 /// A use that was a whole array or a section.
 pub(super) struct Operand {
@@ -89,7 +90,7 @@ impl<'s> ComparedStatement<'_, 's> {
             {
                 return Some(UseVerdict::not_compared(Doubt::Layout, message("their dimensions cannot be matched")));
             }
-            if !self.has_caught_up(meeting) {
+            if !self.shapes.is_mended(meeting) {
                 return Some(stale("their dimensions no longer correspond"));
             }
             // The pointer may have viewed `a(n,m)` as `p(1:m,1:n)` on purpose.
@@ -120,13 +121,22 @@ impl<'s> ComparedStatement<'_, 's> {
         } else {
             self.agreement(meeting, arrays)
         };
+        let reallocation = if may_reallocate { self.reallocation(uses) } else { None };
         Some(match agreement {
-            Agreement::Broken { evidence, .. } => {
+            Agreement::Broken { mut evidence, .. } => {
+                evidence.extend(reallocation);
                 UseVerdict { disagreement: Some(evidence), ..stale("their extents no longer match") }
             }
-            Agreement::Unknown if takes_shape && self.has_caught_up(meeting) => return None,
+            Agreement::Unknown if takes_shape && self.shapes.is_mended(meeting) => return None,
             Agreement::Unknown if self.may_still_agree(meeting, uses[0]) => return None,
-            Agreement::Unknown => UseVerdict::not_compared(Doubt::Shapes, message("were not resized in the same way")),
+            Agreement::Unknown => {
+                let doubt = if reallocation.is_some() { Doubt::Reallocation } else { Doubt::Shapes };
+                let disagreement = reallocation.map(|label| vec![label]);
+                UseVerdict {
+                    disagreement,
+                    ..UseVerdict::not_compared(doubt, message("were not resized in the same way"))
+                }
+            }
             Agreement::Kept if (takes_section || takes_expression) && first.shape.has_other_start() => {
                 let message = message!("This may give ", quoted(&uses[0].text()), " its old lower bounds");
                 UseVerdict::not_compared(Doubt::SharedBounds, message)
@@ -136,7 +146,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 UseVerdict::not_compared(Doubt::SharedBounds, message)
             }
             // The extents used to differ, so the old assignment may have reallocated the array.
-            Agreement::Kept if may_reallocate && loses_bounds && !got_same_bounds && self.has_caught_up(meeting) => {
+            Agreement::Kept if may_reallocate && loses_bounds && !got_same_bounds && self.shapes.is_mended(meeting) => {
                 UseVerdict::not_compared(Doubt::SharedBounds, message("may have had other extents"))
             }
             Agreement::Kept if shares_bounds && !have_same_shifts(&first.shape, &second.shape) => {
@@ -146,6 +156,32 @@ impl<'s> ComparedStatement<'_, 's> {
 
             Agreement::Kept => return None,
         })
+    }
+
+    /// Returns a label for the target of an assignment, if other extents give it other lower bounds than its ALLOCATE.
+    fn reallocation(&self, [target, source]: [&ArrayUse; 2]) -> Option<(Provenance, Message)> {
+        let lower_bounds =
+            |array| Some(Vec::from_iter(self.changes.bounds(array)?[New].iter().map(SymbolicSubscript::lower)));
+        if target.operands.is_association || !self.changes.is_allocated(&target.array) {
+            return None;
+        }
+        let own = lower_bounds(&target.array)?;
+        let taken = if target.operands.shares_bounds && source.subscripts.is_none() {
+            lower_bounds(&source.array)?
+        } else {
+            vec![SymbolicSum::constant(1); own.len()]
+        };
+        let (own, taken) = own.iter().zip(&taken).find(|(own, taken)| own != taken)?;
+        let [own, taken] = [own, taken].map(|bound| fortran(&written(bound)));
+        let label = message!(
+            "other extents reallocate ",
+            quoted(&target.name),
+            ", and its lower bound ",
+            own,
+            " becomes ",
+            taken
+        );
+        Some((target.provenance.clone(), label))
     }
 
     /// Returns whether all lower bounds of an array are known to be 1, as those of an expression are.
@@ -225,7 +261,9 @@ impl<'s> ComparedStatement<'_, 's> {
         !shape.is_changed()
             && layout.rank() == shape.axes.len()
             && layout.only_appends_dimensions()
-            && self.shapes.fits(&self.call_meeting(uses, dummies, [shape, &ShapeChange::of_array(&layout)], context))
+            && self
+                .shapes
+                .fits(&self.call_meeting(uses, dummies, [shape, &ShapeChange::of_array(&layout)], context), New)
     }
 
     /// Reports an actual argument of which a dummy array saw only a part, before `x(n)` became `x(:)`.
@@ -245,7 +283,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let is_noticed = |dimension| {
             // `x(n,2)` took the elements as a sequence, so a longer first dimension moves those of the second column.
             let only_grows = dimension + 1 == layout.rank();
-            let extent = NewExtent { calls: self.calls, dimension, only_grows, has_other_values: true };
+            let extent = NewExtent { calls: self.calls, dimension, only_grows, has_other_values: true, actual: None };
             self.shapes.differs_from_old_dummy(meeting, dimension) && !extent.is_ignored_by(dummies[New])
         };
         (0..layout.rank()).any(is_noticed).then(|| ArgumentFault::new(uses[New], dummies[New], None).assumed_extents())
@@ -304,7 +342,7 @@ impl<'s> ComparedStatement<'_, 's> {
             return argument.other_rank(shape.axes.len(), is_unmatched);
         }
         if !shape.old_positions().eq(dummy_shape.old_positions()) {
-            if self.has_caught_up(meeting) {
+            if self.shapes.is_mended(meeting) {
                 // The callee may have viewed `a(n,m)` as `x(m,n)` on purpose, and then gets other elements now.
                 let is_sequence = dummy.kind != DeclarationKind::AssumedShape;
                 let has_same_order =
@@ -312,7 +350,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 return if has_same_order { UseVerdict::up_to_date() } else { argument.other_sequence() };
             }
             // `x(m,n)` needs no edit if the caller now passes the two sizes in the other order.
-            let has_other_extents = self.shapes.change_of_fit(meeting).is_lt();
+            let has_other_extents = self.shapes.fits(meeting, Old) && !self.shapes.fits(meeting, New);
             let may_fit = (gets_other_bounds || is_unmatched) && !has_other_extents;
             // A helper is called with several layouts, so its `x(:,:)` may suit this one too.
             let may_adapt = dummy.kind == DeclarationKind::AssumedShape && self.changes.helper(&dummy.array).is_some();
@@ -335,7 +373,8 @@ impl<'s> ComparedStatement<'_, 's> {
             Agreement::Unknown => argument.unknown_extents(),
             Agreement::Kept if shares_bounds && !have_same_shifts(shape, dummy_shape) => argument.other_shift(),
             Agreement::Kept
-                if self.may_notice_extents(dummies[New], [shape, dummy_shape]) && !self.has_caught_up(meeting) =>
+                if self.may_notice_extents(uses[New], dummies[New], [shape, dummy_shape])
+                    && !self.shapes.is_mended(meeting) =>
             {
                 argument.assumed_extents()
             }
@@ -345,12 +384,18 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Returns whether an assumed-shape dummy array gets other extents, and its procedure may depend on them. If it has
     /// followed its actual argument, its uses are compared instead.
-    fn may_notice_extents(&self, dummy: Dummy<'_>, [shape, dummy_shape]: [&ShapeChange; 2]) -> bool {
+    fn may_notice_extents(
+        &self,
+        argument: &ArrayUse,
+        dummy: Dummy<'s>,
+        [shape, dummy_shape]: [&ShapeChange; 2],
+    ) -> bool {
+        let actual = argument.has_all_elements().then_some(&argument.array);
         let mut axes = shape.axes.iter().zip(&dummy_shape.axes).enumerate();
         dummy.1.kind == DeclarationKind::AssumedShape
             && axes.any(|(dimension, (axis, dummy_axis))| {
                 let only_grows = axis.growth.as_ref().is_some_and(|[_, above]| is_never_negative(above));
-                let extent = NewExtent { calls: self.calls, dimension, only_grows, has_other_values: false };
+                let extent = NewExtent { calls: self.calls, dimension, only_grows, has_other_values: false, actual };
                 axis.is_resized() && !axis.grows_like(dummy_axis) && !extent.is_ignored_by(dummy)
             })
     }
@@ -392,11 +437,6 @@ impl<'s> ComparedStatement<'_, 's> {
             return Agreement::Kept;
         }
         self.shapes.compare(meeting)
-    }
-
-    /// Returns whether more extents of two arrays are known to be equal than before, so the edit has repaired them.
-    fn has_caught_up(&self, meeting: &Meeting<'_, 's>) -> bool {
-        self.shapes.change_of_fit(meeting).is_gt()
     }
 
     fn may_have_other_dimensions(&self, arrays: [&EntityId; 2]) -> bool {

@@ -5,6 +5,7 @@ mod conversions;
 mod edited_indices;
 mod evidence;
 mod meetings;
+mod mends;
 mod merged_sections;
 mod old_sections;
 mod reach;
@@ -20,7 +21,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::meetings::Operand;
 use super::ChangedArrays;
-use super::array_report::{ArrayReports, ComparedUse, Doubt, UseClass};
+use super::array_report::{ArrayReports, ComparedUse, Consumer, Doubt, UseClass};
 use super::calls::ProceduresByName;
 use super::repair::UseRepair;
 use super::shapes::ShapeChange;
@@ -29,7 +30,7 @@ use super::storage::contiguity::Contiguity;
 use super::subscripts::loops::UnitLoops;
 use super::subscripts::new_dimensions::NewDimensions;
 use super::subscripts::own_bounds::{asks_own_array, margin};
-use super::subscripts::ranges::{Misfit, ranges_of};
+use super::subscripts::ranges::ranges_of;
 use super::subscripts::removed_uses::RemovedUses;
 use super::subscripts::sections::ConvertedUse;
 use super::subscripts::setters::Setters;
@@ -58,8 +59,7 @@ pub(crate) struct ComparedStatement<'a, 's> {
     pub loops: &'a UnitLoops<'a, 's>,
     pub new_dimensions: &'a NewDimensions<'s>,
     pub removed_uses: &'a RemovedUses<'s>,
-    /// Whether a rewritten statement may pass. A repair must not trust its own edits.
-    pub trusts_edits: bool,
+
     /// The index of the statement in its unit.
     pub index: usize,
     /// The statement, or a copy in which a repair is tried.
@@ -130,6 +130,8 @@ impl<'s> ComparedStatement<'_, 's> {
             evidence: disagreement.unwrap_or_default(),
             cause,
             repair,
+            consumer: Consumer::new(&array_use.role),
+            leader: self.arrays_at(array_use).find(|array| self.changes.is_changed(array)).cloned(),
             statement_location: self.statement.provenance.clone(),
             branch: array_use.subscripts.is_some().then_some(self.statement.branch),
             ..ComparedUse::new(class, &array_use.provenance, &self.unit.path, message.into_message())
@@ -308,7 +310,7 @@ impl<'s> ComparedStatement<'_, 's> {
             }
             if !verdict.class.is_fault() {
                 by_subscripts = verdict;
-            } else if !self.is_mended(pair, context) {
+            } else if let Some(verdict) = self.unless_mended(verdict, pair, context) {
                 return (verdict, shape);
             }
         }
@@ -320,10 +322,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
         let opens_loop = self.statement.is_loop_header();
         let verdict = match shape.consumer_verdict(old, new, opens_loop) {
-            // An edited test of the size is new code, and has no old version to be compared with.
-            Some(verdict) if verdict.class == UseClass::NotCompared && new.is_inquiry() && self.is_edited(context) => {
-                UseVerdict::up_to_date()
-            }
+            Some(_) if new.role == UseKind::Namelist && self.reads_old_input(new, layout) => UseVerdict::up_to_date(),
             // Unlike an initial value, a DATA statement has no rank.
             Some(_) if self.statement.is_data() && shape.keeps_sequence() => UseVerdict::up_to_date(),
             // An edited DATA statement gives the new elements at the very end their values.
@@ -402,11 +401,9 @@ impl<'s> ComparedStatement<'_, 's> {
             && new.subscripts.as_ref().is_some_and(|subscripts| subscripts.iter().enumerate().all(is_as_before))
     }
 
-    /// Returns whether the edited subscripts of an unchanged array fit its bounds, and the old ones did not.
-    fn is_mended(&self, UsePair { old, new, layout, bounds, .. }: UsePair<'_>, context: &UseContext<'_>) -> bool {
-        let (Some([_, bounds]), true) = (bounds, layout.is_identity()) else { return false };
-        let misfit = |array_use, loops| Misfit::new(bounds, [&ranges_of(array_use, loops)[..]]);
-        misfit(new, &context.new_loops).mends(&misfit(old, &context.old_loops))
+    /// Returns whether old input sets the same elements of an item of a namelist: it has only grown at its very end.
+    fn reads_old_input(&self, item: &ArrayUse, layout: &LayoutChange) -> bool {
+        layout.keeps_positions() && self.changes.only_grows(&item.array)
     }
 
     /// Returns whether a use gets or meets an array constructor with as many values as it has elements.

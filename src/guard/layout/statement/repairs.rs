@@ -115,7 +115,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let uses =
             self.statement.uses.iter().zip(replacements).map(|(stale, replacement)| replacement.applied_to(stale));
         let statement = StatementSnapshot { uses: uses.collect(), ..self.statement.clone() };
-        let verdicts = ComparedStatement { statement: &statement, trusts_edits: false, ..*self }.verdicts(context);
+        let verdicts = ComparedStatement { statement: &statement, ..*self }.verdicts(context);
         (statement, verdicts)
     }
 

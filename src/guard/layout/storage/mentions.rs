@@ -22,13 +22,12 @@ use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArrayUse, Mention, MentionKind, UnitSnapshot};
 
 /// Reports each mention that may concern a changed array, unless its file is built only with a namesake of the owner.
-/// `trusts_edits` says whether a rewritten argument needs no review if no element has moved.
 pub(crate) fn report_mentions(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
     scalars: &FormerScalars<'_>,
     namesakes: &mut NamesakeIndex<'_>,
-    trusts_edits: bool,
+
     arrays: &mut ArrayReports,
 ) {
     let program = versions.new;
@@ -58,7 +57,7 @@ pub(crate) fn report_mentions(
                 // A call needs a review only on evidence, if the dummy array has all its elements in place.
                 let is_cleared = mention.kind.is_indirect_call()
                     && layout.keeps_positions()
-                    && (is_rewritten && trusts_edits || changes.has_unrelated_ends(array));
+                    && (is_rewritten || changes.has_unrelated_ends(array));
                 if is_cleared || namesakes.declaring(array).hides(array, &unit.file) {
                     continue;
                 }

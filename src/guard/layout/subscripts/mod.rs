@@ -5,6 +5,7 @@
 //! the subscripts outside statements.
 
 pub(crate) mod directives;
+mod interiors;
 pub(crate) mod loops;
 pub(crate) mod new_dimensions;
 pub(crate) mod new_elements;
@@ -222,7 +223,6 @@ enum Mismatch {
     ForeignRank,
     NewRank,
     UnknownLayout,
-    OldRank,
     Subscripts,
 }
 
@@ -247,11 +247,6 @@ impl<'s> UsePair<'s> {
                 let message =
                     message!("The old dimensions of ", quoted(&new.name), " cannot be matched to the new ones");
                 UseVerdict::not_compared(Doubt::Layout, message)
-            }
-            Mismatch::OldRank => {
-                let message =
-                    message!(quoted(&new.name), " had ", counted(old_subscripts.len(), "subscript"), " before");
-                UseVerdict::not_compared(Doubt::Subscripts, message)
             }
             Mismatch::Subscripts if new.subscripts.is_none() => {
                 let message = message!(quoted(&new.name), " is now used as a whole array, but had subscripts before");
@@ -286,8 +281,9 @@ impl<'s> UsePair<'s> {
         if !layout.is_known {
             return Some(Mismatch::UnknownLayout);
         }
+        // The use did not have the old rank, and has the new one.
         if old_rank != layout.old_rank {
-            return Some(Mismatch::OldRank);
+            return None;
         }
 
         // The ALLOCATE statement that defines the new layout cannot disagree with it.

@@ -5,19 +5,22 @@
 //!
 //! - a number that was the old end, as in `do s = 1, 4` after `a(4)` has become `a(5)`;
 //! - a subscript of `u(n+2*ng)` that does not depend on `ng`, although the interior has moved with it;
+//! - a use that stays where it was, although another has moved from `1:n` to `2:n+1`;
 //! - a read of a new end that no statement sets, although one sets the old end, and the reverse.
 
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
+use super::interiors::{InteriorMove, interior_moves};
 use super::ranges::{RangedUse, has_tested_index, may_contain, ranged_uses, reads_values};
 use crate::align::AlignedVersions;
 use crate::influence::Influence;
 use crate::layout::ChangedArrays;
 use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
+use crate::layout::calls::ProceduresByName;
 use crate::layout::changes::sizes::is_padded_by;
-use crate::message::{Message, message, quoted};
+use crate::message::{Message, fortran, message, quoted};
 use crate::snapshot::affine::{
     Atom, SymbolicSubscript, SymbolicSum, designators_in_list, designators_in_sum, is_inquiry, names_in_sum, written,
 };
@@ -27,19 +30,23 @@ use crate::snapshot::{UnitSnapshot, UseKind};
 /// Reports the uses that may have been forgotten. Returns the resized arrays, whose uses must all be recorded.
 pub(crate) fn report_new_elements<'c, 's>(
     versions: &AlignedVersions<'s>,
-    changes: &'c ChangedArrays<'s>,
+    calls: &ProceduresByName<'c, 's>,
     edits: &Influence,
     arrays: &mut ArrayReports,
 ) -> Vec<&'c EntityId> {
+    let changes = calls.changes;
     let resized =
         changes.declared_arrays().filter_map(|array| Some((array, ResizedArray::new(array, changes, edits)?)));
     let resized = FxHashMap::from_iter(resized);
     if resized.is_empty() {
         return Vec::new();
     }
-    for (array, uses) in ranged_uses(versions, changes, &|array| resized.contains_key(array)) {
-        for ranged in &uses {
-            let Some(message) = resized[array].doubt(ranged, &uses) else { continue };
+    let all_uses = ranged_uses(versions, changes, &|array| resized.contains_key(array));
+    let moves = interior_moves(&all_uses, calls);
+    for (&array, uses) in &all_uses {
+        for ranged in uses {
+            let left_behind = || resized[array].left_behind(ranged, moves.get(array)?);
+            let Some(message) = resized[array].doubt(ranged, uses).or_else(left_behind) else { continue };
             let place = &ranged.array_use.provenance;
             let reports = &mut arrays.entry(array).uses;
             // The comparison of the statement may have found a fault already.
@@ -51,7 +58,7 @@ pub(crate) fn report_new_elements<'c, 's>(
     resized.into_keys().collect()
 }
 
-/// An array that has gained or lost a known number of elements at some end.
+/// An array that has gained or lost elements at some end.
 struct ResizedArray<'c, 's> {
     array: &'c EntityId,
     changes: &'c ChangedArrays<'s>,
@@ -72,7 +79,8 @@ impl<'c, 's> ResizedArray<'c, 's> {
         let mut resized = ResizedArray { array, changes, edits, bounds: Default::default() };
         resized.bounds =
             [Old, New].map(|side| written[side].iter().map(|bounds| resized.folded(bounds, side, None)).collect());
-        (0..written[New].len()).any(|dimension| resized.growth(dimension) != [0, 0]).then_some(resized)
+        let has_grown = (0..written[New].len()).any(|dimension| resized.growth(dimension) != [0, 0]);
+        (has_grown || changes.is_changed(array)).then_some(resized)
     }
 
     fn folded(&self, range: &SymbolicSubscript, side: Side, unit: Option<&'s UnitSnapshot>) -> SymbolicSubscript {
@@ -114,6 +122,19 @@ impl<'c, 's> ResizedArray<'c, 's> {
             let end = message!(" the new ", end, " end of dimension ", dimension + 1);
             Some(message!(text(), verb, end, ", but only the old one is ", lack))
         })
+    }
+
+    /// Returns the reason to review a use that has not followed a move of the interior.
+    fn left_behind(&self, ranged: &RangedUse<'s>, moves: &[InteriorMove]) -> Option<Message> {
+        let stays = |moved: &&InteriorMove| !self.follows_width(ranged, moved.dimension);
+        let [old, new] = moves.iter().find(stays)?.ranges.each_ref().map(fortran);
+        Some(message!(
+            quoted(&ranged.array_use.text()),
+            " is as before, but another use has moved from ",
+            old,
+            " to ",
+            new
+        ))
     }
 
     /// Returns the width of a halo that is counted from 1 and has changed, if an unchanged subscript does not follow

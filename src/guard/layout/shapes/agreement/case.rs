@@ -277,14 +277,18 @@ impl<'s> Case<'_, 's> {
         party.shapes[Old].len() == party.shapes[New].len() && (new.leads_to_use || is_left_behind([old, new]))
     }
 
-    /// Counts the dimensions whose extents are not known to be equal. For `x(0:)`, only the lower bound can be.
-    pub(super) fn unequal_extents(&self, side: Side) -> usize {
+    /// Returns whether the extents are known to be equal. For `x(0:)`, the lower bound counts instead, but `x(:)`
+    /// alone shows nothing.
+    pub(super) fn fits(&self, side: Side) -> bool {
         let [rank, other_rank] = self.shapes(side).map(|shape| shape.dimensions.len());
-        let is_equal = |dimension: &usize| match self.extent_difference(side, *dimension) {
+        let is_equal = |dimension| match self.extent_difference(side, dimension) {
             Some(difference) => self.relation(side, &difference) == Relation::Equal,
-            None => self.has_same_start(side, *dimension) && self.shapes(side)[1].has_own_start(*dimension),
+            None => self.has_same_start(side, dimension),
         };
-        (0..rank.max(other_rank)).filter(|dimension| !is_equal(dimension)).count()
+        let is_stated = |dimension| {
+            self.extent_difference(side, dimension).is_some() || self.shapes(side)[1].has_own_start(dimension)
+        };
+        rank == other_rank && (0..rank).all(is_equal) && (0..rank).any(is_stated)
     }
 
     /// Returns whether the first array has another extent than the second used to have, as `g(10)` has for `w(6)`.

@@ -11,7 +11,6 @@ mod case;
 mod shapes;
 
 use std::cell::OnceCell;
-use std::cmp::Ordering;
 
 use camfort_project::workspace::Side::{self, New, Old};
 
@@ -124,16 +123,14 @@ impl<'a, 's> ShapeComparer<'a, 's> {
         Party { name, shapes: [Old, New].map(shapes), axes: change.axes.clone(), dummy: None }
     }
 
-    /// Compares the number of extents that are known to be equal with the old number. `Greater` is a better fit.
-    pub(crate) fn change_of_fit(&self, meeting: &Meeting<'_, 's>) -> Ordering {
-        let cases = self.cases(meeting);
-        let [old, new] = [Old, New].map(|side| cases.iter().map(|case| case.unequal_extents(side)).min());
-        old.cmp(&new)
+    /// Returns whether all extents of two arrays are known to be equal in one version.
+    pub(crate) fn fits(&self, meeting: &Meeting<'_, 's>, side: Side) -> bool {
+        self.cases(meeting).iter().all(|case| case.fits(side))
     }
 
-    /// Returns whether all extents of two arrays are known to be equal now.
-    pub(crate) fn fits(&self, meeting: &Meeting<'_, 's>) -> bool {
-        self.cases(meeting).iter().all(|case| case.unequal_extents(New) == 0)
+    /// Returns whether two arrays provably fit each other now, which could not be proved before.
+    pub(crate) fn is_mended(&self, meeting: &Meeting<'_, 's>) -> bool {
+        self.fits(meeting, New) && !self.fits(meeting, Old)
     }
 
     /// Returns whether two arrays are known to have had equal extents in a dimension in which one of them is resized.

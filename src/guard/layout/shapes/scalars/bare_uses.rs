@@ -138,6 +138,8 @@ impl<'s> UnitUses<'_, 's> {
             UseKind::Argument(_, Some(_)) => self.calls.dummy(self.loops.unit(), bare).is_some(),
             UseKind::Argument(function, None) => bare.is_inquiry() || suits_arrays(function.text()),
             UseKind::Inquiry(..) => true,
+            // Old input sets the first element.
+            UseKind::Namelist => true,
             // An initial value must conform to its array, but a DATA statement may fill a part of it.
             UseKind::Data => !statement.is_data(),
             _ => false,
