@@ -235,7 +235,7 @@ impl Baseline {
 /// Returns the message and the remarks of a finding on one line.
 fn description(finding: &Finding) -> String {
     let sentences = Vec::from_iter([finding.message.as_str()].into_iter().chain(finding.remarks()));
-    sentences.join("; ").replace(char::is_control, " ")
+    sentences.join("; ").replace("?; ", "? ").replace(char::is_control, " ")
 }
 
 /// Parses one line of a baseline.

@@ -45,6 +45,7 @@ fn mentions(array: &EntityId, program: &Snapshot, texts: &[(&SourceText, FileWor
         return None;
     }
     let name = if is_local { owner.path.name() } else { array.name() };
+    texts.iter().find(|(_, words)| words.contains(name))?;
     let providers = providers(array, owner, program, texts);
 
     // The text may belong to another copy of the program, with a unit of its own in place of the owner.

@@ -119,7 +119,7 @@ impl Causes {
         self.questions.contains_key(&(array.clone(), finding.location.clone()))
     }
 
-    /// Takes the reviews out of some [merged](Self::merge) groups, and returns them as questions, the most urgent first.
+    /// Takes the reviews out of [merged](Self::merge) groups, and returns them as questions, the most urgent first.
     pub fn take_questions(&self, groups: &mut [ArrayFindings]) -> Vec<Finding> {
         let mut questions = Vec::new();
         for ArrayFindings { array, uses, .. } in groups {

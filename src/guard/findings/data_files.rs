@@ -4,14 +4,18 @@ use camfort_diagnostics::Location;
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::{InputOutput, IoOperation, StatementId, StatementKind, Tree};
 
+use rustc_hash::FxHashMap;
+
 use crate::layout::array_report::{ArrayReport, Consumer, DataFile, UseClass};
 use crate::record::Sources;
 
 /// Adds its file to each review of an item of an I/O statement.
 pub(super) fn name_files(sources: Sources<'_>, arrays: &mut [ArrayReport]) {
+    let mut by_statement = FxHashMap::default();
     for report in arrays.iter_mut().flat_map(|array| &mut array.uses) {
         if let (UseClass::NotCompared, Consumer::Transfer(file)) = (report.class, &mut report.consumer) {
-            *file = data_file(sources, &report.location.location());
+            let look_up = || data_file(sources, &report.location.location());
+            file.clone_from(by_statement.entry(report.statement_location.location()).or_insert_with(look_up));
         }
     }
 }

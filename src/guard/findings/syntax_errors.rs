@@ -29,7 +29,7 @@ pub(super) fn new_syntax_errors([old, new]: [&[(String, Finding)]; 2], versions:
     errors
 }
 
-/// Returns whether one edit has replaced an old line by a new one.
+/// Returns whether a new line has the place of an old one among the lines of an edit.
 fn is_replaced_by(places: [&Location; 2], versions: &Versions) -> bool {
     if places[Old].path.file_name() != places[New].path.file_name() {
         return false;
@@ -37,9 +37,10 @@ fn is_replaced_by(places: [&Location; 2], versions: &Versions) -> bool {
     let programs = [&versions.old, &versions.new];
     let texts = [Old, New].map(|side| programs[side].options.files.read(&places[side].path).unwrap_or_default());
     let [old, new] = texts.each_ref().map(|text| Vec::from_iter(text.split(|&byte| byte == b'\n')));
-    let has_place =
-        |side: Side, lines: &[Range<usize>; 2]| lines[side].contains(&(places[side].start.line as usize - 1));
-    hunks(&old, &new).iter().any(|hunk| has_place(Old, hunk) && has_place(New, hunk))
+    let offset = |side: Side, hunk: &[Range<usize>; 2]| {
+        hunk[side].clone().position(|index| index + 1 == places[side].start.line as usize)
+    };
+    hunks(&old, &new).iter().any(|hunk| offset(Old, hunk).is_some() && offset(Old, hunk) == offset(New, hunk))
 }
 
 /// Returns whether a line starts with punctuation, such as `??`, with which a statement of a program starts too. No

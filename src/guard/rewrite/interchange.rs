@@ -2,8 +2,8 @@
 //! memory.
 //!
 //! The loops must be perfectly nested and rectangular, have no directive, and their iterations must be independent.
-//! Any order of the iterations then gives the same results, bit for bit. Each configuration of the preprocessor is
-//! tested by itself, and all must agree.
+//! Any order of the iterations then gives the same results, bit for bit; only the counters of an empty loop end
+//! with other values. Each configuration of the preprocessor is tested by itself, and all must agree.
 
 use std::cmp::Reverse;
 
@@ -245,8 +245,8 @@ impl<'w> FileWriter<'w> {
             && !self.may_overlap(&accesses)
     }
 
-    /// Returns whether a unit reads a variable of a module or of COMMON only in the loops that it counts. An interchange
-    /// leaves such a counter with its old value, unless one of the loops is empty.
+    /// Returns whether a unit reads a variable of a module or of COMMON only in the loops that it counts. An
+    /// interchange leaves such a counter with its old value, unless one of the loops is empty.
     fn only_counts(&self, symbol: SymbolId, unit: UnitId) -> bool {
         let (tree, resolved) = (self.recorder.tree, self.recorder.resolved);
         let Unit { first, last, .. } = &tree.units[unit];

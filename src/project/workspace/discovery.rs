@@ -288,9 +288,7 @@ pub(super) fn files_of_any_kind(root: &Path, exclusions: &Exclusions) -> Vec<Pat
 /// Hidden entries, build directories and other worktrees are left out.
 pub(super) fn sources_and_templates(root: &Path) -> Vec<PathBuf> {
     let exclusions = &Exclusions::default();
-    let is_wanted = |directory: &Path| {
-        !exclusions.ignore_rules.is_build_output(directory) && !directory.join("CACHEDIR.TAG").exists()
-    };
+    let is_wanted = |directory: &Path| !exclusions.ignore_rules.is_build_output(directory) && !is_cache(directory);
     let mut files = readable_files(root, exclusions, is_wanted);
     files.retain(|file| (is_fortran(file) || is_template(file)) && !file.file_name().is_some_and(paths::is_hidden));
     files
@@ -298,11 +296,15 @@ pub(super) fn sources_and_templates(root: &Path) -> Vec<PathBuf> {
 
 /// Returns the generated files below a directory, whatever their names.
 pub(super) fn generated_files(root: &Path, exclusions: &Exclusions) -> Vec<PathBuf> {
-    // Cargo and uv mark their directories with this file. These are large, and have only other people's Fortran.
-    let mut files = readable_files(root, exclusions, |directory| !directory.join("CACHEDIR.TAG").exists());
+    let mut files = readable_files(root, exclusions, |directory| !is_cache(directory));
     files.retain(|file| exclusions.is_generated_below(root, file));
     files.retain(|file| file.strip_prefix(root).is_ok_and(|relative_path| !exclusions.skips(root, relative_path)));
     files
+}
+
+/// Returns whether a directory has the mark of Cargo and uv. These are large, and have only other people's Fortran.
+fn is_cache(directory: &Path) -> bool {
+    directory.join("CACHEDIR.TAG").exists()
 }
 
 /// Returns the files in the wanted directories that are neither hidden nor excluded. Links to directories are not

@@ -19,7 +19,8 @@ pub fn is_fortran(path: &Path) -> bool {
 /// Returns whether a build may make a Fortran file from this one, as from `probe.F90.in`. Backups and the output of
 /// tools are named in the same way.
 pub(super) fn is_template(path: &Path) -> bool {
-    let others = ["bak", "d", "gcov", "html", "i", "o", "obj", "old", "orig", "rej", "s", "save"];
+    let others =
+        ["bak", "d", "diff", "gcov", "html", "i", "o", "obj", "old", "orig", "patch", "rej", "s", "save", "swp"];
     is_fortran(&path.with_extension("")) && !has_extension(path, &others)
 }
 

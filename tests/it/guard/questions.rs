@@ -84,12 +84,14 @@ fn the_report_counts_all_arrays_that_a_repair_reaches() {
 
 #[test]
 fn only_a_syntax_error_that_the_edit_has_caused_is_an_error() {
-    let valid = "h(4) = 0\n".repeat(40);
-    let text = &format!(
-        "subroutine bake(h)\nreal :: h(4)\n?? if (verbose) then\nh(1) = = 1\n?? end if\nh(2) = 2\n{valid}end\n"
-    );
-    for (old, new, status) in [("h(1) =", "h(3) =", 3), ("h(2) = 2", "?? include x", 3), ("h(2) = 2", "h(2) = = 2", 1)]
-    {
+    let (broken, foreign) = ("h(1) = = 1", "?? if (verbose) then");
+    for (line, old, new, status) in [
+        (broken, "h(1) =", "h(3) =", 3),
+        (broken, "= 1\nh(2) =", "1\nh(2) = =", 1),
+        (foreign, "h(2) = 2", "?? end if", 3),
+        ("", "h(2) = 2", "?? end if", 1),
+    ] {
+        let text = &format!("subroutine bake(h)\nreal :: h(4)\n{line}\nh(2) = 2\nh(3) = 3\nh(4) = 4\nend\n");
         let folder = committed(&[("a.f90", text)]);
         edit(&folder, "a.f90", old, new);
         expect(&folder, ".", "guard", status, "");

@@ -17,7 +17,7 @@ use crate::layout::subscripts::loops::UnitLoops;
 use crate::layout::subscripts::ranges::ranges_of;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_zero, shifted};
 use crate::snapshot::footprints::range_ends;
-use crate::snapshot::{Action, ArgumentPosition, ArrayUse, DeclarationKind, UseKind};
+use crate::snapshot::{ArgumentPosition, ArrayUse, DeclarationKind, UseKind};
 
 impl<'s> ComparedStatement<'_, 's> {
     /// Clears a use of a review if nothing that it depends on has moved, and there is no evidence against it. A new
@@ -113,15 +113,15 @@ impl<'s> ComparedStatement<'_, 's> {
     }
 
     /// Returns whether the size or a bound of an array goes into a value of its own, as in `dx = length/size(x)`. In a
-    /// subscript, or beside its array in a call, it only counts the elements.
+    /// subscript, a loop header or an ALLOCATE, or beside its array in a call, it only counts the elements.
     fn takes_size_as_value(&self, inquiry: &ArrayUse) -> bool {
-        let mut uses = self.statement.uses.iter();
-        let is_consumed = match self.statement.head.action {
-            Action::Assignment => true,
-            Action::Other("call") => uses.all(|other| other.array != inquiry.array || other.is_inquiry()),
-            _ => false,
+        let is_counted = |other: &ArrayUse| {
+            other.has_bounds() || other.array == inquiry.array && matches!(other.role, UseKind::Argument(_, Some(_)))
         };
-        inquiry.is_inquiry() && inquiry.nested_reference.is_none() && is_consumed
+        inquiry.is_inquiry()
+            && inquiry.nested_reference.is_none()
+            && !self.statement.is_loop_header()
+            && !self.statement.uses.iter().any(is_counted)
     }
 
     /// Returns whether the doubt about a use remains, although only upper ends have changed.

@@ -35,16 +35,10 @@ impl ComparedStatement<'_, '_> {
                 Misfit::new(bounds[side].get(dimension..).unwrap_or_default(), ranges[side].get(dimension..=dimension))
             })
         });
-        // `if (i > 1)` may have kept `a(i-1)` inside the old bounds.
+        // `if (i > 1)` may have kept `a(i-1)` inside the old bounds. So may a mask, so even an overrun needs a review.
         let is_tested = has_tested_index(pair.old, context.old_unit);
         let was_outside = |[old, _]: [Misfit; 2]| old.outside > 0 && !is_tested;
-        // A swap moves all its subscripts together, but each dimension has a shift of its own.
-        let is_proven =
-            misfits.clone().any(was_outside) && (pair.layout.is_permuted() || misfits.clone().all(was_outside));
-        if is_proven && misfits.clone().all(|[_, new]| new == Misfit::default()) {
-            return None;
-        }
-        // `a(1:m,1:n)` suited `a(n,m)` if the two sizes are equal, so a better fit of the names proves nothing.
+        // `a(1:m,1:n)` suited `a(n,m)` if the two sizes are equal, so a better fit of the names is no proof either.
         let [old, new] = [Old, New].map(|side| misfits.clone().map(|misfit| misfit[side].unrelated).sum::<usize>());
         let fits_better = new < old && pair.old.subscripts == pair.new.subscripts;
         if !fits_better && !misfits.clone().any(was_outside) {

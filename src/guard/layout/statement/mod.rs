@@ -59,7 +59,6 @@ pub(crate) struct ComparedStatement<'a, 's> {
     pub loops: &'a UnitLoops<'a, 's>,
     pub new_dimensions: &'a NewDimensions<'s>,
     pub removed_uses: &'a RemovedUses<'s>,
-
     /// The index of the statement in its unit.
     pub index: usize,
     /// The statement, or a copy in which a repair is tried.

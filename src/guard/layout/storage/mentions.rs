@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use camfort_project::workspace::Side::New;
 use camfort_semantics::identity::{DerivedTypeId, EntityId};
 use rustc_hash::FxHashMap;
 
@@ -18,6 +19,7 @@ use crate::layout::shapes::callers::IndirectCalls;
 use crate::layout::shapes::scalars::FormerScalars;
 use crate::layout::subscripts::directives::compare_directive;
 use crate::message::{Message, message, quoted};
+use crate::snapshot::affine::SymbolicSum;
 use crate::snapshot::designators::PartName;
 use crate::snapshot::{ArrayUse, Mention, MentionKind, UnitSnapshot};
 
@@ -27,7 +29,6 @@ pub(crate) fn report_mentions(
     changes: &ChangedArrays<'_>,
     scalars: &FormerScalars<'_>,
     namesakes: &mut NamesakeIndex<'_>,
-
     arrays: &mut ArrayReports,
 ) {
     let program = versions.new;
@@ -52,12 +53,12 @@ pub(crate) fn report_mentions(
             for changed_array in by_name.get(&mention.name.written.borrowed()).into_iter().flatten() {
                 let Some(message) = changed_array.doubt(mention, unit, changes, indirect_calls) else { continue };
                 let ChangedArray { array, layout, .. } = *changed_array;
-                let is_rewritten = matches!(mention.kind, MentionKind::UnknownArgument(..))
-                    && pairs.as_ref().is_none_or(|(old, _)| !old.mentions.contains(mention));
+                let has_new_length = matches!(mention.kind, MentionKind::UnknownArgument(_, Some(length))
+ if changes.is_size(array, New, &SymbolicSum::constant(length.into())));
                 // A call needs a review only on evidence, if the dummy array has all its elements in place.
                 let is_cleared = mention.kind.is_indirect_call()
                     && layout.keeps_positions()
-                    && (is_rewritten || changes.has_unrelated_ends(array));
+                    && (has_new_length || changes.has_unrelated_ends(array));
                 if is_cleared || namesakes.declaring(array).hides(array, &unit.file) {
                     continue;
                 }

@@ -3,12 +3,14 @@
 //! From `u(n)` to `u(n+2)`, the array seems to grow at its upper end. If a loop now sets `u(2:n+1)` in place of
 //! `u(1:n)`, it has a ghost cell at each end instead.
 
+use camfort_project::workspace::Side::Old;
 use camfort_semantics::identity::EntityId;
 use rustc_hash::FxHashMap;
 
 use super::ranges::RangedUse;
 use crate::layout::calls::ProceduresByName;
-use crate::snapshot::affine::{SymbolicSubscript, is_zero, minus};
+use crate::snapshot::affine::{SymbolicSubscript, is_inquiry, is_negative, is_zero, minus, names_in_sum};
+use crate::snapshot::footprints::range_ends;
 
 /// A range of indices whose ends have both moved by the same amount.
 #[derive(Clone)]
@@ -27,7 +29,10 @@ pub(super) fn interior_moves<'s>(
     for (&array, uses) in uses {
         let layout = calls.changes.layout(array, 0);
         let resized = (0..layout.rank()).filter(|&dimension| layout.bounds[dimension].is_resized());
-        let moves = resized.filter_map(|dimension| uses.iter().find_map(|ranged| move_in(ranged, dimension)));
+        let moves = resized.filter_map(|dimension| {
+            let bounds = calls.changes.bounds(array)?[Old].get(dimension)?;
+            uses.iter().find_map(|ranged| move_in(ranged, dimension, bounds))
+        });
         own.insert(array, Vec::from_iter(moves));
     }
 
@@ -45,13 +50,20 @@ pub(super) fn interior_moves<'s>(
     all
 }
 
-fn move_in(ranged: &RangedUse<'_>, dimension: usize) -> Option<InteriorMove> {
-    let ranges = [ranged.old_ranges.as_ref()?.get(dimension)?, ranged.ranges.get(dimension)?];
-    let [SymbolicSubscript::Section(old_first, old_last, _), SymbolicSubscript::Section(first, last, _)] = ranges
-    else {
+/// Returns the move that a use shows in a dimension, given the old bounds of that dimension.
+fn move_in(ranged: &RangedUse<'_>, dimension: usize, bounds: &SymbolicSubscript) -> Option<InteriorMove> {
+    let new = ranged.ranges.get(dimension)?;
+    let old = ranged.old_ranges.as_ref()?.get(dimension).unwrap_or(&SymbolicSubscript::WHOLE);
+    let old = if *old == SymbolicSubscript::WHOLE { &bounds.with_lower_bound() } else { old };
+    let ((old_first, old_last), (first, last)) = (range_ends(old)?, range_ends(new)?);
+    // From `u(n)` to `u(n+1)`, an index only follows the end.
+    if matches!(new, SymbolicSubscript::Index(_)) && new.names().all(|name| bounds.has_name(name)) {
         return None;
-    };
-    let shift = minus(first.as_ref()?, old_first.as_ref()?);
-    let has_moved = !is_zero(&shift) && shift == minus(last.as_ref()?, old_last.as_ref()?);
-    has_moved.then(|| InteriorMove { dimension, ranges: ranges.map(Clone::clone) })
+    }
+
+    let (shift, shift_of_last) = (minus(first, old_first), minus(last, old_last));
+    // `2:size(u)-1` does not show how far its end has moved.
+    let may_move_alike = !is_negative(&shift) && names_in_sum(last).any(is_inquiry);
+    let has_moved = !is_zero(&shift) && (shift == shift_of_last || may_move_alike);
+    has_moved.then(|| InteriorMove { dimension, ranges: [old.clone(), new.clone()] })
 }

@@ -21,6 +21,7 @@ use crate::layout::array_report::{ArrayReports, ComparedUse, Doubt};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::changes::sizes::is_padded_by;
 use crate::message::{Message, fortran, message, quoted};
+use crate::snapshot::DeclarationKind::{AssumedSize, ExplicitShape};
 use crate::snapshot::affine::{
     Atom, SymbolicSubscript, SymbolicSum, designators_in_list, designators_in_sum, is_inquiry, names_in_sum, written,
 };
@@ -45,7 +46,7 @@ pub(crate) fn report_new_elements<'c, 's>(
     let moves = interior_moves(&all_uses, calls);
     for (&array, uses) in &all_uses {
         for ranged in uses {
-            let left_behind = || resized[array].left_behind(ranged, moves.get(array)?);
+            let left_behind = || resized[array].left_behind(ranged, moves.get(array)?, calls);
             let Some(message) = resized[array].doubt(ranged, uses).or_else(left_behind) else { continue };
             let place = &ranged.array_use.provenance;
             let reports = &mut arrays.entry(array).uses;
@@ -125,16 +126,43 @@ impl<'c, 's> ResizedArray<'c, 's> {
     }
 
     /// Returns the reason to review a use that has not followed a move of the interior.
-    fn left_behind(&self, ranged: &RangedUse<'s>, moves: &[InteriorMove]) -> Option<Message> {
-        let stays = |moved: &&InteriorMove| !self.follows_width(ranged, moved.dimension);
-        let [old, new] = moves.iter().find(stays)?.ranges.each_ref().map(fortran);
+    fn left_behind(
+        &self,
+        ranged: &RangedUse<'s>,
+        moves: &[InteriorMove],
+        calls: &ProceduresByName<'_, 's>,
+    ) -> Option<Message> {
+        // `x(n)` and `x(*)` still take the first elements.
+        let takes_start = ranged.old.is_some()
+            && ranged.array_use.has_all_elements()
+            && calls.dummy(ranged.unit, ranged.array_use).is_some_and(|(_, dummy)| {
+                matches!(dummy.kind, ExplicitShape | AssumedSize) && !self.changes.is_changed(&dummy.array)
+            });
+        let moved = moves.iter().find(|moved| takes_start || self.keeps_start(ranged, moved.dimension))?;
+        let [old, new] = moved.ranges.each_ref().map(fortran);
         Some(message!(
             quoted(&ranged.array_use.text()),
-            " is as before, but another use has moved from ",
+            " starts where it did, but another use has moved from ",
             old,
             " to ",
             new
         ))
+    }
+
+    /// Returns whether a subscript has its old first index, and does not run to the new end of its dimension.
+    fn keeps_start(&self, ranged: &RangedUse<'s>, dimension: usize) -> bool {
+        let old = ranged.old_ranges.as_ref().and_then(|ranges| ranges.get(dimension));
+        let Some((old, new)) = old.zip(ranged.ranges.get(dimension)) else { return false };
+        let upper = self.changes.bounds(self.array).and_then(|[_, bounds]| bounds[dimension].upper());
+        let [first, last] = range_ends(new).map_or(new.ends(), |(first, last)| [Some(first), Some(last)]);
+        first == range_ends(old).map_or(old.ends()[0], |(first, _)| Some(first))
+            && first.is_none_or(|first| !self.may_follow(ranged, first))
+            && last.is_some_and(|last| Some(last) != upper && !self.may_follow(ranged, last))
+    }
+
+    /// Returns whether an index of a use depends on an edited size, or on the bounds of an array.
+    fn may_follow(&self, ranged: &RangedUse<'s>, index: &SymbolicSum) -> bool {
+        self.edits.may_change(ranged.unit, designators_in_sum(index)) || names_in_sum(index).any(is_inquiry)
     }
 
     /// Returns the width of a halo that is counted from 1 and has changed, if an unchanged subscript does not follow
@@ -168,9 +196,7 @@ impl<'c, 's> ResizedArray<'c, 's> {
 
     /// Returns whether a subscript was edited, or each of its ends is that of the array or depends on an edited size.
     fn follows_width(&self, ranged: &RangedUse<'s>, dimension: usize) -> bool {
-        let follows = |index: &SymbolicSum| {
-            self.edits.may_change(ranged.unit, designators_in_sum(index)) || names_in_sum(index).any(is_inquiry)
-        };
+        let follows = |index: &SymbolicSum| self.may_follow(ranged, index);
         !ranged.is_unchanged()
             || match ranged.ranges.get(dimension) {
                 Some(SymbolicSubscript::Index(index)) => follows(index),
