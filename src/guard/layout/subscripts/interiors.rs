@@ -64,6 +64,8 @@ fn move_in(ranged: &RangedUse<'_>, dimension: usize, bounds: &SymbolicSubscript)
     let (shift, shift_of_last) = (minus(first, old_first), minus(last, old_last));
     // `2:size(u)-1` does not show how far its end has moved.
     let may_move_alike = !is_negative(&shift) && names_in_sum(last).any(is_inquiry);
-    let has_moved = !is_zero(&shift) && (shift == shift_of_last || may_move_alike);
+    // `lbound(u,1)+1` may be the old first index.
+    let is_shifted = !is_zero(&shift) && !names_in_sum(&shift).any(is_inquiry);
+    let has_moved = is_shifted && (shift == shift_of_last || may_move_alike);
     has_moved.then(|| InteriorMove { dimension, ranges: [old.clone(), new.clone()] })
 }
