@@ -102,8 +102,8 @@ pub enum FormulaKind {
     Followed,
 }
 
-/// The interpretation of returned indices and of indices with several values. Both interpretations are
-/// true, so a specification may use either.
+/// The interpretation of returned indices, of indices with several values, and of those that a call does not change.
+/// Both interpretations are true, so a specification may use either.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum IndexReading {
     /// It has no such index.

@@ -284,7 +284,11 @@ fn index_reading(unit: &UnitContext<'_>, root: &Root) -> IndexReading {
             |(index, value): (usize, &Index)| values[..index].iter().any(|other| other.form == value.form);
         values.iter().any(Index::is_followed) || values.iter().enumerate().any(has_repeated_value)
     };
-    if subscripts.any(is_followed) { IndexReading::Followed } else { IndexReading::Plain }
+    if subscripts.any(is_followed) || unit.values.has_crossed_call() {
+        IndexReading::Followed
+    } else {
+        IndexReading::Plain
+    }
 }
 
 /// Returns the arrays whose reads are all known, each with these reads.

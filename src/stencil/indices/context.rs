@@ -82,6 +82,19 @@ impl<'t> ValueContext<'t> {
         self.memo.call_changes.get_or_compute((call, symbol), || callees.change(self.flow.statements[call], symbol))
     }
 
+    /// Returns whether the value of a scalar is followed across the calls at a position, because none changes it.
+    pub(super) fn survives_call(&self, call: FlowPosition, symbol: SymbolId) -> bool {
+        let survives =
+            (self.follows_indices() || self.follows_all_loops()) && self.call_change(call, symbol) == CallChange::None;
+        self.memo.has_crossed_call.update(|known| known || survives);
+        survives
+    }
+
+    /// Returns whether the value of some scalar has been followed across a call so far.
+    pub fn has_crossed_call(&self) -> bool {
+        self.memo.has_crossed_call.get()
+    }
+
     /// Returns whether the reads in all loops flow to a statement, and not only those in the loops around it.
     pub fn follows_all_loops(&self) -> bool {
         self.is_summarising || self.is_comparing

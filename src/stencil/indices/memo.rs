@@ -50,6 +50,8 @@ pub struct ScalarMemo {
     pub(super) nonlocal_changes: OnceCell<Vec<FlowPosition>>,
     /// The positions of the executable statements that a missing include file follows.
     pub(super) missing_includes: OnceCell<Vec<FlowPosition>>,
+    /// Whether a value has been followed across a call.
+    pub(super) has_crossed_call: Cell<bool>,
     /// The target and the source of each backward jump, sorted by target.
     pub(super) backward_jumps: OnceCell<Vec<(FlowPosition, FlowPosition)>>,
 }

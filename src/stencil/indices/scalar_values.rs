@@ -7,7 +7,6 @@
 use std::cell::LazyCell;
 use std::rc::Rc;
 
-use camfort_project::program::effects::CallChange;
 use camfort_semantics::flow::{
     Definition, DefinitionKind, FlowPosition, ReachingDefinition, SsaValue, VariableId, canonical_symbol, selector_of,
 };
@@ -168,7 +167,7 @@ impl<'t> ValueContext<'t> {
     /// Returns whether a definition stands for a call that turns out not to change its variable.
     fn keeps_value(&self, definition: Definition) -> bool {
         let symbol = self.flow.effects.variables.symbol(definition.variable);
-        is_by_call(definition) && self.call_change(definition.position, symbol) == CallChange::None
+        is_by_call(definition) && self.survives_call(definition.position, symbol)
     }
 
     /// Returns the definitions that reach a use, without the calls that leave an assigned value as it is.

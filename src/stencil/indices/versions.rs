@@ -4,7 +4,6 @@
 //! contains a change. Two statements that see the same version in the same iteration see the same value. This is
 //! coarser than SSA form, but it also covers arrays, components, aliases and the effects of calls.
 
-use camfort_project::program::effects::CallChange;
 use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, SsaValue, VariableId, selector_of};
 use camfort_semantics::names::{Symbol, SymbolId};
 use camfort_source::{Prescanned, words};
@@ -71,7 +70,7 @@ impl ValueContext<'_> {
         let calls = &calls[calls.partition_point(|&call| call < first)..];
         self.hidden_version_with(position, symbol, &|limit| {
             let earlier = &calls[..calls.partition_point(|&call| call <= limit.min(last))];
-            earlier.iter().copied().rfind(|&call| self.call_change(call, symbol) != CallChange::None)
+            earlier.iter().copied().rfind(|&call| !self.survives_call(call, symbol))
         })
     }
 

@@ -276,7 +276,7 @@ impl Infer {
         }
         let is_shared = is_shared(view);
         let statements = BTreeSet::from_iter(candidates.spans().filter(|&span| is_shared(span)));
-        let Combinations { views, untested, .. } = Combinations::new(view, &statements);
+        let Combinations { views, untested, .. } = Combinations::for_votes(view, &statements);
         // A configuration objects to the comment of each included statement for which it proposes none.
         for (combination, _) in &views {
             let (inference, checked_file) = self.infer_in_combination(combination, context, &candidates, &statements);

@@ -275,7 +275,7 @@ fn withdraw_disputed(views: &[FileView<'_>], outcomes: &mut [&mut InferOutcome],
     let is_untried = |&span: &Span| primary.texts().is_in_root(span) && !is_shared(span);
     let statements = BTreeSet::from_iter(candidates.spans().filter(is_untried));
     // Two `#if` branches may change the reads only together, so their combinations vote too.
-    let Combinations { views: combinations, untested, .. } = Combinations::new(primary, &statements);
+    let Combinations { views: combinations, untested, .. } = Combinations::for_votes(primary, &statements);
     for (view, statements) in &combinations {
         let starts = Some(statements.iter().map(|span| span.start).collect());
         ballots.push(Ballot::new(view, starts, &vote(view, &candidates, statements)));

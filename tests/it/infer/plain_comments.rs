@@ -397,3 +397,12 @@ fn a_fixed_index_may_be_written_both_with_a_constant_and_with_a_number() {
     assert!(folder.text("a.f90").contains("fixed(at=m-one, dim=2)"), "{}", folder.text("a.f90"));
     assert_eq!(folder.run(&["check", "--require"]).status, 0);
 }
+
+#[test]
+fn a_comment_may_take_an_index_as_written_although_no_call_changes_it() {
+    let text = "module m\ninteger :: left\ncontains\nsubroutine s(n, w, p)\nreal :: w(n,3), p(2)\nii = 1\ndo l = 1, n\n\
+                call search(ii)\nleft = ii\ndo iv = 1, 3\np(1) = w(left,iv)\n\
+                != access value(dim=1, at=1)*value(dim=2) :: w\np(2) = w(left+1,iv)\ncall show(p)\nend do\nend do\n\
+                end subroutine\nsubroutine show(p)\nreal :: p(2)\nprint *, p\nend subroutine\nend module\n";
+    assert_eq!(Folder::with(&[("a.f90", text)]).run(&["check"]).output, "");
+}

@@ -39,7 +39,13 @@ pub struct Combinations<'p> {
 impl<'p> Combinations<'p> {
     /// Finds the combinations for `statements`, whose spans refer to [`FileView::all_texts`].
     pub fn new(view: &FileView<'p>, statements: &BTreeSet<Span>) -> Self {
-        Combinations::with_surroundings(view, statements, &BTreeMap::new())
+        Combinations::with_surroundings(view, statements, &BTreeMap::new(), false)
+    }
+
+    /// Like [`Self::new`], with the branches of the later users of a scalar. These change no read of the statement
+    /// that assigns it, but they decide which form of comment suits that statement.
+    pub fn for_votes(view: &FileView<'p>, statements: &BTreeSet<Span>) -> Self {
+        Combinations::with_surroundings(view, statements, &BTreeMap::new(), true)
     }
 
     /// Finds the combinations for the statements that have an edited line. Any code of its unit or of a callee may
@@ -61,7 +67,7 @@ impl<'p> Combinations<'p> {
                 }
             }
         }
-        Combinations::with_surroundings(view, &surroundings.keys().copied().collect(), &surroundings)
+        Combinations::with_surroundings(view, &surroundings.keys().copied().collect(), &surroundings, true)
     }
 
     /// `surroundings` has the further code on which some of the statements depend.
@@ -69,6 +75,7 @@ impl<'p> Combinations<'p> {
         view: &FileView<'p>,
         statements: &BTreeSet<Span>,
         surroundings: &BTreeMap<Span, Vec<Span>>,
+        includes_users: bool,
     ) -> Self {
         if view.project().options().max_configurations == 0 || statements.is_empty() || !has_conditional_code(view) {
             return Combinations::default();
@@ -92,7 +99,9 @@ impl<'p> Combinations<'p> {
             dependencies.extend(surroundings.get(&statement).into_iter().flatten());
             let mut interacting = definitions.latest(statement);
             interacting.insert(statement);
-            interacting.extend(definitions.users(statement));
+            if includes_users {
+                interacting.extend(definitions.users(statement));
+            }
 
             let (path, own_lines) = lines(statement);
             dependent_lines.push(DependentLines {
