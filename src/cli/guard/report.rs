@@ -102,9 +102,8 @@ pub(super) fn print_findings(
     }
 
     // After a change of layout, the notes must not bury the errors and the questions.
-    let is_short = |finding: &mut Finding| {
-        is_brief && outcome.comparison.has_changed_layout() && finding.severity == Severity::Note
-    };
+    let has_short_notes = is_brief && outcome.comparison.has_changed_layout();
+    let is_short = |finding: &mut Finding| has_short_notes && finding.severity == Severity::Note;
     let notes = Vec::from_iter(outcome.footprints.extract_if(.., is_short));
     printer.report(&one_line, omitted_notes, &mut document)?;
     let (compared, result_findings) = results.map(|results| (results.compared, results.findings)).unzip();

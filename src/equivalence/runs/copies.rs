@@ -1,4 +1,4 @@
-//! Finds the callees that may change an integer which the edit reads anew, or at another time than before.
+//! Finds the callees that may change an integer which the edited code reads for the first time, or at another point.
 //!
 //! A callee that is not executed is taken to keep all sizes. That would hide the slip in
 //! `n = alive; call drop_last(); total = sum(mass(1:n))`, so such a callee is executed.

@@ -111,18 +111,18 @@ fn statements_with(text: &SourceText, name: &str) -> impl Iterator<Item = Proven
 /// Reports each missing include file among the executable statements that can see an array whose indices have moved.
 fn report_missing_includes(view: &FileView<'_>, arrays: &mut [ArrayReport]) {
     let includes = Vec::from_iter(includes_among_code(view.tree()));
-    if includes.is_empty() {
+    let mut moved = Vec::from_iter(arrays.iter_mut().filter(|report| !report.layout.keeps_indices()));
+    if includes.is_empty() || moved.is_empty() {
         return;
     }
     // A name can be looked up only if the tree knows it.
     let mut tree = view.tree().clone();
-    let mut moved = Vec::from_iter(arrays.iter_mut().filter(|report| !report.layout.keeps_indices()));
     let names = Vec::from_iter(moved.iter().map(|report| tree.names.intern(report.array.name())));
 
     let recorder = FileRecorder::new(&tree, view.names());
     for (line, id) in includes {
         let Some(unit) = tree.unit_of[id].filter(|&unit| tree.units[unit].kind != UnitKind::Module) else { continue };
-        for (ArrayReport { array, uses, .. }, &name) in moved.iter_mut().map(|report| &mut **report).zip(&names) {
+        for (ArrayReport { array, uses, .. }, &name) in moved.iter_mut().zip(&names) {
             // Any variable may have the component.
             if array.is_component() || recorder.referent(id, name, true).entity() == Some(&shared_identity(array)) {
                 let message = message!("This include file is missing, and may use ", quoted(array.name()));

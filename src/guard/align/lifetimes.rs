@@ -90,8 +90,9 @@ fn lifetimes(unit: &UnitSnapshot, array: &EntityId) -> Option<Vec<Range<usize>>>
 }
 
 fn rename(unit: &mut UnitSnapshot, lifetimes: impl Iterator<Item = Range<usize>>, [array, twin]: [&EntityId; 2]) {
-    let declaration = unit.declaration(array).map(|own| ArrayDeclaration { array: twin.clone(), ..own.clone() });
-    unit.arrays.extend(declaration);
+    if let Some(declaration) = unit.declaration(array).cloned() {
+        unit.arrays.push(ArrayDeclaration { array: twin.clone(), ..declaration });
+    }
     let statements = Arc::make_mut(&mut unit.statements);
     for index in lifetimes.flatten() {
         let uses = statements[index].uses.iter_mut().filter(|array_use| array_use.array == *array);

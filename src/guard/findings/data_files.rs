@@ -3,7 +3,6 @@
 use camfort_diagnostics::Location;
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::{InputOutput, IoOperation, StatementId, StatementKind, Tree};
-
 use rustc_hash::FxHashMap;
 
 use crate::layout::array_report::{ArrayReport, Consumer, DataFile, UseClass};

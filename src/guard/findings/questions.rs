@@ -13,7 +13,7 @@ use crate::snapshot::subscripts_text;
 /// The length of the old and the new bounds, in bytes, beyond which a question describes the change in words.
 const MAX_BOUNDS_LENGTH: Hint = 100;
 
-/// That which may depend on the old layout. In real commits, the first kinds were most often the slip.
+/// Code or data that may depend on the old layout. In real commits, the first kinds were most often the slip.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) enum Destination {
     /// The other operands of an array expression.

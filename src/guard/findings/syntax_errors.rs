@@ -14,7 +14,10 @@ pub(super) fn new_syntax_errors([old, new]: [&[(String, Finding)]; 2], versions:
     let key = |(line, finding): &(String, Finding)| (finding.rule, without_layout(line.as_bytes()));
     let mut old = Vec::from_iter(old);
     let mut new = Vec::from_iter(new);
-    new.retain(|error| old.extract_if(.., |known| key(known) == key(error)).next().is_none());
+    new.retain(|error| {
+        let new_key = key(error);
+        old.extract_if(.., |known| key(known) == new_key).next().is_none()
+    });
     new.retain(|(line, error)| {
         let is_same = |(_, known): &mut &(String, Finding)| {
             known.rule == error.rule && is_replaced_by([&known.location, &error.location], versions)

@@ -128,7 +128,7 @@ pub(crate) enum Cause {
     },
 }
 
-/// What takes the elements of a use, as far as a review is concerned.
+/// The kind of statement or procedure that receives the elements of a use. Reviews are grouped by it.
 #[derive(Clone, Debug)]
 pub(crate) enum Consumer {
     /// The use is an allocation.

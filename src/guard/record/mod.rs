@@ -32,8 +32,6 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
-use camfort_source::SourceText;
-
 use camfort_diagnostics::rules::{SOURCE_FORM_GUESSED, SYNTAX};
 use camfort_diagnostics::{Finding, Location, Registry, Rule, Severity, Suppressions};
 use camfort_project::analysis::{Analysis, Context, Session};
@@ -45,6 +43,7 @@ use camfort_project::workspace::{
     is_long_line,
 };
 use camfort_semantics::identity::UnitPath;
+use camfort_source::SourceText;
 use camfort_source::limits::{self, ReachedCutoffs};
 use camfort_source::{Configuration, SourceNote};
 use camfort_stencil::computations::FileReadSummaries;

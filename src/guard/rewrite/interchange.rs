@@ -230,14 +230,16 @@ impl<'w> FileWriter<'w> {
                 let is_plain = matches!(tree.statements[first.statement].kind, StatementKind::Assignment { .. });
                 is_fixed(&first) && first.is_whole && is_in_body && is_plain
             };
-            let is_private = !liveness.is_live_after(&(inner.headers[0]..inner.headers[0] + 1), symbol)
-                && (writes.clone().all(|other| is_fixed(&other)) || writes.clone().next().is_some_and(is_first));
+            let is_private = || {
+                !liveness.is_live_after(&(inner.headers[0]..inner.headers[0] + 1), symbol)
+                    && (writes.clone().all(|other| is_fixed(&other)) || writes.clone().next().is_some_and(is_first))
+            };
             let is_needed = liveness.is_live_after(&(outer.headers[0]..outer.last + 1), symbol);
             !others.any(|other| headers.contains(&other.statement) && other.kind.may_read())
                 && if is_counter {
                     !is_needed || self.only_counts(symbol, outer.unit)
                 } else {
-                    !is_needed && is_private
+                    !is_needed && is_private()
                 }
         };
         ids.len() == loops.len()

@@ -7,7 +7,7 @@ use camfort_semantics::identity::EntityId;
 use super::arrays::ChangedArrays;
 use crate::align::AlignedVersions;
 use crate::layout::shapes::ShapeChange;
-use crate::layout::subscripts::{LoopChange, UsePair};
+use crate::layout::subscripts::UsePair;
 use crate::snapshot::affine::{SymbolicSum, is_zero, plus_scaled};
 
 impl<'s> ChangedArrays<'s> {
@@ -24,13 +24,9 @@ impl<'s> ChangedArrays<'s> {
             };
             let Some(&[old, new]) = uses.iter().find(|[_, new]| pointer.is_combined_with(new)) else { continue };
             let target = ShapeChange::new(UsePair {
-                old,
-                new,
-                layout: &self.layout_of_use(new),
                 bounds: self.bounds(&new.array),
-                loop_change: &LoopChange::default(),
                 may_resize: true,
-                constants: None,
+                ..UsePair::in_same_loops(old, new, &self.layout_of_use(new))
             });
 
             let dimensions = self.layouts.get_mut(&pointer.array).into_iter().flat_map(|layout| &mut layout.bounds);

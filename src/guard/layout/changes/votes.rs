@@ -5,7 +5,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::MatchedUse;
 use crate::align::dimensions::LayoutChange;
-use crate::layout::subscripts::{LoopChange, UsePair};
+use crate::layout::subscripts::UsePair;
 use crate::snapshot::affine::SymbolicSubscript::Index;
 use crate::snapshot::{ArrayUse, StatementSnapshot};
 
@@ -32,16 +32,7 @@ fn votes_for(layout: &LayoutChange, old: &ArrayUse, new: &ArrayUse) -> bool {
         return false;
     }
 
-    let pair = UsePair {
-        old,
-        new,
-        layout,
-        bounds: None,
-        loop_change: &LoopChange::default(),
-        may_resize: false,
-        constants: None,
-    };
-    pair.is_up_to_date()
+    UsePair::in_same_loops(old, new, layout).is_up_to_date()
 }
 
 /// Returns the statements with a use that follows a new layout, and does not fit the old one.

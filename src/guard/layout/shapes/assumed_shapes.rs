@@ -96,7 +96,7 @@ impl<'s> NewExtent<'_, 's> {
             }
             // `call f(x)` leaves the question to `f`, but in `call f(x+y)` the extent must match that of `y`.
             UseKind::Argument(_, Some(_)) => {
-                let actual = self.actual.filter(|_| array_use.has_all_elements());
+                let actual = if array_use.has_all_elements() { self.actual } else { None };
                 let extent = NewExtent { dimension, actual, ..*self };
                 let is_ignored = |dummy| extent.is_needed_by(dummy) || extent.is_ignored_at_depth(dummy, depth + 1);
                 operands.next().is_none() && self.calls.dummy(site.unit, array_use).is_some_and(is_ignored)

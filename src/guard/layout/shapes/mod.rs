@@ -15,7 +15,7 @@ use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass, ResultShape};
 
 use super::array_report::{Doubt, UseClass};
 use super::repair::Replacement;
-use super::subscripts::{LoopChange, UsePair, UseVerdict};
+use super::subscripts::{UsePair, UseVerdict};
 use crate::align::dimensions::{BoundsChange, Growth, LayoutChange};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_inquiry, is_negative, is_status_test, is_zero};
@@ -92,16 +92,7 @@ impl ShapeChange {
         let spanned = layout.common_dimensions().into_iter().filter(|&(dimension, _)| old.spans(dimension));
         let spanned_dimensions = spanned.map(|(_, dimension)| 1_u16.unbounded_shl(dimension as u32)).sum();
         let new = &ArrayUse { subscripts: Some(values.into()), spanned_dimensions, ..old.clone() };
-        let pair = UsePair {
-            old,
-            new,
-            layout,
-            bounds: None,
-            loop_change: &LoopChange::default(),
-            may_resize: true,
-            constants: None,
-        };
-        Some(ShapeChange::new(pair))
+        Some(ShapeChange::new(UsePair { may_resize: true, ..UsePair::in_same_loops(old, new, layout) }))
     }
 
     pub(super) fn of_array(layout: &LayoutChange) -> Self {

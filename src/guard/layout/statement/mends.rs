@@ -38,7 +38,7 @@ impl ComparedStatement<'_, '_> {
         // `if (i > 1)` may have kept `a(i-1)` inside the old bounds. So may a mask, so even an overrun needs a review.
         let is_tested = has_tested_index(pair.old, context.old_unit);
         let was_outside = |[old, _]: [Misfit; 2]| old.outside > 0 && !is_tested;
-        // `a(1:m,1:n)` suited `a(n,m)` if the two sizes are equal, so a better fit of the names is no proof either.
+        // Names that match the new bounds better need a review too: `a(1:m,1:n)` was right for `a(n,m)` if `m == n`.
         let [old, new] = [Old, New].map(|side| misfits.clone().map(|misfit| misfit[side].unrelated).sum::<usize>());
         let fits_better = new < old && pair.old.subscripts == pair.new.subscripts;
         if !fits_better && !misfits.clone().any(was_outside) {

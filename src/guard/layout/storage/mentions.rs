@@ -53,8 +53,12 @@ pub(crate) fn report_mentions(
             for changed_array in by_name.get(&mention.name.written.borrowed()).into_iter().flatten() {
                 let Some(message) = changed_array.doubt(mention, unit, changes, indirect_calls) else { continue };
                 let ChangedArray { array, layout, .. } = *changed_array;
-                let has_new_length = matches!(mention.kind, MentionKind::UnknownArgument(_, Some(length))
- if changes.is_size(array, New, &SymbolicSum::constant(length.into())));
+                let has_new_length = match mention.kind {
+                    MentionKind::UnknownArgument(_, Some(length)) => {
+                        changes.is_size(array, New, &SymbolicSum::constant(length.into()))
+                    }
+                    _ => false,
+                };
                 // A call needs a review only on evidence, if the dummy array has all its elements in place.
                 let is_cleared = mention.kind.is_indirect_call()
                     && layout.keeps_positions()

@@ -17,6 +17,7 @@ pub(crate) mod sections;
 pub(crate) mod setters;
 
 use std::borrow::Cow;
+use std::sync::LazyLock;
 
 use camfort_diagnostics::counts::counted;
 use camfort_project::workspace::Side::{self, New, Old};
@@ -227,6 +228,12 @@ enum Mismatch {
 }
 
 impl<'s> UsePair<'s> {
+    /// Pairs two uses whose loops are taken to be unchanged, without the bounds of their array.
+    pub(super) fn in_same_loops(old: &'s ArrayUse, new: &'s ArrayUse, layout: &'s LayoutChange) -> Self {
+        static NO_CHANGE: LazyLock<LoopChange> = LazyLock::new(LoopChange::default);
+        UsePair { old, new, layout, bounds: None, loop_change: &NO_CHANGE, may_resize: false, constants: None }
+    }
+
     /// Classifies the subscripts of a use. A whole array counts as a section of all its elements.
     pub(super) fn verdict(self) -> UseVerdict {
         let UsePair { new, layout, .. } = self;

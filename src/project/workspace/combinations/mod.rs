@@ -213,7 +213,8 @@ pub fn skipped_names(view: &FileView<'_>, views: &[FileView<'_>]) -> FxHashSet<C
         known_count = names.len();
         for tree in views.iter().map(FileView::tree) {
             for (id, statement) in tree.statements.iter_enumerated() {
-                if let Some(unit) = tree.unit_of[id].filter(|_| !matches!(statement.kind, declarative!()))
+                if let Some(unit) = tree.unit_of[id]
+                    && !matches!(statement.kind, declarative!())
                     && !names.contains(tree.unit_name_text(unit))
                     && tree.source.texts.is_in_root(statement.span)
                     && mentions_any(tree.source.texts.bytes(statement.span), &names)

@@ -31,7 +31,7 @@ use crate::align::AlignedVersions;
 use crate::align::dimensions::{Growth, LayoutChange, extent};
 use crate::layout::procedures::Dummy;
 use crate::layout::shapes::ShapeChange;
-use crate::layout::subscripts::{LoopChange, UsePair};
+use crate::layout::subscripts::UsePair;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_zero, renamed_sum, variables_in_sum};
 use crate::snapshot::footprints::{substituted, substituted_subscript};
 use crate::snapshot::{ArrayDeclaration, ArrayUse, DeclarationKind, UnitSnapshot, UseKind};
@@ -313,16 +313,8 @@ impl<'s> ChangedArrays<'s> {
             End::Use(uses) => uses,
         };
         let layout = &self.layout_of_use(new);
-        let loop_change = &LoopChange::default();
-        let pair = UsePair {
-            old,
-            new,
-            layout,
-            bounds: self.bounds(&new.array),
-            loop_change,
-            may_resize: true,
-            constants: None,
-        };
+        let pair =
+            UsePair { bounds: self.bounds(&new.array), may_resize: true, ..UsePair::in_same_loops(old, new, layout) };
         if !layout.is_known {
             None
         } else if new.subscripts.is_none() && new.axes().len() != layout.rank() {
