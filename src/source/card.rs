@@ -2,6 +2,7 @@
 
 use super::classes::{first_nonblank, is_blank};
 use super::comments::is_comment_in_fixed_form;
+use super::form::SourceForm;
 
 /// The classification of a fixed-form line by its columns. All indices are byte offsets within the line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -63,6 +64,11 @@ pub(super) fn read_card(line: &[u8], line_length: Option<u32>) -> Card {
         Some(b'i' | b'I') if is_include_line(&line[5..]) => initial_card(line, 5, 5, text_end),
         Some(_) => Card::Continuation { text_start: 6, text_end: text_end.max(6) },
     }
+}
+
+/// Returns whether a line is a continuation line of fixed form.
+pub fn has_continuation_mark(line: &[u8], form: SourceForm) -> bool {
+    form == SourceForm::Fixed && matches!(read_card(line, None), Card::Continuation { .. })
 }
 
 /// Returns whether a piece of text begins with INCLUDE and a quote.

@@ -41,6 +41,7 @@ pub mod span;
 mod tests;
 mod word_search;
 
+pub use card::has_continuation_mark;
 pub use classes::indentation;
 pub use comments::{
     append_conditional_code, conditional_code, cuda_attribute, cuda_conditional_code, is_comment_in_fixed_form,

@@ -362,17 +362,17 @@ impl GuardRun<'_> {
         let source = (source, &recordings.new.coverage);
         let counts = report::print_findings(outcome, overview, results, output_settings, source, terminal)?;
         let error_count = counts.count_with_severity(Severity::Error);
+        let option = if staged { " in place of --staged" } else { "" };
         if let Some(summary) = closing_lines.last_mut() {
             let errors = (error_count > 0).then(|| counted(error_count, "error"));
             let reviews = (counts.reviews > 0).then(|| format!("{} to review", counted(counts.reviews, "warning")));
-            *summary = joined_clauses([summary.clone()].into_iter().chain(errors).chain(reviews));
+            let advice = (error_count == 0 && counts.reviews > 0)
+                .then(|| format!("then accept them with --write-baseline{option}"));
+            *summary = joined_clauses([summary.clone()].into_iter().chain(errors).chain(reviews).chain(advice));
         }
         closing_lines.push(accepted);
-        let option = if staged { " in place of --staged" } else { "" };
         if same_results.is_some() && error_count > 0 {
             closing_lines.push(format!("to accept these findings, repeat the command with --write-baseline{option}"));
-        } else if error_count == 0 && counts.reviews > 0 {
-            closing_lines.push(format!("review these warnings, and then accept them with --write-baseline{option}"));
         }
         closing_lines.retain(|line| !line.is_empty());
         if !output_options.quiet {

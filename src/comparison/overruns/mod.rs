@@ -314,6 +314,6 @@ fn merge(cause: &IndexChange, mut findings: Vec<Finding>) -> Option<Finding> {
     }
 
     merged.withhold_replacement("it would correct only some of the places");
-    add_places(&mut merged, "statement", others.iter().map(|other| other.suspect_location().clone()).collect());
+    add_places(&mut merged, ("statement", ""), others.iter().map(|other| other.suspect_location().clone()).collect());
     Some(merged)
 }

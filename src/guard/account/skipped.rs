@@ -22,12 +22,17 @@ use crate::snapshot::{Provenance, Snapshot, UnitSnapshot};
 
 pub(super) fn report_skipped_text(sources: Sources<'_>, arrays: &mut [ArrayReport]) {
     let Sources { recordings, versions, .. } = sources;
-    let texts = recordings.skipped_texts.get_or_init(|| versions.skipped_texts());
-    let cache = WordCache::default();
-    let scanner = WordScanner::new(&versions.new.options, &cache);
-    let texts = Vec::from_iter(texts.iter().map(|text| (text, scanner.words(text))));
+    let texts = recordings.skipped_texts.get_or_init(|| {
+        let cache = WordCache::default();
+        let scanner = WordScanner::new(&versions.new.options, &cache);
+        let with_words = |text| {
+            let words = scanner.words(&text);
+            (text, words)
+        };
+        versions.skipped_texts().into_iter().map(with_words).collect()
+    });
     for report in arrays.iter_mut().filter(|report| report.is_changed() && !texts.is_empty()) {
-        report.uses.extend(mentions(&report.array, &recordings.new.snapshot, &texts).into_iter().flatten());
+        report.uses.extend(mentions(&report.array, &recordings.new.snapshot, texts).into_iter().flatten());
     }
 
     let gaps = recordings.new.coverage.gaps().iter().filter(|gap| matches!(gap.cause, GapCause::MissingInclude(_)));
@@ -38,7 +43,7 @@ pub(super) fn report_skipped_text(sources: Sources<'_>, arrays: &mut [ArrayRepor
 }
 
 /// Returns a review for each statement of the skipped texts that names an array, or the procedure that gets it.
-fn mentions(array: &EntityId, program: &Snapshot, texts: &[(&SourceText, FileWords)]) -> Option<Vec<ComparedUse>> {
+fn mentions(array: &EntityId, program: &Snapshot, texts: &[(SourceText, FileWords)]) -> Option<Vec<ComparedUse>> {
     let owner = program.units.iter().find(|unit| unit.declares(array))?;
     let is_local = array.unit().is_some() && owner.kind != UnitKind::Module;
     if is_local && !owner.declaration(array)?.is_dummy_or_result {
@@ -71,7 +76,7 @@ fn providers(
     array: &EntityId,
     owner: &UnitSnapshot,
     program: &Snapshot,
-    texts: &[(&SourceText, FileWords)],
+    texts: &[(SourceText, FileWords)],
 ) -> FileWords {
     let mut providers = FileWords::default();
     providers.add_defined(match array.common_block() {

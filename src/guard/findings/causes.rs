@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Location, Note, Suppressions, paths};
 use camfort_semantics::identity::EntityId;
+use camfort_source::join_with_and;
 use camfort_source::limits::Hint;
 use rustc_hash::FxHashMap;
 
@@ -155,12 +156,13 @@ impl Causes {
         finding.add_remark(format!("The same applies to {others}: {}", names.join(", ")));
     }
 
-    /// Names the arrays of the further uses that a finding about `first` stands for, unless there are no others.
-    fn add_names(&self, finding: &mut Finding, first: &EntityId, arrays: &[&EntityId]) {
-        if arrays.iter().any(|&array| array != first) {
-            let names = BTreeSet::from_iter(arrays.iter().map(|&array| self.names[array].as_str()));
-            finding.add_remark(format!("These are uses of {}", Vec::from_iter(names).join(", ")));
+    /// Returns ` of 'a' and 'b'` for the arrays of some further uses, unless all are uses of the `first` array.
+    fn further_arrays(&self, first: &EntityId, arrays: &[&EntityId]) -> String {
+        if arrays.iter().all(|&array| array == first) {
+            return String::new();
         }
+        let names = BTreeSet::from_iter(arrays.iter().map(|&array| self.names[array].clone()));
+        format!(" of {}", join_with_and(Vec::from_iter(names)))
     }
 
     /// Replaces the findings that have one cause by the one that shows it best, with the others as its repeats.
@@ -193,8 +195,7 @@ impl Causes {
                 self.add_arguments(&mut merged, others.collect());
             } else {
                 let (arrays, places): (Vec<_>, _) = others.unzip();
-                add_places(&mut merged, "use", places);
-                self.add_names(&mut merged, &groups[position].array, &arrays);
+                add_places(&mut merged, ("use", &self.further_arrays(&groups[position].array, &arrays)), places);
             }
             groups[position].uses.push(merged);
         }
@@ -214,8 +215,9 @@ impl Causes {
     }
 }
 
-/// Adds further places with the same cause to a finding, and names the first of them. `noun` says what they are.
-pub fn add_places(finding: &mut Finding, noun: &str, mut places: Vec<Location>) {
+/// Adds further places with the same cause to a finding, and names the first of them. `noun` says what they are,
+/// and `owners` follows it.
+pub fn add_places(finding: &mut Finding, (noun, owners): (&str, &str), mut places: Vec<Location>) {
     places.dedup();
     places.retain(|place| *place != finding.location);
     if places.is_empty() {
@@ -227,7 +229,7 @@ pub fn add_places(finding: &mut Finding, noun: &str, mut places: Vec<Location>) 
     let rest = if names.len() > MAX_NAMED_PLACES { ", …" } else { "" };
     names.truncate(MAX_NAMED_PLACES);
     let others = counted(places.len(), &format!("more {noun}"));
-    finding.add_remark(format!("The same applies to {others}: {}{rest}", names.join(", ")));
+    finding.add_remark(format!("The same applies to {others}{owners}: {}{rest}", names.join(", ")));
     finding.repeats.extend(places);
 }
 

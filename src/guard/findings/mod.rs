@@ -171,7 +171,10 @@ fn add_repairs(
         }
         match (obstacle(report), rewriting.suggestion(report)) {
             (Some(obstacle), _) if is_repair || !awaits_follower(report) => {
-                finding.add_remark(format!("No automatic fix: {obstacle}"));
+                // A question needs an answer, and not a fix.
+                if is_repair || report.class.is_fault() {
+                    finding.add_remark(format!("No automatic fix: {obstacle}"));
+                }
                 continue;
             }
             (None, Some(suggestion)) => finding.suggestions.push(suggestion.clone()),

@@ -83,7 +83,7 @@ impl Origins {
                 .iter()
                 .filter_map(|(_, change, _)| change.statement())
                 .filter(|&statement| Some(statement) != first.statement());
-            add_places(&mut finding, "statement", Vec::from_iter(BTreeSet::from_iter(statements.cloned())));
+            add_places(&mut finding, ("statement", ""), Vec::from_iter(BTreeSet::from_iter(statements.cloned())));
             let is_marked = !unmarked.contains(&key(&finding));
             self.0.insert(key(&finding), Origin { difference: first.difference.clone(), stencils, is_marked });
             findings.push(finding);

@@ -1,5 +1,7 @@
 //! Selects the syntax errors that an edit has caused. The other unparsed changes get a review from G016.
 
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use camfort_diagnostics::edit::hunks;
@@ -7,6 +9,8 @@ use camfort_diagnostics::fingerprint::without_layout;
 use camfort_diagnostics::{Finding, Location, Severity, sort_findings};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::{Program, Versions};
+
+const SENTINELS: &[u8] = b"?@$%~`<[{|\\";
 
 /// Returns the findings of the new version that have no counterpart in the old one, as errors: the comparison is
 /// incomplete, and the program probably does not compile. Each finding comes with the text of its line.
@@ -18,11 +22,15 @@ pub(super) fn new_syntax_errors([old, new]: [&[(String, Finding)]; 2], versions:
         let new_key = key(error);
         old.extract_if(.., |known| key(known) == new_key).next().is_none()
     });
+    let sentinels = LazyCell::new(|| foreign_sentinels(&versions.old));
+    let is_foreign_directive = |line: &str| {
+        line.trim_start().as_bytes().first().is_some_and(|byte| SENTINELS.contains(byte) && sentinels.contains(byte))
+    };
     new.retain(|(line, error)| {
         let is_same = |(_, known): &mut &(String, Finding)| {
             known.rule == error.rule && is_replaced_by([&known.location, &error.location], versions)
         };
-        old.extract_if(.., is_same).next().is_none() && !is_foreign_directive(line, &versions.old)
+        old.extract_if(.., is_same).next().is_none() && !is_foreign_directive(line)
     });
 
     let mut errors =
@@ -46,12 +54,14 @@ fn is_replaced_by(places: [&Location; 2], versions: &Versions) -> bool {
     hunks(&old, &new).iter().any(|hunk| offset(Old, hunk).is_some() && offset(Old, hunk) == offset(New, hunk))
 }
 
-/// Returns whether a line starts with punctuation, such as `??`, with which a statement of a program starts too. No
-/// statement of Fortran does, so it is for another preprocessor.
-fn is_foreign_directive(line: &str, program: &Program) -> bool {
-    let Some(&sentinel) = line.trim_start().as_bytes().first().filter(|byte| b"?@$%~`<[{|\\".contains(byte)) else {
-        return false;
-    };
-    let mut texts = program.files.iter().filter_map(|file| program.read(file));
-    texts.any(|text| text.plain().statements().any(|statement| statement.first() == Some(&sentinel)))
+/// Returns the punctuation, as in `??`, with which statements of a program start. No statement of Fortran does, so they
+/// are for another preprocessor.
+fn foreign_sentinels(program: &Program) -> BTreeSet<u8> {
+    let mut sentinels = BTreeSet::new();
+    for text in program.files.iter().filter_map(|file| program.read(file)) {
+        let plain = text.plain();
+        let firsts = plain.statements().filter_map(|statement| statement.first().copied());
+        sentinels.extend(firsts.filter(|byte| SENTINELS.contains(byte)));
+    }
+    sentinels
 }

@@ -154,8 +154,8 @@ pub struct RecordedVersions {
     pub(crate) unrecorded_words: FileWords,
     /// The names whose users were all recorded.
     pub(crate) wanted_words: BTreeSet<String>,
-    /// The [skipped texts](Versions::skipped_texts), which are read only if a layout has changed.
-    pub(crate) skipped_texts: OnceLock<Vec<SourceText>>,
+    /// The [skipped texts](Versions::skipped_texts) with their words, which are read only if a layout has changed.
+    pub(crate) skipped_texts: OnceLock<Vec<(SourceText, FileWords)>>,
 }
 
 impl RecordedVersions {

@@ -23,7 +23,7 @@ use std::collections::BTreeSet;
 
 use camfort_project::workspace::FileView;
 use camfort_project::workspace::code_words::word_ranges;
-use camfort_source::{LineRole, SourceForm, Span, disabled_lines, line_role};
+use camfort_source::{LineRole, SourceForm, Span, disabled_lines, has_continuation_mark, line_role};
 use camfort_syntax::{StatementId, Tree, declarative};
 use rustc_hash::FxHashSet;
 
@@ -59,11 +59,7 @@ pub(crate) fn is_in_optional_term(tree: &Tree, statement: StatementId, name: &st
 /// Returns whether some lines start with a continuation line of fixed form.
 fn continues_statement(lines: &[u8], form: SourceForm) -> bool {
     let first = lines.split(|&byte| byte == b'\n').find(|line| line_role(line, form) == LineRole::Code);
-    form == SourceForm::Fixed
-        && first.is_some_and(|line| match line {
-            [b'\t', mark, ..] => (b'1'..=b'9').contains(mark),
-            _ => line.strip_prefix(b"     ").and_then(<[u8]>::first).is_some_and(|mark| !b" 0".contains(mark)),
-        })
+    first.is_some_and(|line| has_continuation_mark(line, form))
 }
 
 /// Returns the test for the statements of a configuration that have some spans in [`FileView::all_texts`], or share

@@ -36,6 +36,21 @@ fn the_optional_term_of_a_one_line_if_is_protected() {
 }
 
 #[test]
+fn an_optional_last_term_is_found_after_any_continuation_mark() {
+    for mark in ["     &", "\t1", "&"] {
+        let text = format!(
+            "      subroutine flux(n, q, u, f)\n      real q(n), u(n), f(n)\n      do i = 2, n - 1\n      \
+             f(i) = q(i+1) - q(i)\n#ifdef DRAG\n{mark} - u(i-1) - u(i)\n#endif\n      end do\n      end\n"
+        );
+        let folder = committed(&[("a.F", &text)]);
+        inferred(&folder, "a.F");
+        assert!(folder.text("a.F").contains(":: u\n"), "{mark}");
+        edit(&folder, "a.F", "u(i-1)", "u(i+1)");
+        expect(&folder, ".", "check", 1, "'u'");
+    }
+}
+
+#[test]
 fn an_optional_term_that_no_comment_can_describe_is_unprotected() {
     let body = "if (wet(i) > 0) s = q(i+1) - q(i) &\n#ifdef DRAG\n+ wet(i+1) - wet(i-1) &\n#endif\n+ 1";
     let output = Folder::with(&[("a.F90", &flux(body))]).run(&["infer", "--why"]).output;

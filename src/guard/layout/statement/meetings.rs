@@ -91,6 +91,9 @@ impl<'s> ComparedStatement<'_, 's> {
                 return Some(UseVerdict::not_compared(Doubt::Layout, message("their dimensions cannot be matched")));
             }
             if !self.shapes.is_mended(meeting) {
+                if self.shapes.may_be_mended(meeting) {
+                    return Some(UseVerdict::not_compared(Doubt::Shapes, message("may still have other extents")));
+                }
                 return Some(stale("their dimensions no longer correspond"));
             }
             // The pointer may have viewed `a(n,m)` as `p(1:m,1:n)` on purpose.
@@ -351,7 +354,8 @@ impl<'s> ComparedStatement<'_, 's> {
             }
             // `x(m,n)` needs no edit if the caller now passes the two sizes in the other order.
             let has_other_extents = self.shapes.fits(meeting, Old) && !self.shapes.fits(meeting, New);
-            let may_fit = (gets_other_bounds || is_unmatched) && !has_other_extents;
+            let may_fit =
+                (gets_other_bounds || is_unmatched) && !has_other_extents || self.shapes.may_be_mended(meeting);
             // A helper is called with several layouts, so its `x(:,:)` may suit this one too.
             let may_adapt = dummy.kind == DeclarationKind::AssumedShape && self.changes.helper(&dummy.array).is_some();
             let is_unknown = arrays.iter().any(|array| !self.changes.layout(array, 0).is_known);

@@ -427,7 +427,12 @@ impl<'s> UsePair<'s> {
         // `a(i)` may have become `a(i-1)` because `do i = 1, n` has become `do i = first, last`.
         let is_rebased = |variable: &Atom| self.loop_change.rebased_loops.contains(variable);
         let may_follow_loop = !is_stale && expected.has_same_terms(new) && designators_in_sum(new).any(is_rebased);
-        may_hide_shift || may_follow_loop || self.may_be_renamed([expected, new])
+
+        // The statements for `a(1)` and `a(2)` may have become one loop over `a(i)`.
+        let is_counter =
+            |name: &Atom| self.loop_change.added_loops.iter().any(|added| name.as_variable() == Some(&*added.variable));
+        let may_be_rolled = !is_stale && expected.as_constant().is_some() && designators_in_sum(new).any(is_counter);
+        may_hide_shift || may_follow_loop || may_be_rolled || self.may_be_renamed([expected, new])
     }
 
     /// Classifies a use that has the right rank in both versions, and some wrong subscript.

@@ -9,6 +9,7 @@ use rustc_hash::FxHashMap;
 use super::condition::BranchCondition;
 use super::statement_functions::defined_names;
 use crate::c_comments::{self, CommentState};
+use crate::card::has_continuation_mark;
 use crate::comments::{cuda_conditional_code, is_comment_in_fixed_form, is_d_line, without_comment};
 use crate::form::SourceForm;
 use crate::preprocess::fypp_conditional::FyppConditional;
@@ -46,12 +47,6 @@ pub fn line_role(line: &[u8], form: SourceForm) -> LineRole {
         _ if is_fixed_comment && is_d_line(line) => LineRole::Annotation,
         _ => LineRole::Comment,
     }
-}
-
-/// Returns whether a line of code has a mark in column 6 of fixed form.
-pub(super) fn has_continuation_mark(line: &[u8], form: SourceForm) -> bool {
-    form == SourceForm::Fixed
-        && matches!(line.strip_prefix(b"     "), Some([mark, ..]) if !matches!(mark, b' ' | b'0' | b'\t'))
 }
 
 /// Returns the name in a `#define`, or the names before the equals signs of a line of code.

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::outline::{LineRole, has_continuation_mark, line_role, names_defined_by};
+use super::outline::{LineRole, line_role, names_defined_by};
+use crate::card::has_continuation_mark;
 use crate::comments::without_comment;
 use crate::form::SourceForm;
 use crate::preprocess::identifier::split_word;

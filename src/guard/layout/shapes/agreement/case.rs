@@ -291,6 +291,13 @@ impl<'s> Case<'_, 's> {
         rank == other_rank && (0..rank).all(is_equal) && (0..rank).any(is_stated)
     }
 
+    /// Counts the dimensions in which both arrays state an extent, and these are known to be equal.
+    pub(super) fn equal_extents(&self, side: Side) -> usize {
+        let rank = self.shapes(side)[0].dimensions.len();
+        let differences = (0..rank).filter_map(|dimension| self.extent_difference(side, dimension));
+        differences.filter(|difference| self.relation(side, difference) == Relation::Equal).count()
+    }
+
     /// Returns whether the first array has another extent than the second used to have, as `g(10)` has for `w(6)`.
     pub(super) fn differs_from_old_dummy(&self, dimension: usize) -> bool {
         let extent = |party: usize, side| self.shapes(side)[party].dimensions.get(dimension)?.extent.as_ref();

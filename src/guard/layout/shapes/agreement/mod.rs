@@ -133,6 +133,11 @@ impl<'a, 's> ShapeComparer<'a, 's> {
         self.fits(meeting, New) && !self.fits(meeting, Old)
     }
 
+    /// Returns whether more extents are known to be equal than before, so that the edit may be a mend.
+    pub(crate) fn may_be_mended(&self, meeting: &Meeting<'_, 's>) -> bool {
+        self.cases(meeting).iter().any(|case| case.equal_extents(New) > case.equal_extents(Old))
+    }
+
     /// Returns whether two arrays are known to have had equal extents in a dimension in which one of them is resized.
     pub(crate) fn had_equal_end(&self, meeting: &Meeting<'_, 's>) -> bool {
         let [first, second] = &meeting.parties;
