@@ -73,7 +73,7 @@ use self::selection::ChangedProcedure;
 use self::selection::dependents::{DependentSearch, Dependents};
 use self::selection::paths::PathSelection;
 use self::verdict::judgement::judge;
-use self::verdict::{OtherBuild, unmodelled_options, unpaired};
+use self::verdict::{OtherBuild, residence, unmodelled_options, unpaired};
 pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
 
 /// The steps for all runs of one procedure, and the memory for each. A procedure holds two runs at a time. The budget
@@ -274,6 +274,7 @@ impl ResultComparer<'_> {
         verdict::acquit_cleared_procedures(&mut results);
         unpaired::require_callers(procedures, &mut results);
         unmodelled_options::doubt_procedures(projects, files, procedures, &mut results);
+        let outside_procedures = residence::add_faults(driver, &pairs[0], procedures, &mut results);
         // A merged finding stands for the code of all its procedures, so that is recorded first.
         verdict::add_changed_code(procedures, &dependents.facts, &mut results);
         verdict::merge_causes(procedures, files, &mut results);
@@ -296,6 +297,7 @@ impl ResultComparer<'_> {
         };
         let (changes, mut untested) = driver.install(|| auditor.audit());
         untested.extend(unmodelled_options::doubt_texts(projects, files, selection, &results));
+        untested.extend(outside_procedures);
         untested.into_iter().for_each(|change| change.add_to(&mut results));
         let mixes_kinds = procedures.iter().flat_map(|procedure| &procedure.variants).any(Variant::mixes_kinds);
         Ok(ComparedResults { results, changes, mixes_kinds, ..ComparedResults::default() })

@@ -29,6 +29,25 @@ pub struct ParallelRun {
     pub left_on_device: BTreeSet<String>,
 }
 
+/// The knowledge whether a variable is on the device.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Presence {
+    /// It is absent on every path.
+    Absent,
+    /// It is present on every path.
+    Present,
+    /// It may be either.
+    Unknown,
+}
+
+impl Presence {
+    /// Combines the knowledge about two paths.
+    #[must_use]
+    pub fn or(self, other: Presence) -> Presence {
+        if self == other { self } else { Presence::Unknown }
+    }
+}
+
 /// A reason why a parallel build may give other results than the serial run.
 #[derive(Clone, Debug)]
 pub struct Flaw {
@@ -59,6 +78,10 @@ pub enum FlawKind {
     StaleRead,
     /// A variable must be on the device, but nothing has put it there.
     Absent,
+    /// A section with gaps is put on the device.
+    Gaps,
+    /// The host uses an element through its address on the device.
+    DeviceAddress,
     /// An element is used while an asynchronous operation holds it.
     MissingWait,
     /// Threads take turns in an order that is open, and that the results may depend on.
@@ -77,6 +100,8 @@ impl Flaw {
             FlawKind::LostValue => format!("a lost assignment to '{subject}'"),
             FlawKind::StaleRead => format!("a stale read of '{subject}'"),
             FlawKind::Absent => format!("a use of '{subject}' on the device, which lacks it"),
+            FlawKind::Gaps => format!("a section of '{subject}' in a data clause that is not contiguous"),
+            FlawKind::DeviceAddress => format!("a use of '{subject}' by the host, at its address on the device"),
             FlawKind::MissingWait => format!("a use of '{subject}' before an asynchronous operation on it has ended"),
             FlawKind::OpenOrder => format!("uses of '{subject}' in an order that depends on the threads"),
             FlawKind::Rounding => format!("an accumulation of '{subject}' in an order that depends on the threads"),

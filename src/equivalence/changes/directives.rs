@@ -70,6 +70,17 @@ pub(crate) fn nests(unit: ProgramUnit<'_>, standard: DirectiveApi) -> Vec<Nest> 
     nests
 }
 
+/// Returns the nests of one standard in a unit that its other version lacks.
+pub(crate) fn nests_not_in(unit: ProgramUnit<'_>, other: Option<ProgramUnit<'_>>, standard: DirectiveApi) -> Vec<Nest> {
+    let mut own = nests(unit, standard);
+    for other in other.into_iter().flat_map(|other| nests(other, standard)) {
+        if let Some(position) = own.iter().position(|nest| nest.texts == other.texts) {
+            own.remove(position);
+        }
+    }
+    own
+}
+
 impl Nest {
     /// Returns whether the nest runs on the device, or moves data.
     pub(crate) fn uses_device(&self, file: &File) -> bool {
@@ -85,14 +96,7 @@ impl Nest {
 impl Variant<'_> {
     /// Returns the nests of the variant's standard in a unit of `side` that the other version lacks.
     pub(crate) fn changed_nests(&self, side: Side, unit: ProgramUnit<'_>) -> Vec<Nest> {
-        let Some(standard) = self.standard else { return Vec::new() };
-        let mut own = nests(unit, standard);
-        for other in self.counterpart(side, unit).into_iter().flat_map(|other| nests(other, standard)) {
-            if let Some(position) = own.iter().position(|nest| nest.texts == other.texts) {
-                own.remove(position);
-            }
-        }
-        own
+        self.standard.map_or_default(|standard| nests_not_in(unit, self.counterpart(side, unit), standard))
     }
 
     /// Returns whether both versions have the same statements under other directives.

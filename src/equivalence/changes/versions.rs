@@ -9,10 +9,12 @@ use camfort_guard::pairing::{Correspondence, Lifetime, UnitPair, VariablePair};
 use camfort_interpreter::program::{File, Program, ProgramUnit};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::Versions;
+use camfort_residence::Residence;
 use camfort_semantics::identity::{DerivedTypeId, EntityId, UnitPath};
 use camfort_semantics::names::{DerivedTypeTable, SymbolType, TypeId};
 use camfort_source::limits;
 use camfort_syntax::StatementId;
+use camfort_syntax::directives::DirectiveApi;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::files::{FileNames, Files};
@@ -182,11 +184,18 @@ pub(crate) struct ProgramPair<'p> {
     pub(crate) surroundings: &'p Surroundings,
     files: &'p Files,
     module_literals: [OnceLock<Literals>; 2],
+    /// For each standard, the analysis of the data on the device in both versions.
+    residences: [[Residence<'p>; 2]; 2],
 }
 
 impl<'p> ProgramPair<'p> {
     pub(crate) fn new(programs: &'p [Program<'p>; 2], surroundings: &'p Surroundings, files: &'p Files) -> Self {
-        ProgramPair { programs, surroundings, files, module_literals: Default::default() }
+        let residences = DirectiveApi::ALL.map(|standard| programs.each_ref().map(|one| Residence::new(one, standard)));
+        ProgramPair { programs, surroundings, files, module_literals: Default::default(), residences }
+    }
+
+    pub(crate) fn residences(&self, standard: DirectiveApi) -> &[Residence<'p>; 2] {
+        &self.residences[standard as usize]
     }
 
     /// Returns the files of the new version that have a lower-case word.

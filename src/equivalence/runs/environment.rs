@@ -3,7 +3,8 @@
 use std::cell::{OnceCell, RefCell};
 use std::ops::RangeInclusive;
 
-use camfort_interpreter::program::{Component, Entity, File, Program, ProgramUnit, Site, UnitKey};
+use camfort_interpreter::parallel::Presence;
+use camfort_interpreter::program::{Component, Entity, EntityKey, File, Program, ProgramUnit, Site, UnitKey};
 use camfort_interpreter::{Environment, KnownChanges, Layout};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::identity::{EntityId, UnitPath};
@@ -54,6 +55,8 @@ pub(crate) struct OtherVersion<'p> {
     parallel_callees: FxHashSet<UnitPath>,
     /// The answers of [`Environment::has_directives`].
     directed_callees: RefCell<FxHashMap<UnitKey, bool>>,
+    /// The answers of [`Environment::presence`].
+    presences: RefCell<FxHashMap<(EntityKey, String, bool), Presence>>,
     pub(crate) changes: KnownChanges<'p>,
     copied_integers: CopiedIntegers<'p>,
     pub(crate) shortcuts: Shortcuts,
@@ -112,6 +115,7 @@ impl<'p> OtherVersion<'p> {
             edited_calls,
             parallel_callees: parallel_callees(&variant),
             directed_callees: RefCell::default(),
+            presences: RefCell::default(),
             one_sided_callees: &old_callees ^ &new_callees,
             recounted_callees: surplus.into_iter().filter_map(|(name, count)| (count != 0).then_some(name)).collect(),
             changes,
@@ -311,6 +315,20 @@ impl Environment for OtherVersion<'_> {
         let (program, key) = (&self.variant.pair.programs[self.side], procedure.key());
         let search = || self.variant.standard.is_some_and(|standard| has_directives(program, key, standard));
         *self.directed_callees.borrow_mut().entry(key).or_insert_with(search)
+    }
+
+    fn presence(&self, variable: Entity<'_>, components: &[&str], is_midway: bool) -> Presence {
+        let key = (variable.key(), components.join("%"), is_midway);
+        let find = || {
+            let residence = &self.variant.pair.residences(self.variant.standard?)[self.side];
+            residence.presence(
+                self.variant.units[self.side],
+                self.variant.pair.programs[self.side].home(variable),
+                components,
+                is_midway,
+            )
+        };
+        *self.presences.borrow_mut().entry(key).or_insert_with(|| find().unwrap_or(Presence::Unknown))
     }
 
     fn other_program(&self) -> &Program<'_> {

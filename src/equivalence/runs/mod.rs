@@ -30,6 +30,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::allocations::replaces_declaration;
 use self::environment::{Inlining, OtherVersion};
+pub(crate) use self::parallel_callees::reached_callees;
 use super::changes::structure::running_units;
 use super::changes::variant::Variant;
 use super::coverage::Coverage;

@@ -33,7 +33,7 @@ pub(super) fn has_directives(program: &Program<'_>, procedure: UnitKey, standard
 }
 
 /// Returns the procedures with bodies that some statements call, directly or not.
-fn reached_callees<'p>(
+pub(crate) fn reached_callees<'p>(
     program: &'p Program<'p>,
     mut pending: Vec<(&'p File, StatementId)>,
 ) -> impl Iterator<Item = ProgramUnit<'p>> {

@@ -41,7 +41,8 @@ use super::obstacle::Obstacle;
 use super::wording::location;
 
 /// The advice if no run can test a change of parallel code.
-const PARALLEL_TEST: &str = "compare the results of a parallel build, and then accept this with --write-baseline";
+pub(crate) const PARALLEL_TEST: &str =
+    "compare the results of a parallel build, and then accept this with --write-baseline";
 
 /// A procedure that both versions have, and that changed itself or calls one in its file that did.
 pub(crate) struct ChangedProcedure<'p> {

@@ -98,7 +98,7 @@ fn text(file: &File, span: Span) -> String {
 fn directive_safeguards(file: &File, directive: &ParsedDirective) -> Vec<Safeguard> {
     let mut safeguards = Vec::new();
     if directive.name() == "wait" || directive.clause("wait").is_some() {
-        let queues = directive.clause("wait").map(|clause| clause.modifiers.clone()).unwrap_or_default();
+        let queues = directive.clause("wait").map_or_default(|clause| text(file, clause.span));
         safeguards.push(Safeguard::Synchronisation("wait".to_owned(), queues));
     }
 

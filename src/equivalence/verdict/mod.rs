@@ -4,7 +4,8 @@
 //! `not_compared` writes the finding for an obstacle. The functions here and in `unpaired` then reconcile the results
 //! of callers and callees. `changed_code` records the code that each finding stands for, `causes` keeps one finding for
 //! each edit, and `other_changes` adds the changes that no run tests. `other_builds` compares the verdicts for two
-//! builds, and `unmodelled_options` withdraws those that a compiler option may change.
+//! builds, and `unmodelled_options` withdraws those that a compiler option may change. `residence` adds what a change
+//! does to the data on a device, in the whole program.
 
 mod causes;
 mod changed_code;
@@ -13,6 +14,7 @@ pub(super) mod judgement;
 mod not_compared;
 mod other_builds;
 mod other_changes;
+pub(super) mod residence;
 pub(super) mod unmodelled_options;
 pub(super) mod unpaired;
 

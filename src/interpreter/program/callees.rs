@@ -1,5 +1,6 @@
 //! Answers questions about the procedures that a run does not execute, from their summaries in `camfort-project`.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_project::program::effects::{CodeEffects, EffectSummary, summarise};
@@ -63,15 +64,33 @@ impl Program<'_> {
 
     fn with_callees<'a>(&'a self, file: &'a File, code: Arc<CodeEffects>) -> EffectSummary {
         summarise((file, code), |caller, path| {
-            let callee = self.unit_at(caller, path.names()).or_else(|| {
-                // A main program without a name cannot be looked up.
-                let id =
-                    caller.tree.executable_units().into_iter().find(|&id| UnitPath::new(&caller.tree, id) == *path)?;
-                Some(ProgramUnit { file: caller, id })
-            })?;
-            callee.file.tree.subprogram(callee.id)?;
+            let callee = self.callee_at(caller, path)?;
             Some((callee.file, self.own_effects(callee)))
         })
+    }
+
+    /// Returns the body of the procedure that a path denotes for the calls in a file.
+    pub fn callee_at<'a>(&'a self, caller: &'a File, path: &UnitPath) -> Option<ProgramUnit<'a>> {
+        let in_file = || caller.units().find(|unit| unit.name() == path.name() && unit.path() == *path);
+        // A main program cannot be looked up, and a module has only the interface of a separate procedure.
+        let declared = || {
+            let host = self.unit_at(caller, path.host()?.names())?;
+            self.procedure(host.file, host.scope(), path.name())
+        };
+        let callee = self.unit_at(caller, path.names()).or_else(in_file).or_else(declared)?;
+        callee.file.tree.subprogram(callee.id).map(|_| callee)
+    }
+
+    /// Returns the units that may call a procedure, and whether it may also be called through a pointer or an argument.
+    pub fn callers(&self, procedure: ProgramUnit<'_>) -> (Vec<ProgramUnit<'_>>, bool) {
+        let (callers, is_passed_on) = self.definitions.callers(self.project, &procedure.path());
+        let find = |(file, path): &(PathBuf, UnitPath)| {
+            self.file_at(file)?.units().find(|unit| unit.name() == path.name() && unit.path() == *path)
+        };
+        let mut units = Vec::from_iter(callers.iter().filter_map(find));
+        units.sort_by_key(|unit| unit.key());
+        units.dedup_by_key(|unit| unit.key());
+        (units, is_passed_on)
     }
 
     /// Returns whether a procedure may mention a dummy argument outside its declaration.

@@ -25,18 +25,20 @@ use camfort_source::limits;
 use camfort_syntax::visit::{Access, any_reference_in, walk_references};
 use camfort_syntax::*;
 use oxc_index::IndexVec;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
 pub(crate) use self::callees::{always_aborts, storage_key};
 pub use self::derived::{Component, DerivedType, TypeKey};
 pub use self::file::{DEFINED_TRANSFERS, Declaration, File, declared_entities};
 pub use self::ids::{ExpressionId, FileId, Site};
 use self::pointers::PointerAssignments;
+use crate::machine::variables::is_static;
 
 /// The identity of a [`ProgramUnit`] in its program.
 pub type UnitKey = (FileId, UnitId);
 
-pub(crate) type EntityKey = (FileId, SymbolId);
+/// The identity of an [`Entity`] in its program.
+pub type EntityKey = (FileId, SymbolId);
 
 /// A module, a main program or a procedure with a body.
 #[derive(Clone, Copy, Debug)]
@@ -88,6 +90,17 @@ impl<'p> ProgramUnit<'p> {
         // `10 continue` does nothing, but may be the target of a jump.
         let is_continue = |id: StatementId| matches!(tree.statements[id].kind, StatementKind::Continue);
         self.statements().iter().copied().find(|&id| self.file.is_executable(id) || is_continue(id)).unwrap_or(end)..end
+    }
+
+    /// Returns the texts in the unit that this configuration does not compile.
+    pub fn inactive_texts(self) -> impl Iterator<Item = &'p [u8]> {
+        let Tree { source, statements, units, .. } = &*self.file.tree;
+        let range = statements[units[self.id].first].span.start..statements[self.end()].span.start;
+        source
+            .inactive_spans
+            .iter()
+            .filter(move |span| range.contains(&span.start))
+            .map(|&span| source.texts.bytes(span))
     }
 
     /// Analyses the liveness of the unit's variables.
@@ -196,6 +209,11 @@ impl<'p> Entity<'p> {
         self.symbol().may_be_automatic() && !self.declaration().is_initialised() && self.is_declared_with_variable()
     }
 
+    /// Returns whether the entity is a variable that each call of its procedure has anew.
+    pub fn is_temporary(self) -> bool {
+        !self.symbol().is_dummy && !self.symbol().is_result && !is_static(self)
+    }
+
     /// Returns whether a statement that declares the entity uses a variable or a function. The size in `save :: w(nx)`
     /// is constant, even if the module of `nx` is missing.
     fn is_declared_with_variable(self) -> bool {
@@ -240,7 +258,8 @@ impl<'p> Entity<'p> {
         self.file.names.identity(&self.file.tree, self.id)
     }
 
-    pub(crate) fn key(self) -> EntityKey {
+    /// Returns the identity of the symbol.
+    pub fn key(self) -> EntityKey {
         (self.file.id, self.id)
     }
 }
@@ -249,6 +268,11 @@ impl File {
     /// Returns the unit that contains a statement.
     pub fn unit_of(&self, statement: StatementId) -> Option<ProgramUnit<'_>> {
         Some(ProgramUnit { file: self, id: self.tree.unit_of[statement]? })
+    }
+
+    /// Returns the texts that this configuration does not compile.
+    pub fn inactive_texts(&self) -> impl Iterator<Item = &[u8]> {
+        self.tree.source.inactive_spans.iter().map(|&span| self.tree.source.texts.bytes(span))
     }
 
     /// Returns an entity for each symbol of the file.
@@ -291,8 +315,6 @@ pub struct Program<'p> {
     pointer_assignments: Memo<EntityId, Arc<PointerAssignments>>,
     /// Whether an object of the type with each name is copied as a whole.
     copied_types: Memo<Arc<str>, bool>,
-    /// The names in all ENTER DATA and DECLARE directives.
-    resident_names: OnceLock<FxHashSet<String>>,
 }
 
 impl<'p> Program<'p> {
@@ -313,7 +335,6 @@ impl<'p> Program<'p> {
             finalisations: Memo::default(),
             pointer_assignments: Memo::default(),
             copied_types: Memo::default(),
-            resident_names: OnceLock::new(),
         }
     }
 
@@ -345,6 +366,18 @@ impl<'p> Program<'p> {
     /// Returns the file at a path of the project.
     pub fn file_at(&self, path: &Path) -> Option<&File> {
         self.file(*self.ids.get(path)?)
+    }
+
+    /// Returns the files that have a lower-case word.
+    pub fn files_with_word(&self, word: &str) -> impl Iterator<Item = &File> {
+        self.project.files_with_word(word).filter_map(|path| self.file_at(path))
+    }
+
+    /// Returns the files whose own text passes a test. No other is parsed.
+    pub fn files_with_text(&self, test: impl Fn(&[u8]) -> bool) -> impl Iterator<Item = &File> {
+        let files = &self.project.options().files;
+        let paths = self.project.all_paths().filter(move |path| files.read(path).is_ok_and(|text| test(&text)));
+        paths.filter_map(|path| self.file_at(path))
     }
 
     /// Returns a statement that the index of definitions has found, if this configuration has it.

@@ -137,8 +137,7 @@ impl<'p> Machine<'p> {
             && entity.is_global()
             && !self.world.environment.is_safe_from_calls(entity);
         let is_result = self.world.environment.is_result(entity);
-        let is_on_device = self.world.monitor.is_watching() && self.program.home(entity).is_declared_on_device();
-        self.add_global(Root { source, slot, storage: Some(storage), is_changed_by_calls, is_result, is_on_device })
+        self.add_global(Root { source, slot, storage: Some(storage), is_changed_by_calls, is_result })
     }
 
     /// Registers a variable that callees may reach by themselves, and returns its slot.

@@ -10,6 +10,7 @@ use rustc_hash::FxHashSet;
 use super::counterparts::{KnownChanges, Layout};
 use crate::execution::{Budget, Call};
 use crate::inputs::{Assumption, Inputs};
+use crate::parallel::Presence;
 use crate::probe::Probes;
 use crate::program::{Component, Entity, File, Program, ProgramUnit, Site};
 
@@ -29,6 +30,9 @@ pub trait Environment {
     fn is_near_edit(&self, name: &str) -> bool;
     /// Returns whether a procedure, or one that it calls, has directives that the run would execute.
     fn has_directives(&self, procedure: ProgramUnit<'_>) -> bool;
+    /// Returns whether a variable, or a component of it, is on the device when the run starts. `is_midway` says that
+    /// the run is that of an excerpt.
+    fn presence(&self, variable: Entity<'_>, components: &[&str], is_midway: bool) -> Presence;
     /// Returns the other version.
     fn other_program(&self) -> &Program<'_>;
 

@@ -108,13 +108,11 @@ pub(super) struct Root {
     pub(super) is_changed_by_calls: bool,
     /// Whether the procedure's final value of the variable may be read.
     pub(super) is_result: bool,
-    /// Whether a DECLARE directive keeps the variable on the device.
-    pub(super) is_on_device: bool,
 }
 
 impl Root {
     /// Creates the root of an argument or a result, which no callee can reach by itself.
     pub(super) fn new(source: Source, slot: SlotId) -> Root {
-        Root { source, slot, storage: None, is_changed_by_calls: false, is_result: true, is_on_device: false }
+        Root { source, slot, storage: None, is_changed_by_calls: false, is_result: true }
     }
 }

@@ -49,6 +49,10 @@ impl Environment for Unchanged<'_> {
         false
     }
 
+    fn presence(&self, _: Entity<'_>, _: &[&str], _: bool) -> crate::parallel::Presence {
+        crate::parallel::Presence::Absent
+    }
+
     fn other_program(&self) -> &Program<'_> {
         self.program
     }

@@ -157,8 +157,8 @@ const OPENACC_CLAUSES: ClauseTable = &[
          present_or_create private reduction use_device",
     ),
     (ClauseSyntax::Expressions, "collapse default default_async device_num if num_gangs num_workers vector_length"),
-    (ClauseSyntax::OptionalExpressions, "async self"),
-    (ClauseSyntax::Uninterpreted, "bind device_type dtype gang tile vector wait worker"),
+    (ClauseSyntax::OptionalExpressions, "async self wait"),
+    (ClauseSyntax::Uninterpreted, "bind device_type dtype gang tile vector worker"),
 ];
 
 /// Returns the name and syntax of each clause of OpenMP or OpenACC.
@@ -186,7 +186,8 @@ pub(super) fn modern_name(name: &'static str) -> &'static str {
 pub(super) fn argument_syntax(leaf: DirectiveLeaf) -> Option<ClauseSyntax> {
     match leaf.name() {
         "threadprivate" | "flush" | "allocate" | "cache" => Some(ClauseSyntax::Variables),
-        "critical" | "depobj" | "routine" | "wait" => Some(ClauseSyntax::Uninterpreted),
+        "wait" => Some(ClauseSyntax::Expressions),
+        "critical" | "depobj" | "routine" => Some(ClauseSyntax::Uninterpreted),
         name => name.starts_with("declare ").then_some(ClauseSyntax::Uninterpreted),
     }
 }

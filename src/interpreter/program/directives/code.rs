@@ -6,11 +6,12 @@ use std::sync::OnceLock;
 use camfort_syntax::directives::DirectiveApi::OpenMp;
 use camfort_syntax::directives::DirectiveLeaf::{self, *};
 use camfort_syntax::directives::{Clause, DirectiveId, DirectiveRegion, Directives, ParsedDirective};
-use camfort_syntax::{StatementId, Tree};
+use camfort_syntax::{StatementId, Tree, UnitId};
 use oxc_index::IndexVec;
-use rustc_hash::FxHashSet;
+use rustc_hash::FxHashMap;
 
 use super::plan::{Plan, Reduction};
+use super::{is_about_data, is_kernel};
 
 /// The directives that only declare or advise. So do those whose names start with "declare".
 const DECLARATIONS: [&str; 10] =
@@ -57,6 +58,8 @@ pub enum Treatment {
     NotModelled(String),
 }
 
+pub(super) type ListedNames = FxHashMap<String, Vec<Option<UnitId>>>;
+
 /// The directives of one file.
 #[derive(Debug)]
 pub struct ParallelCode {
@@ -65,9 +68,12 @@ pub struct ParallelCode {
     /// The index of the region that each directive opens.
     pub(super) regions: IndexVec<DirectiveId, Option<usize>>,
     pub(super) plans: IndexVec<DirectiveId, OnceLock<Plan>>,
-    /// The variables and COMMON blocks in THREADPRIVATE directives, and those in DECLARE directives for the device.
-    pub(super) threadprivate_names: FxHashSet<String>,
-    pub(super) device_names: FxHashSet<String>,
+    /// The variables and COMMON blocks in THREADPRIVATE directives, and those in DECLARE directives for the device,
+    /// each with the unit of its directive.
+    pub(super) threadprivate_names: ListedNames,
+    pub(super) device_names: ListedNames,
+    /// Whether a REQUIRES directive lets the host and the device share their memory.
+    has_unified_memory: bool,
 }
 
 impl ParallelCode {
@@ -77,11 +83,11 @@ impl ParallelCode {
         for (index, region) in directives.regions.iter().enumerate() {
             regions[region.directive] = Some(index);
         }
-        let names_in = |kinds: &[&str]| listed_names(&directives, |_, one| kinds.contains(&&*one.name())).collect();
         ParallelCode {
             plans: directives.all.iter().map(|_| OnceLock::new()).collect(),
-            threadprivate_names: names_in(&["threadprivate"]),
-            device_names: names_in(&["declare", "declare target"]),
+            threadprivate_names: listed_names(tree, &directives, &["threadprivate"]),
+            device_names: listed_names(tree, &directives, &["declare", "declare target"]),
+            has_unified_memory: directives.all.iter().any(|one| one.clause("unified_shared_memory").is_some()),
             regions,
             directives,
         }
@@ -99,6 +105,11 @@ impl ParallelCode {
         (position(statements.start)..position(statements.end)).map(DirectiveId::from_usize).map(|id| (id, &all[id]))
     }
 
+    /// Returns whether a DECLARE directive names some data or procedure.
+    pub fn declares_device_data(&self) -> bool {
+        !self.device_names.is_empty()
+    }
+
     /// Returns how a run treats a directive.
     pub fn treatment(&self, id: DirectiveId) -> Treatment {
         let directive = &self.directives.all[id];
@@ -110,6 +121,9 @@ impl ParallelCode {
             return Treatment::Ignored;
         }
 
+        if self.has_unified_memory && (is_kernel(directive) || is_about_data(directive)) {
+            return Treatment::NotModelled("unified memory".to_owned());
+        }
         let is_unmodelled = |leaf: &DirectiveLeaf| match leaf {
             Flush | Ordered | Task | Taskgroup | Taskloop | Taskwait => true,
             OtherBlock(name) | OtherStandalone(name) => !DATA_DIRECTIVES.contains(name),
@@ -117,6 +131,9 @@ impl ParallelCode {
         };
         if directive.leaves.iter().any(is_unmodelled) {
             return Treatment::NotModelled(format!("the directive {}", name.to_uppercase()));
+        }
+        if directive.clauses.iter().any(|clause| clause.lists_variables && clause.has_modifier("zero")) {
+            return Treatment::NotModelled("the modifier ZERO".to_owned());
         }
         let is_unmodelled = |clause: &&Clause| match clause.name {
             "copyin" => directive.api == OpenMp,
@@ -134,16 +151,20 @@ impl ParallelCode {
     }
 }
 
-/// Returns the names in the clauses of the directives that a filter accepts.
-pub(super) fn listed_names(
-    directives: &Directives,
-    is_wanted: impl Fn(DirectiveId, &ParsedDirective) -> bool,
-) -> impl Iterator<Item = String> {
-    let wanted = directives.all.iter_enumerated().filter(move |&(id, directive)| is_wanted(id, directive));
-    wanted.flat_map(|(_, directive)| &directive.clauses).flat_map(|clause| {
-        let variables = clause.references().filter_map(|reference| Some(reference.parts.last()?.name));
-        let listed = variables.chain(clause.common_blocks.iter().copied()).map(|name| directives.names.text(name.name));
-        // The lists of DECLARE and DECLARE TARGET are kept as text.
-        listed.chain(clause.modifiers.split([',', ' ']).filter(|word| !word.is_empty())).map(str::to_owned)
-    })
+/// Returns the names in the clauses of some kinds of directives.
+fn listed_names(tree: &Tree, directives: &Directives, kinds: &[&str]) -> ListedNames {
+    let mut names = ListedNames::default();
+    for directive in directives.all.iter().filter(|directive| kinds.contains(&&*directive.name())) {
+        let unit = tree.unit_of.get(directive.next_statement).copied().flatten();
+        for clause in &directive.clauses {
+            let variables = clause.references().filter_map(|reference| Some(reference.parts.last()?.name));
+            let listed =
+                variables.chain(clause.common_blocks.iter().copied()).map(|name| directives.names.text(name.name));
+            // The list directly after DECLARE TARGET is kept as text.
+            for name in listed.chain(clause.modifiers.split([',', ' ']).filter(|word| !word.is_empty())) {
+                names.entry(name.to_owned()).or_default().push(unit);
+            }
+        }
+    }
+    names
 }

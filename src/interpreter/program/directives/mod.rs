@@ -11,20 +11,23 @@
 mod code;
 mod data;
 mod independence;
-pub(crate) mod plan;
+pub mod plan;
 pub(crate) mod sharing;
 
+use std::hash::BuildHasher;
+
 use camfort_project::workspace::FileView;
-use camfort_source::Span;
+use camfort_source::{Configuration, MacroSetting, OPENACC_MACRO};
 use camfort_syntax::directives::DirectiveApi::{self, OpenAcc, OpenMp};
 use camfort_syntax::directives::DirectiveLeaf::{self, *};
-use camfort_syntax::directives::{DirectiveId, ParsedDirective};
+use camfort_syntax::directives::{Clause, DirectiveId, ParsedDirective};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Expression, ExpressionKind, Identifier, StatementId, forms, statement_ids};
+use rustc_hash::FxBuildHasher;
 
 use self::code::DATA_DIRECTIVES;
 pub use self::code::{ParallelCode, Treatment};
-use self::plan::{Division, Plan, Soloist};
+use self::plan::{Division, Operand, Plan, QueueName, Soloist};
 use super::{File, Program};
 use crate::hash::hash_text;
 
@@ -43,6 +46,15 @@ pub fn is_about_data(directive: &ParsedDirective) -> bool {
 }
 
 impl Program<'_> {
+    /// Returns the same program as a compiler with a standard sees it.
+    pub fn built_with(&self, standard: DirectiveApi) -> Self {
+        let configuration = self.configuration.clone();
+        self.in_configuration(match standard {
+            OpenMp => Configuration { has_openmp: true, ..configuration },
+            OpenAcc => configuration.with_override(OPENACC_MACRO.0, MacroSetting::Exact(OPENACC_MACRO.1)),
+        })
+    }
+
     /// Returns whether a file has the text that a compiler with a standard sees, such as that after `#ifdef _OPENACC`.
     pub fn is_built_with(&self, file: &File, standard: DirectiveApi) -> bool {
         let Ok(view) = self.project.read(self.paths[file.id]) else { return true };
@@ -64,7 +76,7 @@ impl File {
     }
 
     /// Returns the plan of a directive.
-    pub(crate) fn plan(&self, id: DirectiveId) -> &Plan {
+    pub fn plan(&self, id: DirectiveId) -> &Plan {
         let code = self.parallel_code();
         code.plans[id].get_or_init(|| Planner { file: self, code, id }.plan())
     }
@@ -90,7 +102,11 @@ impl<'f> Planner<'f> {
 
         let lock_name = || directive.clause("critical").map_or("", |clause| &clause.modifiers);
         let (variables, inputs) = self.variables();
-        let first_item = |name| directive.clause(name)?.items.first().filter(|item| self.is_known(item)).cloned();
+        let is_final = |clause: &Clause| clause.name == "finalize" || clause.has_modifier("delete");
+        // `if(parallel: n > 9)` does not decide where a combined TARGET construct runs.
+        let is_about_device =
+            |clause: &&Clause| clause.name == "if" && !matches!(clause.modifiers.trim(), "parallel" | "simd");
+        let condition = directive.clauses.iter().find(is_about_device).and_then(|clause| clause.items.first());
         Plan {
             is_modelled: self.code.treatment(self.id) == Treatment::Executed,
             needs_team: !is_for_device && !starts_team && directive.leaves != [Simd],
@@ -101,14 +117,21 @@ impl<'f> Planner<'f> {
             soloist: (has(&[Master, Masked]).then_some(Soloist::Primary))
                 .or(has(&[Single, Section, Sections, Workshare]).then_some(Soloist::Any)),
             lock: has(&[Atomic, Critical]).then(|| hash_text(&*format!("{} {}", directive.name(), lock_name()))),
-            has_barrier: directive.api == OpenMp && waits && has(&[Barrier, Do, Loop, Sections, Single, Workshare]),
+            has_barrier: directive.api == OpenMp
+                && waits
+                && has(&[Barrier, Do, Loop, Sections, Single, Workshare])
+                && !self.divides_among_teams(),
+            is_run_by_all_teams: !starts_team && self.divides_among_teams(),
             data: self.data_items(&variables),
             variables,
             inputs,
-            queue_number: first_item("async"),
-            queue: directive.clause("async").map(|clause| self.text(clause.items.first().map(|item| item.span))),
+            is_exit: directive.name().ends_with("exit data"),
+            is_final: directive.clauses.iter().any(is_final),
+            // OpenMP ignores an update of absent data.
+            is_optional: directive.clause("if_present").is_some() || directive.api == OpenMp,
+            queue: directive.clause("async").map(|clause| self.queue_name(clause.items.first())),
             awaited: self.awaited_queues(),
-            condition: first_item("if").filter(|_| is_for_device),
+            condition: condition.filter(|_| is_for_device).map(|condition| self.operand(condition)),
         }
     }
 
@@ -140,7 +163,8 @@ impl<'f> Planner<'f> {
     fn starts_team(self) -> bool {
         let directive = self.directive();
         if directive.api == OpenMp {
-            return directive.has_leaf(Parallel) || directive.has_leaf(Teams);
+            // The threads of DISTRIBUTE PARALLEL DO share one loop with those of all other teams.
+            return directive.has_leaf(Parallel) && !directive.has_leaf(Distribute) || directive.has_leaf(Teams);
         }
         let has_one_gang = self.constant("num_gangs") == Some(1)
             || directive.has_leaf(Loop)
@@ -150,7 +174,21 @@ impl<'f> Planner<'f> {
     }
 
     fn asks_for_gangs(self) -> bool {
-        self.directive().clause("num_gangs").is_some() || self.and_inner().any(Planner::divides_loop)
+        let divides_among_gangs = |inner: Planner<'_>| inner.divides_loop() && !inner.has_only_lanes();
+        self.directive().clause("num_gangs").is_some() || self.and_inner().any(divides_among_gangs)
+    }
+
+    /// Returns whether a loop of OpenACC is divided only among the workers or the lanes of each gang.
+    fn has_only_lanes(self) -> bool {
+        let has = |name| self.directive().clause(name).is_some();
+        self.directive().api == OpenAcc && !has("gang") && (has("worker") || has("vector"))
+    }
+
+    /// Returns whether a loop of OpenMP is divided among teams, which never wait for each other.
+    fn divides_among_teams(self) -> bool {
+        let is_league = |outer: Planner<'_>| outer.directive().has_leaf(Teams) && !outer.directive().has_leaf(Parallel);
+        let binds_to_teams = || self.and_outer().find(|outer| outer.starts_team()).is_some_and(is_league);
+        self.directive().has_leaf(Distribute) || self.directive().has_leaf(Loop) && binds_to_teams()
     }
 
     fn divides_loop(self) -> bool {
@@ -169,19 +207,44 @@ impl<'f> Planner<'f> {
         let tiles = directive.clause("tile").map(|clause| clause.modifiers.split(',').count() as i64);
         let count = self.constant("collapse").or(tiles).unwrap_or(1).max(1) as usize;
         let is_loop = |&id: &StatementId| !self.file.tree.statements[id].kind.loop_controls().is_empty();
-        let schedule = self.word("schedule");
+        let has_gangs = || self.and_outer().any(|outer| outer.starts_team() && outer.asks_for_gangs());
         self.divides_loop().then(|| Division {
             headers: self.statements().filter(is_loop).take(count).collect(),
             is_simd: directive.leaves.iter().all(|leaf| matches!(leaf, Simd | Target)),
-            is_static: schedule.is_none_or(|kind| kind == "static"),
+            is_repeated_by_gangs: self.has_only_lanes() && has_gangs(),
+            schedule: self.schedule(),
         })
     }
 
-    fn awaited_queues(self) -> Option<Vec<String>> {
+    /// Returns a hash of the clauses that give each iteration to a worker, if they fix that.
+    fn schedule(self) -> Option<u64> {
         let directive = self.directive();
-        let list = directive.clause("wait").map(|clause| clause.modifiers.replace(' ', ""));
-        let list = list.or((directive.name() == "wait").then(String::new))?;
-        Some(list.split(',').filter(|queue| !queue.is_empty()).map(str::to_owned).collect())
+        let is_static = match directive.api {
+            OpenAcc => true,
+            OpenMp if directive.has_leaf(Distribute) => self.word("dist_schedule") == Some("static"),
+            OpenMp => !directive.has_leaf(Loop) && self.word("schedule").is_none_or(|kind| kind == "static"),
+        };
+        let levels = ["gang", "worker", "vector"].map(|level| directive.clause(level).is_some());
+        let chunks =
+            ["schedule", "dist_schedule"].map(|name| Some(self.operand(directive.clause(name)?.items.get(1)?).text));
+        is_static.then(|| FxBuildHasher.hash_one((levels, chunks)))
+    }
+
+    fn awaited_queues(self) -> Option<Vec<QueueName>> {
+        let directive = self.directive();
+        let items = directive.clause("wait").map(|clause| &clause.items[..]);
+        let items = items.or((directive.name() == "wait").then_some(&[]))?;
+        Some(items.iter().map(|item| self.queue_name(Some(item))).collect())
+    }
+
+    fn queue_name(self, item: Option<&Expression>) -> QueueName {
+        item.map_or(QueueName::Default, |item| QueueName::Given(self.operand(item)))
+    }
+
+    fn operand(self, expression: &Expression) -> Operand {
+        let text = self.file.tree.source.texts.bytes(expression.span).iter().filter(|byte| **byte != b' ');
+        let text = Vec::from_iter(text.map(u8::to_ascii_lowercase));
+        Operand { expression: expression.clone(), text: text.into(), is_known: self.is_known(expression) }
     }
 
     /// Returns the word in a clause such as `default(none)`.
@@ -193,11 +256,6 @@ impl<'f> Planner<'f> {
     fn constant(self, clause: &str) -> Option<i64> {
         let value = self.directive().clause(clause)?.items.first().filter(|value| self.is_known(value))?;
         self.file.context(self.directive().next_statement).integer_constant(value)
-    }
-
-    fn text(self, span: Option<Span>) -> String {
-        let bytes = span.map_or(&[][..], |span| self.file.tree.source.texts.bytes(span));
-        String::from_utf8_lossy(bytes).to_lowercase().replace(' ', "")
     }
 
     /// Returns whether a statement of the file has a name too. Any other name cannot be looked up.

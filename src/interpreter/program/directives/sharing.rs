@@ -11,8 +11,7 @@ use camfort_syntax::reductions::reduction_operator;
 use camfort_syntax::visit::Access;
 use camfort_syntax::{Expression, Reference, StatementId, StatementKind, forms};
 
-use rustc_hash::FxHashSet;
-
+use super::code::ListedNames;
 use super::plan::{PrivateVariable, Reduction, Sharing};
 use super::{Planner, is_kernel};
 use crate::program::{Entity, File};
@@ -141,7 +140,9 @@ impl<'f> Planner<'f> {
 
     /// Returns whether a kernel copies a scalar back although no data clause names it.
     pub(super) fn is_result_of_kernel(self, entity: Entity<'f>) -> bool {
-        let is_reduced = self.and_inner().any(|inner| {
+        // In OpenMP, only a clause of a combined TARGET construct maps its variable.
+        let mut candidates = self.and_inner().filter(|inner| inner.id == self.id || self.directive().api != OpenMp);
+        let is_reduced = candidates.any(|inner| {
             // The result of a loop inside a divided one belongs to one gang.
             let mut outer = inner.and_outer().skip(1).take_while(|outer| outer.id >= self.id);
             inner.clauses_with(entity).any(|clause| matches!(clause.name, "reduction" | "lastprivate"))
@@ -166,11 +167,13 @@ impl Entity<'_> {
     }
 
     /// Returns whether a DECLARE directive in the entity's file keeps it on the device.
-    pub(crate) fn is_declared_on_device(self) -> bool {
+    pub fn is_declared_on_device(self) -> bool {
         self.is_in_list(&self.file.parallel_code().device_names)
     }
 
-    fn is_in_list(self, names: &FxHashSet<String>) -> bool {
-        [self.name()].into_iter().chain(self.common_block()).any(|name| names.contains(name))
+    fn is_in_list(self, names: &ListedNames) -> bool {
+        let owner = self.owner().map(|owner| owner.id);
+        names.get(self.name()).is_some_and(|units| units.contains(&owner))
+            || self.common_block().is_some_and(|block| names.contains_key(block))
     }
 }

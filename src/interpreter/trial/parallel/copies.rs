@@ -199,11 +199,12 @@ impl<'p> Machine<'p> {
         self.use_in_teams(depth, address, touch, is_scalar);
     }
 
-    /// Ends the copies of a region. `serial` is its number, and `last` the worker that has run last.
+    /// Ends the copies of a region. `serial` is its number if it delivers its results only once, and `last` is the worker
+    /// that has run last.
     pub(super) fn release_copies(
         &mut self,
         copies: Vec<PrivateCopy<'p>>,
-        serial: u64,
+        serial: Option<u64>,
         last: Option<Worker>,
     ) -> Result<()> {
         for mut copy in copies {
@@ -221,7 +222,7 @@ impl<'p> Machine<'p> {
                 Sharing::Reduction(_) | Sharing::Listed { is_last: true, .. } | Sharing::Index { is_last: true } => {
                     self.finish_reduction(&mut copy)?;
                     let is_read = matches!(copy.variable.sharing, Sharing::Reduction(_));
-                    self.deliver(copy.writes.keys().copied(), is_read, serial);
+                    self.deliver(copy.writes.keys().copied(), is_read, serial.or((!is_read).then_some(0)));
                     if matches!(copy.variable.sharing, Sharing::Listed { .. }) {
                         self.lose_early_writes(&copy, last);
                     }

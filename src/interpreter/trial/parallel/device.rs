@@ -3,73 +3,104 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use camfort_syntax::directives::{Clause, DirectiveApi, DirectiveId};
+use camfort_syntax::directives::{DirectiveApi, DirectiveId};
 use camfort_syntax::{Attribute, DoControl, Intent, StatementId, StatementKind};
 
-use super::monitor::{HeldData, Loss, Mapping, UseByCaller};
+use super::monitor::{HeldData, Holders, Loss, Mapping, UseByCaller};
 use super::touch::{Touch, Worker};
 use super::{Machine, Suspicion};
 use crate::machine::Use;
 use crate::machine::memory::{Referent, View};
 use crate::machine::references::whole_parts;
-use crate::parallel::{DirectivePlace, FlawKind};
+use crate::parallel::{FlawKind, Presence};
 use crate::program::directives::plan::{DataAction, DataItem, Plan};
 use crate::value::Type;
 
-const MAY_BE_RESIDENT: &str = "another directive may have put it on the device before";
+const INVENTED_BOUNDS: &str = "the bounds are invented";
 
 impl<'p> Machine<'p> {
     /// Executes the data clauses of a directive, and returns the data that its region holds.
     pub(super) fn execute_data_clauses(&mut self, id: DirectiveId) -> Vec<HeldData<'p>> {
-        let (plan, directive) = (self.file.plan(id), &self.file.parallel_code().directives.all[id]);
-        if plan.is_kernel || !plan.data.is_empty() {
-            self.map_declared_variables((self.file.id, directive.span));
-        }
-        let held = Vec::from_iter(plan.data.iter().flat_map(|item| self.cells_of_item(item)));
-        if held.is_empty() {
-            return held;
-        }
-        if directive.name().ends_with("exit data") {
-            let is_final = |clause: &Clause| clause.name == "finalize" || clause.has_modifier("delete");
-            for data in held.iter().filter(|_| directive.clauses.iter().any(is_final)) {
-                let device = &mut self.world.monitor.device;
-                if let Some(index) = device.mapping_of(&data.span) {
-                    device.mappings[index].holders = device.mappings[index].holders.map(|_| 1);
-                }
-            }
-            held.iter().for_each(|data| self.unmap(data, plan, true));
+        let plan = self.file.plan(id);
+        let items = plan.data.iter().filter(|item| item.is_known && item.action != DataAction::Attach);
+        let held = Vec::from_iter(items.flat_map(|item| self.cells_of_item(item)));
+        held.iter().for_each(|data| self.map_resident_input(data));
+        if plan.is_exit {
+            held.iter().for_each(|data| self.exit_data(data, plan));
             return Vec::new();
         }
 
-        // OpenMP ignores an update of absent data.
-        let is_optional = directive.clause("if_present").is_some() || directive.api == DirectiveApi::OpenMp;
+        let is_structured = self.file.parallel_code().region(id).is_some();
         for data in &held {
+            self.check_section(data);
             match data.item.action {
-                DataAction::Map { copies_in, always_copies, .. } => self.map(data, plan, copies_in, always_copies),
-                DataAction::Require | DataAction::Expose => self.require_presence(data, is_optional),
-                DataAction::Update { is_to_device } => {
-                    self.require_presence(data, is_optional);
-                    self.copy_data(data, plan, is_to_device);
+                DataAction::Map { copies_in, always_copies, .. } => {
+                    self.map(data, is_structured, copies_in, always_copies)
                 }
+                DataAction::Require | DataAction::Expose => self.require_presence(data, plan.is_optional),
+                DataAction::Update { is_to_device } => {
+                    self.require_presence(data, plan.is_optional);
+                    self.copy_data(data, is_to_device);
+                }
+                DataAction::Attach => {}
             }
         }
         held
     }
 
-    /// Puts the shared variables that DECLARE keeps on the device there, once the run has created them.
-    fn map_declared_variables(&mut self, directive: DirectivePlace) {
-        let known = std::mem::replace(&mut self.world.monitor.device.root_count, self.world.roots.len());
-        for root in self.world.roots.iter().skip(known).filter(|root| root.is_on_device) {
-            if let Some(span) = self.memory.slots[root.slot].allocated_view().map(|view| view.span()) {
-                self.world.monitor.device.mappings.push(Mapping::resident(span, directive));
-            }
+    /// Puts an input on the device when a directive first names it, if the program has it there at the start of the run.
+    fn map_resident_input(&mut self, data: &HeldData<'p>) {
+        let Some(region) = self.region_at(data.span.start) else { return };
+        if self.world.monitor.device.first_presences.contains_key(&region) {
+            return;
+        }
+        let presence = self.owner_of(data.span.start).map_or(Presence::Unknown, |owner| {
+            let components = Vec::from_iter(owner.name.split('%').skip(1));
+            self.world.environment.presence(owner.entity, &components, self.world.excerpt.is_some())
+        });
+        let device = &mut self.world.monitor.device;
+        device.first_presences.insert(region, presence);
+        if presence == Presence::Present {
+            device.mappings.push(Mapping::resident(self.world.regions[region].view.span(), data.clause));
         }
     }
 
+    /// Reports an item of which the device has only a part, and one that cannot be put there in one piece.
+    fn check_section(&mut self, data: &HeldData<'p>) {
+        let device = &self.world.monitor.device;
+        let mapped = device.mapping_of(&data.span).map(|index| &device.mappings[index].span);
+        let (kind, remedy) = match (mapped, data.item.action) {
+            _ if data.item.is_implied => return,
+            (Some(mapped), _) if data.span.start < mapped.start || data.span.end > mapped.end => {
+                (FlawKind::Absent, "name the same section of 'NAME' as the clause that puts it on the device")
+            }
+            (None, DataAction::Map { .. })
+                if data.item.is_section && data.span.len() > data.view.length() && !data.is_strided =>
+            {
+                (FlawKind::Gaps, "name all elements of 'NAME' in each dimension but the last")
+            }
+            _ => return,
+        };
+        let (address, directive) = (data.span.start, Some(data.clause));
+        self.suspect(Suspicion { kind, address, touches: &[], directive, remedy, doubt: Some(INVENTED_BOUNDS) });
+    }
+
     /// Ends the hold of a region on its data.
-    pub(super) fn release_data(&mut self, held: Vec<HeldData<'p>>, plan: &'p Plan) {
+    pub(super) fn release_data(&mut self, held: Vec<HeldData<'p>>) {
         // The first clause for a variable has put it on the device, and decides whether it comes back.
-        held.iter().rev().for_each(|data| self.unmap(data, plan, false));
+        for data in held.iter().rev() {
+            self.unmap(data, false, |holders| holders.structured = holders.structured.saturating_sub(1));
+        }
+    }
+
+    fn exit_data(&mut self, data: &HeldData<'p>, plan: &Plan) {
+        // OpenACC counts the regions apart from ENTER DATA, whereas OpenMP has one count.
+        let has_one_count = self.world.monitor.standard == Some(DirectiveApi::OpenMp);
+        self.unmap(data, true, |holders| {
+            let count =
+                if has_one_count && holders.dynamic == 0 { &mut holders.structured } else { &mut holders.dynamic };
+            *count = if plan.is_final { 0 } else { count.saturating_sub(1) };
+        });
     }
 
     /// Returns the cells of an item. Those of an object are the cells of its components that have a fixed size.
@@ -86,6 +117,7 @@ impl<'p> Machine<'p> {
         let section = item.is_section.then(|| cells(self, parts, false)).flatten();
 
         let variable = whole.span();
+        let is_strided = variable.len() > whole.length();
         let clause = (self.file.id, item.span);
         let view = section.unwrap_or(whole);
         let components = self.components_of(Rc::clone(&view), |component| {
@@ -95,26 +127,29 @@ impl<'p> Machine<'p> {
         let hold = |view: Rc<View>| {
             let span = view.span();
             let variable = if variable.contains(&span.start) { variable.clone() } else { span.clone() };
-            HeldData { item, clause, view, span, variable }
+            HeldData { item, clause, view, span, variable, is_strided }
         };
         views.chain([view]).filter(|view| !matches!(view.type_, Type::Derived(_))).map(hold).collect()
     }
 
-    fn map(&mut self, data: &HeldData<'p>, plan: &'p Plan, copies_in: bool, always_copies: bool) {
+    fn map(&mut self, data: &HeldData<'p>, is_structured: bool, copies_in: bool, always_copies: bool) {
         let device = &mut self.world.monitor.device;
         let known = device.mapping_of(&data.span);
-        match known {
-            Some(index) => device.mappings[index].holders = device.mappings[index].holders.map(|count| count + 1),
-            None => device.mappings.push(Mapping {
+        let mapping = match known {
+            Some(index) => &mut device.mappings[index],
+            None => device.mappings.push_mut(Mapping {
                 span: data.span.clone(),
                 variable: data.variable.clone(),
-                holders: Some(1),
+                holders: Some(Holders::default()),
                 is_filled: false,
                 clause: data.clause,
             }),
+        };
+        if let Some(holders) = &mut mapping.holders {
+            *(if is_structured { &mut holders.structured } else { &mut holders.dynamic }) += 1;
         }
         if copies_in && (known.is_none() || always_copies) {
-            self.copy_data(data, plan, true);
+            self.copy_data(data, true);
         }
     }
 
@@ -144,23 +179,25 @@ impl<'p> Machine<'p> {
         self.world.monitor.device.mappings.push(Mapping::resident(data.variable.clone(), data.clause));
     }
 
-    /// Ends one hold on some data. `is_exit` says that the directive is EXIT DATA.
-    fn unmap(&mut self, data: &HeldData<'p>, plan: &'p Plan, is_exit: bool) {
+    /// Ends a hold on some data, by a change of its holders. `is_exit` says that the directive is EXIT DATA.
+    fn unmap(&mut self, data: &HeldData<'p>, is_exit: bool, release: impl FnOnce(&mut Holders)) {
         let DataAction::Map { copies_out, always_copies, .. } = data.item.action else { return };
         let device = &mut self.world.monitor.device;
         let Some(index) = device.mapping_of(&data.span) else { return };
         let holders = &mut device.mappings[index].holders;
-        *holders = holders.map(|count| count.saturating_sub(1));
-        let is_last = *holders == Some(0);
+        if let Some(holders) = holders {
+            release(holders);
+        }
+        let is_last = *holders == Some(Holders::default());
         if copies_out && (is_last || always_copies || is_exit && holders.is_none()) {
-            self.copy_data(data, plan, false);
+            self.copy_data(data, false);
         }
         if !is_last {
             return;
         }
         // A caller may hold any other data.
         if is_exit || self.region_at(data.span.start).is_none() {
-            self.queue_release(data.span.clone(), plan, data.clause);
+            self.queue_release(data.span.clone(), data.clause);
         }
 
         let device = &mut self.world.monitor.device;
@@ -179,7 +216,7 @@ impl<'p> Machine<'p> {
             .extend(entries.into_iter().filter_map(|(address, write)| Some((address, loss(write?)))));
     }
 
-    fn copy_data(&mut self, data: &HeldData<'p>, plan: &'p Plan, is_to_device: bool) {
+    fn copy_data(&mut self, data: &HeldData<'p>, is_to_device: bool) {
         let device = &mut self.world.monitor.device;
         let Some(index) = device.mapping_of(&data.span) else { return };
         let entries = device.entries(data);
@@ -197,12 +234,13 @@ impl<'p> Machine<'p> {
         }
 
         // The host may change any element before an asynchronous copy has read it.
-        for index in (0..data.view.length()).filter(|_| is_to_device && plan.queue.is_some()) {
-            self.queue_source(data.view.address(index), plan, data.clause, true);
+        let is_queued = self.world.monitor.queues.current.is_some();
+        for index in (0..data.view.length()).filter(|_| is_to_device && is_queued) {
+            self.queue_source(data.view.address(index), data.clause, true);
         }
         for (address, write) in entries {
             let Some(write) = write else { continue };
-            self.queue_transfer(address, plan, data.clause, is_to_device);
+            self.queue_transfer(address, data.clause, is_to_device);
             if (write.worker == Worker::Device) == is_to_device {
                 let remedy = "copy 'NAME' in the other direction first";
                 let doubt = Some("the copy may be meant to replace the value");
@@ -233,8 +271,8 @@ impl<'p> Machine<'p> {
 
     /// Returns the doubt about a flaw that needs a variable to be absent from the device at first.
     pub(super) fn doubt_about_residence(&self, address: usize) -> Option<&'static str> {
-        let owner = self.region_at(address).and_then(|_| self.owner_of(address))?;
-        self.program.may_be_resident(owner.name.rsplit('%').next()?).then_some(MAY_BE_RESIDENT)
+        let presence = self.world.monitor.device.first_presences.get(&self.region_at(address)?);
+        (presence == Some(&Presence::Unknown)).then_some("it may be on the device already")
     }
 
     /// Notes whether a statement is in a DO CONCURRENT loop.
@@ -269,7 +307,19 @@ impl<'p> Machine<'p> {
     pub(super) fn use_on_side(&mut self, address: usize, mut touch: Touch) {
         let monitor = &mut self.world.monitor;
         let mut held = monitor.regions.iter().filter(|region| !region.plan.is_kernel).flat_map(|region| &region.data);
-        if held.any(|data| data.item.action == DataAction::Expose && data.variable.contains(&address)) {
+        let exposing = held.find(|data| data.item.action == DataAction::Expose && data.variable.contains(&address));
+        if let Some(directive) = exposing.map(|data| data.clause) {
+            // Only a library or a kernel can use such an address.
+            if touch.worker == Worker::Host && !touch.is_invented && !monitor.queues.is_in_mpi {
+                self.suspect(Suspicion {
+                    kind: FlawKind::DeviceAddress,
+                    address,
+                    touches: &[touch],
+                    directive: Some(directive),
+                    remedy: "move the statement out of the region, and copy 'NAME' with UPDATE",
+                    doubt: None,
+                });
+            }
             touch.worker = Worker::Device;
         }
         self.use_in_queues(address, touch);
@@ -291,7 +341,7 @@ impl<'p> Machine<'p> {
             if let Some(part) =
                 device.mappings.iter().find(|mapping| is_on_device && mapping.variable.contains(&address))
             {
-                let (remedy, doubt) = ("widen the section of 'NAME' in the clause", Some("the bounds are invented"));
+                let (remedy, doubt) = ("widen the section of 'NAME' in the clause", Some(INVENTED_BOUNDS));
                 let clause = Some(part.clause);
                 self.suspect(suspicion(FlawKind::Absent, &[touch], clause, remedy, doubt));
             }

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use camfort_syntax::StatementId;
 use camfort_syntax::directives::{DirectiveApi, DirectiveId};
@@ -13,7 +14,7 @@ use smallvec::SmallVec;
 use super::touch::{Touch, Worker};
 use crate::machine::Use;
 use crate::machine::memory::{SlotId, View};
-use crate::parallel::DirectivePlace;
+use crate::parallel::{DirectivePlace, Presence};
 use crate::program::directives::plan::{DataItem, Division, Plan, PrivateVariable, Reduction};
 use crate::program::{File, Site};
 use crate::value::Operand;
@@ -73,6 +74,7 @@ pub(super) struct Region<'p> {
     pub(super) progress: Vec<(u32, Option<i64>)>,
     pub(super) copies: Vec<PrivateCopy<'p>>,
     pub(super) data: Vec<HeldData<'p>>,
+    pub(super) queue: Option<Queue>,
 }
 
 impl Region<'_> {
@@ -248,8 +250,8 @@ pub(super) struct Device {
     pub(super) mappings: Vec<Mapping>,
     /// The latest write of each element that only its side has seen, or `None` if both sides have the value.
     pub(super) latest: BTreeMap<usize, Option<Touch>>,
-    /// The number of the run's variables that were searched for a DECLARE directive.
-    pub(super) root_count: usize,
+    /// The state at the start of the run of each input that a directive has named, by its index among the regions.
+    pub(super) first_presences: FxHashMap<usize, Presence>,
     /// Whether code that was not executed may have moved data.
     pub(super) is_reset: bool,
     /// The frame that is in a DO CONCURRENT loop outside a kernel. A compiler may run that on either side.
@@ -289,11 +291,18 @@ pub(super) struct Mapping {
     pub(super) span: Range<usize>,
     /// The elements of the whole variable.
     pub(super) variable: Range<usize>,
-    /// The number of regions and ENTER DATA directives that hold it, or `None` if it was there at the start of the run.
-    pub(super) holders: Option<u32>,
+    /// The numbers of regions and of ENTER DATA directives that hold it, or `None` if it was there at the start of the
+    /// run.
+    pub(super) holders: Option<Holders>,
     /// Whether the device has a value for the elements without an entry in [`Device::latest`].
     pub(super) is_filled: bool,
     pub(super) clause: DirectivePlace,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
+pub(super) struct Holders {
+    pub(super) structured: u32,
+    pub(super) dynamic: u32,
 }
 
 impl Mapping {
@@ -309,14 +318,16 @@ pub(super) struct HeldData<'p> {
     pub(super) view: Rc<View>,
     pub(super) span: Range<usize>,
     pub(super) variable: Range<usize>,
+    /// Whether the variable itself has gaps. A compiler would have passed a copy without them.
+    pub(super) is_strided: bool,
 }
 
 #[derive(Default)]
 pub(super) struct Queues {
     /// The pending accesses, by their addresses and by whether these are on the device.
     pub(super) pending: FxHashMap<(usize, bool), SmallVec<Pending, 1>>,
-    /// The latest value of each expression in an ASYNC clause.
-    pub(super) numbers: FxHashMap<Rc<str>, Option<i64>>,
+    /// The queue of the directive whose clauses are being executed.
+    pub(super) current: Option<Queue>,
     /// Whether the accesses are those of a procedure of MPI. Two messages may use different parts of one array.
     pub(super) is_in_mpi: bool,
     /// The buffers of each persistent request, by the address of its handle.
@@ -348,18 +359,13 @@ impl Queues {
             !accesses.is_empty()
         });
     }
-
-    pub(super) fn of_plan(&self, plan: &Plan) -> Option<Queue> {
-        let (text, &number) = self.numbers.get_key_value(plan.queue.as_deref()?)?;
-        Some(Queue::Device(Rc::clone(text), number))
-    }
 }
 
 /// The operations that one wait ends.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Queue {
-    /// A queue of OpenACC, as it is written, and its number if that is known.
-    Device(Rc<str>, Option<i64>),
+    /// A queue of OpenACC, by its number if that is known. The number may be invented, and then has its text too.
+    Device(Option<i64>, Option<Arc<[u8]>>),
     /// A request of MPI, by the address of its handle.
     Request(usize),
     /// The READ and WRITE statements.
@@ -369,7 +375,7 @@ pub(super) enum Queue {
 impl Queue {
     /// Returns whether another text may denote the same queue.
     pub(super) fn is_variable(&self) -> bool {
-        matches!(self, Queue::Device(text, _) if !text.bytes().all(|byte| byte.is_ascii_digit()))
+        matches!(self, Queue::Device(_, Some(_)))
     }
 }
 

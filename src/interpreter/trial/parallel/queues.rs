@@ -2,6 +2,7 @@
 //! input/output.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use smallvec::SmallVec;
 
@@ -11,54 +12,66 @@ use super::{Machine, Suspicion};
 use crate::machine::Use;
 use crate::machine::memory::Referent;
 use crate::parallel::{DirectivePlace, FlawKind};
-use crate::program::directives::plan::Plan;
+use crate::program::directives::plan::{Plan, QueueName};
+
+const UNKNOWN_NUMBERS: &str = "the numbers of the queues are not known";
 
 impl<'p> Machine<'p> {
     /// Executes the ASYNC clause of a directive, and its wait. With ASYNC, only that queue waits.
     pub(super) fn await_queues(&mut self, plan: &'p Plan) {
-        if let Some(text) = plan.queue.as_deref() {
-            let number =
-                plan.queue_number.as_ref().and_then(|number| self.evaluate_aside(|machine| machine.integer(number)));
-            self.world.monitor.queues.numbers.insert(text.into(), number.map(|number| number.value));
-        }
+        let successor = plan.queue.as_ref().map(|name| self.queue_named(name));
+        self.world.monitor.queues.current.clone_from(&successor);
         let Some(awaited) = &plan.awaited else { return };
-        let is_awaited = |queue: &Queue| matches!(queue, Queue::Device(text, _) if awaited.is_empty() || awaited.iter().any(|other| **other == **text));
+        let awaited = Vec::from_iter(awaited.iter().map(|name| self.queue_named(name)));
+        let is_awaited =
+            |queue: &Queue| matches!(queue, Queue::Device(..)) && (awaited.is_empty() || awaited.contains(queue));
+        let may_be_awaited = awaited.iter().any(Queue::is_variable);
         let queues = &mut self.world.monitor.queues;
-        let successor = queues.of_plan(plan);
-        queues.retain(|Pending { queues, .. }| {
+        queues.retain(|Pending { queues, doubt, .. }| {
+            if may_be_awaited && matches!(queues[0], Queue::Device(..)) {
+                *doubt = doubt.or(Some(UNKNOWN_NUMBERS));
+            }
             let has_ended = queues.iter().any(is_awaited);
             queues.extend(successor.clone().filter(|successor| has_ended && !queues.contains(successor)));
             !has_ended || successor.is_some()
         });
     }
 
+    fn queue_named(&mut self, name: &'p QueueName) -> Queue {
+        let QueueName::Given(operand) = name else { return Queue::Device(Some(QueueName::DEFAULT_NUMBER), None) };
+        let evaluate = |machine: &mut Self| machine.integer(&operand.expression);
+        let number = operand.is_known.then(|| self.evaluate_aside(evaluate)).flatten();
+        let is_fixed = number.is_some_and(|number| number.form.is_exact && !number.form.has_terms());
+        Queue::Device(number.map(|number| number.value), (!is_fixed).then(|| Arc::clone(&operand.text)))
+    }
+
     /// Checks and records an access of the host, or of the present kernel.
     pub(super) fn use_in_queues(&mut self, address: usize, touch: Touch) {
         let monitor = &self.world.monitor;
         let kernel = monitor.kernel().filter(|_| touch.worker == Worker::Device);
-        let queue = kernel.and_then(|kernel| monitor.queues.of_plan(kernel.plan));
+        let queue = kernel.and_then(|kernel| kernel.queue.clone());
         if queue.is_some() || !monitor.queues.is_empty() {
             self.use_in_queue(queue, address, touch, None);
         }
     }
 
     /// Checks and records the two accesses by which a clause copies an element.
-    pub(super) fn queue_transfer(&mut self, address: usize, plan: &Plan, clause: DirectivePlace, is_to_device: bool) {
-        self.queue_source(address, plan, clause, is_to_device);
-        let queue = self.world.monitor.queues.of_plan(plan);
+    pub(super) fn queue_transfer(&mut self, address: usize, clause: DirectivePlace, is_to_device: bool) {
+        self.queue_source(address, clause, is_to_device);
+        let queue = self.world.monitor.queues.current.clone();
         self.use_in_queue(queue, address, self.touch_by(clause, Use::Write, is_to_device), None);
     }
 
     /// Checks and records only the read of such a copy.
-    pub(super) fn queue_source(&mut self, address: usize, plan: &Plan, clause: DirectivePlace, is_to_device: bool) {
+    pub(super) fn queue_source(&mut self, address: usize, clause: DirectivePlace, is_to_device: bool) {
         let doubt = is_to_device.then_some("a compiler may copy the host's values at once");
-        let queue = self.world.monitor.queues.of_plan(plan);
+        let queue = self.world.monitor.queues.current.clone();
         self.use_in_queue(queue, address, self.touch_by(clause, Use::Read, !is_to_device), doubt);
     }
 
     /// Checks that no queue still uses the elements that a clause removes from the device.
-    pub(super) fn queue_release(&mut self, elements: Range<usize>, plan: &Plan, clause: DirectivePlace) {
-        let (queue, touch) = (self.world.monitor.queues.of_plan(plan), self.touch_by(clause, Use::Write, true));
+    pub(super) fn queue_release(&mut self, elements: Range<usize>, clause: DirectivePlace) {
+        let (queue, touch) = (self.world.monitor.queues.current.clone(), self.touch_by(clause, Use::Write, true));
         let outer_doubt = self.world.monitor.doubt.replace("a compiler may wait before it frees the memory");
         elements.for_each(|address| self.check_queues(queue.as_ref(), address, touch));
         self.world.monitor.doubt = outer_doubt;
@@ -99,7 +112,7 @@ impl<'p> Machine<'p> {
             touches: &[earlier.touch, touch],
             directive: None,
             remedy: "wait for the earlier operation before this use of 'NAME'",
-            doubt: earlier.doubt.or(may_be_equal.then_some("the numbers of the queues are not known")),
+            doubt: earlier.doubt.or(may_be_equal.then_some(UNKNOWN_NUMBERS)),
         });
     }
 

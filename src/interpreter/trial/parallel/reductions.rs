@@ -86,11 +86,11 @@ impl<'p> Machine<'p> {
         Ok(())
     }
 
-    /// Records that the results of a region with this number reach the originals of some elements, which a reduction
-    /// reads too.
-    pub(super) fn deliver(&mut self, addresses: impl Iterator<Item = usize>, is_read: bool, serial: u64) {
+    /// Records that the results of a region reach the originals of some elements, which a reduction reads too. The
+    /// region has a number if one thread does that for all.
+    pub(super) fn deliver(&mut self, addresses: impl Iterator<Item = usize>, is_read: bool, serial: Option<u64>) {
         let team = self.world.monitor.teams.last_mut().filter(|team| team.worker == Some(Worker::Everyone));
-        let is_solo = team.map(|team| team.worker = Some(Worker::Soloist(serial))).is_some();
+        let is_solo = team.zip(serial).map(|(team, serial)| team.worker = Some(Worker::Soloist(serial))).is_some();
         let lock = is_solo.then_some(LOCK);
         let mut addresses = Vec::from_iter(addresses);
         addresses.sort_unstable();

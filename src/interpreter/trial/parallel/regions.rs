@@ -89,13 +89,14 @@ impl<'p> Machine<'p> {
         let serial = self.steps;
         let place = (file.id, code.directives.all[id].span);
         let start = Start { frame, statement: self.statement, last_address: self.memory.last_address };
-        let shares_work = |is_simd: bool| !is_simd && outer_worker == Some(Worker::Everyone);
-        match &plan.division {
-            _ if plan.starts_team => monitor.teams.push(Team::new(place, serial, start)),
-            Some(division) if !shares_work(division.is_simd) => {
-                monitor.teams.push(Team::for_loop(place, serial, start, division))
+        if plan.starts_team {
+            monitor.teams.push(Team::new(place, serial, start));
+        }
+        if let Some(division) = &plan.division {
+            let shares_work = plan.starts_team || outer_worker == Some(Worker::Everyone);
+            if division.is_simd || division.is_repeated_by_gangs || !shares_work {
+                monitor.teams.push(Team::for_loop(place, serial, start, division));
             }
-            _ => {}
         }
         if let Some((soloist, team)) = plan.soloist.zip(monitor.teams.last_mut()) {
             team.worker = Some(Worker::Soloist(match soloist {
@@ -118,6 +119,7 @@ impl<'p> Machine<'p> {
             progress: Vec::new(),
             copies: Vec::new(),
             data,
+            queue: monitor.queues.current.clone(),
         };
         region.copies = self.create_copies(&region)?;
         self.world.monitor.regions.push(region);
@@ -126,8 +128,9 @@ impl<'p> Machine<'p> {
 
     /// Evaluates the IF clause of a directive for the device.
     fn is_enabled(&mut self, plan: &'p Plan) -> bool {
-        let Some(condition) = &plan.condition else { return true };
-        let holds = self.evaluate_aside(|machine| machine.condition(condition)).is_none_or(|(holds, _)| holds);
+        let Some(condition) = plan.condition.as_ref().filter(|condition| condition.is_known) else { return true };
+        let holds =
+            self.evaluate_aside(|machine| machine.condition(&condition.expression)).is_none_or(|(holds, _)| holds);
         if !holds {
             self.world.monitor.doubt = Some("an IF clause was false, which it may never be together with the others");
         }
@@ -150,7 +153,7 @@ impl<'p> Machine<'p> {
         let Some(last) = self.world.monitor.regions.last_mut() else { return Ok(()) };
         let copies = std::mem::take(&mut last.copies);
         let (file, first, serial, outer_depth) = (last.file, last.statements.start, last.serial, last.outer_depth);
-        let outer_worker = last.outer_worker;
+        let (outer_worker, plan) = (last.outer_worker, last.plan);
 
         let monitor = &mut self.world.monitor;
         let last_worker = monitor.teams.last().and_then(|team| team.worker);
@@ -159,10 +162,13 @@ impl<'p> Machine<'p> {
             team.worker = outer_worker;
         }
         // The results of a kernel are combined on the device, so its region is still open.
-        self.at(file, first, |machine| machine.release_copies(copies, serial, last_worker))?;
+        self.at(file, first, |machine| {
+            machine.release_copies(copies, (!plan.is_run_by_all_teams).then_some(serial), last_worker)
+        })?;
         let Some(region) = self.world.monitor.regions.pop() else { return Ok(()) };
         self.at(file, first, |machine| {
-            machine.release_data(region.data, region.plan);
+            machine.world.monitor.queues.current = region.queue;
+            machine.release_data(region.data);
             Ok(())
         })?;
         if region.depth == outer_depth {

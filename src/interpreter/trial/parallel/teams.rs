@@ -54,7 +54,7 @@ impl<'p> Machine<'p> {
         indices.push((site, iteration.index()));
         region.progress.truncate(level);
         region.progress.push((number, iteration.length()));
-        let schedule = if division.is_static { 0 } else { region.serial };
+        let schedule = division.schedule.unwrap_or(region.serial);
         team.worker = Some(Worker::Iteration {
             position: FxBuildHasher.hash_one((schedule, &region.progress)),
             lengths: FxBuildHasher.hash_one(Vec::from_iter(region.progress.iter().map(|&(_, length)| length))),

@@ -20,6 +20,7 @@ impl<'p> Machine<'p> {
     ) -> Result<T> {
         self.end_requests(&callee.name, actuals)?;
         let is_mpi = callee.body.is_none() && callee.name.starts_with("mpi_");
+        self.world.monitor.queues.is_in_mpi = is_mpi;
         if is_mpi {
             self.read_scalar_inputs(&callee.name, actuals);
         }
@@ -27,7 +28,6 @@ impl<'p> Machine<'p> {
         let has_directives = standard.is_some()
             && (callee.name.starts_with("acc_")
                 || callee.body.is_some_and(|body| self.world.environment.has_directives(body)));
-        self.world.monitor.queues.is_in_mpi = is_mpi;
         // A procedure that is called with keywords has an interface, and so hardly takes an element for an array.
         let by_keyword = actuals.iter().filter(|actual| actual.keyword.is_some() && callee.body.is_none());
         let elements = by_keyword.filter_map(|actual| self.memory.cells_of(&actual.referent));

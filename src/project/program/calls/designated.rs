@@ -11,7 +11,7 @@ use super::site::CallSite;
 use crate::workspace::FileView;
 
 /// The call sites of a file, with the procedures that they name according to the declarations in scope.
-pub(crate) struct DesignatedCalls<'t> {
+pub struct DesignatedCalls<'t> {
     /// The procedures that the file defines.
     pub procedures: FileProcedures<'t>,
     /// The call sites, in statement order.
@@ -25,7 +25,7 @@ impl<'t> DesignatedCalls<'t> {
     }
 
     /// Finds the call sites of some statements, which must be in order.
-    pub(crate) fn of_statements(procedures: FileProcedures<'t>, statements: impl Iterator<Item = StatementId>) -> Self {
+    pub fn of_statements(procedures: FileProcedures<'t>, statements: impl Iterator<Item = StatementId>) -> Self {
         let (tree, resolved) = (procedures.tree, procedures.resolved);
         let mut finder = SiteFinder::default();
         let sites = statements.flat_map(|statement| finder.sites(ExpressionContext { tree, resolved, statement }));
@@ -35,6 +35,18 @@ impl<'t> DesignatedCalls<'t> {
     pub(super) fn sites(&self, statement: StatementId) -> &[DesignatedSite<'t>] {
         let rest = &self.sites[self.sites.partition_point(|(site, _)| site.statement < statement)..];
         &rest[..rest.iter().take_while(|(site, _)| site.statement == statement).count()]
+    }
+
+    /// Returns the calls of a statement, each with the paths of the procedures that it may invoke. A procedure that a
+    /// missing module may declare is taken to be the external one of that name, and `None` stands for any other.
+    pub fn designations(&self, statement: StatementId) -> impl Iterator<Item = (&CallSite<'t>, Vec<Option<UnitPath>>)> {
+        let path = |&designation| match designation {
+            Designation::Doubtful(name) => Some(UnitPath::top_level(name)),
+            Designation::Defined(_) | Designation::External(_) | Designation::Variable(_) | Designation::Unknown => {
+                self.path_of(designation)
+            }
+        };
+        self.sites(statement).iter().map(move |(site, designations)| (site, designations.iter().map(path).collect()))
     }
 
     /// Returns the call that a reference makes, with the paths of the procedures that it

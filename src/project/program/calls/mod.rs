@@ -26,7 +26,7 @@ mod public;
 mod separate;
 mod site;
 
-pub(super) use designated::DesignatedCalls;
+pub use designated::DesignatedCalls;
 pub use designation::{Designation, designate_specific};
 pub use external::ExternalProcedures;
 pub use file::{CallComponent, FileCalls};

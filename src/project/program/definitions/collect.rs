@@ -67,6 +67,7 @@ impl FileRecord {
     }
 
     fn add_configuration(&mut self, view: &FileView<'_>, sizes: &SizeEvaluator<'_>, class: ExpressionClass) {
+        self.path = view.path().to_path_buf();
         let units = sizes.scan.units.iter().copied().filter(|&unit| !view.repeats(unit));
         let collector = Collector {
             scan: sizes.scan,

@@ -36,7 +36,7 @@ mod value;
 mod variable;
 
 use std::fmt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_semantics::identity::{EntityId, UnitPath};
@@ -235,6 +235,16 @@ impl Definitions {
         argument: &PassedArgument,
     ) -> bool {
         Search::new(self, project).may_change(callees, argument, &mut FxHashSet::default())
+    }
+
+    /// Returns the procedures that may call one in some configuration, each with its file, and whether it may also be
+    /// called at any time.
+    pub fn callers(&self, project: &Project, procedure: &UnitPath) -> (Vec<(PathBuf, UnitPath)>, bool) {
+        let calls = Search::new(self, project).calls(procedure);
+        let mut callers =
+            Vec::from_iter(calls.sites.iter().map(|(node, _)| (node.file.path.clone(), node.path.clone())));
+        callers.dedup();
+        (callers, calls.is_untimed)
     }
 
     /// Returns whether a main program of the project is known to call a procedure

@@ -18,6 +18,7 @@ use crate::workspace::{Project, digest};
 
 #[derive(Default, Debug, Serialize, Deserialize)]
 pub(in crate::program) struct FileRecord {
+    pub(super) path: PathBuf,
     pub(super) procedures: Vec<Procedure>,
     /// The changes, in the order of the [words](Subject::word) of their subjects, and then of their statements.
     pub(super) changes: Vec<Change>,

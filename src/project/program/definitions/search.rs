@@ -230,7 +230,7 @@ impl<'s> Search<'s> {
                 return None;
             }
             if !callee.is_main {
-                let calls = self.index.calls.get_or_trace(&callee.path, || Arc::new(self.calls_of(&callee.path)));
+                let calls = self.calls(&callee.path);
                 for (caller, call) in &calls.sites {
                     let caller = callers.add(caller.clone());
                     callers.callees.entry((caller, *call)).or_default().push(next);
@@ -242,8 +242,12 @@ impl<'s> Search<'s> {
         Some(callers)
     }
 
-    /// Finds the calls that may invoke a procedure, under any of its names.
-    fn calls_of(self, path: &UnitPath) -> Calls {
+    /// Returns the calls that may invoke a procedure, under any of its names.
+    pub(super) fn calls(self, path: &UnitPath) -> Arc<Calls> {
+        self.index.calls.get_or_trace(path, || Arc::new(self.find_calls(path)))
+    }
+
+    fn find_calls(self, path: &UnitPath) -> Calls {
         let mentioning = |name: &str| {
             [false, true].map(|is_binding| self.files.with_part(name, is_binding, Mention::Any, &|_| false)).concat()
         };
@@ -285,9 +289,9 @@ fn nodes(file: Arc<FileRecord>) -> impl Iterator<Item = Node> {
 #[derive(Debug)]
 pub(super) struct Calls {
     /// Each caller, with the position of the call among its calls.
-    sites: Vec<(Node, usize)>,
+    pub(super) sites: Vec<(Node, usize)>,
     /// Whether the procedure may also be called at any time.
-    is_untimed: bool,
+    pub(super) is_untimed: bool,
 }
 
 /// Returns the dummy arguments of a procedure that may receive an actual argument.

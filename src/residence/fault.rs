@@ -1,0 +1,104 @@
+//! The uses of a variable that find it absent or stale.
+
+use std::fmt::{self, Display};
+
+use camfort_interpreter::program::UnitKey;
+use camfort_source::Span;
+
+use crate::outline::Position;
+
+/// A reference or a clause.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Place {
+    /// The unit that has it.
+    pub unit: UnitKey,
+    /// Its statement or directive.
+    pub position: Position,
+    /// Its text.
+    pub span: Span,
+}
+
+/// The two memories.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[allow(missing_docs, reason = "the names say it all")]
+pub enum Side {
+    Host,
+    Device,
+}
+
+impl Side {
+    /// Returns the other memory.
+    #[must_use]
+    pub fn other(self) -> Side {
+        if self == Side::Host { Side::Device } else { Side::Host }
+    }
+}
+
+impl Display for Side {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(if *self == Side::Host { "the host" } else { "the device" })
+    }
+}
+
+/// What a place relies on.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum Need {
+    /// The variable is on the device.
+    Presence,
+    /// The side that reads the variable has its current values.
+    Read(Side),
+    /// The side from which a clause copies the variable has its current values.
+    Copy(Side),
+    /// No asynchronous operation still holds the variable.
+    Wait,
+    /// The object on the device points to the device's copy of its component.
+    Attachment,
+    /// Unknown callers get the current values on the host.
+    Return,
+}
+
+/// The reason why a program may not have a fault. It is displayed as a clause.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[allow(missing_docs, reason = "each has its clause")]
+pub enum Doubt {
+    SomePaths,
+    UnknownCallers,
+    UnknownCallee,
+    Alias,
+    OtherBuild,
+    NotModelled,
+    Limit,
+    Compiler,
+    Section,
+    Queue,
+}
+
+impl Display for Doubt {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(match self {
+            Doubt::SomePaths => "that depends on the path through the program",
+            Doubt::UnknownCallers => "that depends on callers that are not known",
+            Doubt::UnknownCallee => "that depends on a callee that is not known",
+            Doubt::Alias => "it may have other names",
+            Doubt::OtherBuild => "that depends on code that this build does not compile or call",
+            Doubt::NotModelled => "that depends on a statement or a directive that is not modelled",
+            Doubt::Limit => "the search reached its limit",
+            Doubt::Compiler => "that depends on the compiler",
+            Doubt::Section => "that depends on the sections that are used",
+            Doubt::Queue => "that depends on the numbers of the queues",
+        })
+    }
+}
+
+/// A place whose need is not met.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Fault {
+    /// It is `None` if every path to the place has the fault.
+    pub doubt: Option<Doubt>,
+    /// What the place relies on.
+    pub need: Need,
+    /// The use of the variable.
+    pub place: Place,
+    /// The write, the clause or the asynchronous operation that causes the fault.
+    pub cause: Option<Place>,
+}
