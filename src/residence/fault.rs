@@ -85,7 +85,7 @@ impl Display for Doubt {
             Doubt::Limit => "the search reached its limit",
             Doubt::Compiler => "that depends on the compiler",
             Doubt::Section => "that depends on the sections that are used",
-            Doubt::Queue => "that depends on the numbers of the queues",
+            Doubt::Queue => "that depends on the numbers of the queues, and on the elements that each uses",
         })
     }
 }

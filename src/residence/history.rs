@@ -47,7 +47,14 @@ impl History {
         let is_declared =
             root.is_declared_on_device() && !root.symbol().is_dummy && dynamic_count(&path.components) == 0;
         let walk = Walk::new(residence, owner.is_module().then_some((path, &user_paths)), is_declared);
-        let mut course = Course { residence, walk, path, outcomes: Outcomes::new(), has_directives: false };
+        let mut course = Course {
+            residence,
+            walk,
+            path,
+            outcomes: Outcomes::new(),
+            has_directives: false,
+            has_unknown_callers: false,
+        };
         if root.symbol().in_common || root.symbol().is_equivalenced {
             course.walk.lose(Doubt::Alias, None);
         }
@@ -111,6 +118,7 @@ struct Course<'c> {
     outcomes: Outcomes,
     /// Whether one of the calls has met a directive for the variable.
     has_directives: bool,
+    has_unknown_callers: bool,
 }
 
 impl Course<'_> {
@@ -148,7 +156,7 @@ impl Course<'_> {
         let is_uncalled = |unit: &ProgramUnit<'_>| callers(*unit).calls.iter().all(|&(caller, _)| caller == unit.key());
         let uncalled = Vec::from_iter(procedures.into_iter().filter(is_uncalled));
         if programs.is_empty() {
-            self.walk.doubt = Some(Doubt::UnknownCallers);
+            self.has_unknown_callers = true;
             // The users of a library may allocate and set a public variable, and may read it.
             let is_public = variable.owner().is_some_and(|module| module.exports(variable.name()));
             let first = if is_public { self.with_values(first) } else { first };
@@ -178,7 +186,7 @@ impl Course<'_> {
 
     /// Follows a dummy argument whose callers are not known. They are taken to have it only on the host.
     fn follow_argument(&mut self, procedure: ProgramUnit<'_>, first: State) {
-        self.walk.doubt = Some(Doubt::UnknownCallers);
+        self.has_unknown_callers = true;
         // An earlier call may have put a component of the same object on the device.
         if self.path.components.iter().any(|one| self.residence.lasting_data().components.contains(&one.id)) {
             self.walk.lose(Doubt::UnknownCallers, None);
@@ -226,7 +234,10 @@ impl Course<'_> {
             let is_met_too = outcomes.contains(&Outcome::Met);
             for &outcome in outcomes {
                 let Outcome::Unmet { doubt, cause } = outcome else { continue };
-                let doubt = doubt.or(general).or(is_met_too.then_some(Doubt::SomePaths));
+                // Callers may have put the variable on the device, but they cannot copy it between a write and a read.
+                let is_written = cause.is_some_and(|cause| matches!(cause.position, Position::Statement(_)));
+                let callers = (self.has_unknown_callers && !is_written).then_some(Doubt::UnknownCallers);
+                let doubt = doubt.or(callers).or(general).or(is_met_too.then_some(Doubt::SomePaths));
                 faults.push(Fault { doubt, need, place, cause });
             }
         }

@@ -39,7 +39,9 @@ pub(crate) enum Life {
 pub(crate) struct Stale {
     /// The write on the other side, or the clause that has created a copy without values.
     pub(crate) cause: Place,
-    pub(crate) doubt: Option<Doubt>,
+    doubt: Option<Doubt>,
+    /// Whether every element is stale, so that the elements of a use do not matter.
+    is_whole: bool,
 }
 
 /// The reasons why something is on the device.
@@ -166,7 +168,8 @@ impl State {
             let other = &mut self.stale[access.side.other() as usize];
             let is_certain = other.is_some_and(|stale| stale.doubt.is_none());
             if access.doubt.is_none() || !is_certain {
-                *other = Some(Stale { cause: access.place, doubt: access.doubt });
+                *other =
+                    Some(Stale { cause: access.place, doubt: access.doubt, is_whole: access.extent == Extent::Whole });
             }
         }
     }
@@ -203,7 +206,8 @@ impl State {
     /// Creates the copy on the device, without values.
     pub(crate) fn create(&mut self, place: Place, extent: Extent) {
         self.mapped = if extent == Extent::Whole { Mapped::All } else { Mapped::OwnSection };
-        self.stale[Side::Device as usize] = (self.life == Life::Defined).then_some(Stale { cause: place, doubt: None });
+        self.stale[Side::Device as usize] =
+            (self.life == Life::Defined).then_some(Stale { cause: place, doubt: None, is_whole: true });
     }
 
     /// Removes the copy on the device, whose last holder has gone.
@@ -241,12 +245,10 @@ impl State {
         let conflicts = |pending: &mut Pending| {
             !is_queued(pending) && pending.writes[side].is_some_and(|has_written| has_written || is_write)
         };
-        let has_variable = |pending: &Pending| {
-            access.queue.is_some()
-                && pending.queues.iter().chain([&access.queue]).any(|queue| matches!(queue, Some(Queue::Variable(_))))
-        };
+        // Two queues may have one number, or may work on different elements.
+        let doubt = access.doubt.or(access.queue.map(|_| Doubt::Queue));
         let outcome = self.pending.take_if(conflicts).map_or(Outcome::Met, |pending| Outcome::Unmet {
-            doubt: pending.doubt.or(access.doubt).or(has_variable(&pending).then_some(Doubt::Queue)),
+            doubt: pending.doubt.or(doubt),
             cause: Some(pending.cause),
         });
         checks(access.place, Need::Wait, outcome);
@@ -256,6 +258,10 @@ impl State {
         let pending =
             self.pending.get_or_insert(Pending { cause: access.place, queues, writes: [None; 2], doubt: access.doubt });
         if is_queued(pending) {
+            // The earlier operation still ends with its own queue too.
+            if pending.queues[0] != access.queue {
+                pending.doubt = Some(Doubt::Queue);
+            }
             pending.queues = queues;
         } else {
             (pending.queues, pending.doubt) = ([None; 2], Some(Doubt::Queue));
@@ -323,6 +329,7 @@ impl Stale {
     }
 
     pub(crate) fn outcome(self, doubt: Option<Doubt>) -> Outcome {
+        let doubt = doubt.filter(|&doubt| doubt != Doubt::Section || !self.is_whole);
         // The doubts that a run can remove come last.
         let doubt = [self.doubt, doubt].into_iter().flatten().min();
         Outcome::Unmet { doubt, cause: Some(self.cause) }

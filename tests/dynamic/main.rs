@@ -27,6 +27,7 @@ fn main() -> ExitCode {
         front_end::trials(),
         guard::changes::trials(),
         guard::clean_ups::trials(),
+        guard::residence::trials(),
         guard::same_results::trials(),
         infer::trials(),
         inputs::trials(),

@@ -2,4 +2,5 @@
 
 pub mod changes;
 pub mod clean_ups;
+pub mod residence;
 pub mod same_results;

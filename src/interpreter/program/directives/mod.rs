@@ -212,6 +212,9 @@ impl<'f> Planner<'f> {
             headers: self.statements().filter(is_loop).take(count).collect(),
             is_simd: directive.leaves.iter().all(|leaf| matches!(leaf, Simd | Target)),
             is_repeated_by_gangs: self.has_only_lanes() && has_gangs(),
+            has_two_levels: directive.has_leaf(Distribute)
+                && directive.has_leaf(Parallel)
+                && !directive.has_leaf(Teams),
             schedule: self.schedule(),
         })
     }

@@ -90,6 +90,8 @@ pub(crate) struct Division {
     pub(crate) is_simd: bool,
     /// Whether each gang runs all iterations, and divides them among its workers or lanes.
     pub(crate) is_repeated_by_gangs: bool,
+    /// Whether the loop is divided among the teams of an outer construct, and again among the threads of each.
+    pub(crate) has_two_levels: bool,
     /// A hash of the schedule, if loops with that schedule and one length give the same iterations to the same thread.
     pub(crate) schedule: Option<u64>,
 }

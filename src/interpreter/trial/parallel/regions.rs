@@ -94,7 +94,7 @@ impl<'p> Machine<'p> {
         }
         if let Some(division) = &plan.division {
             let shares_work = plan.starts_team || outer_worker == Some(Worker::Everyone);
-            if division.is_simd || division.is_repeated_by_gangs || !shares_work {
+            if division.is_simd || division.is_repeated_by_gangs || division.has_two_levels || !shares_work {
                 monitor.teams.push(Team::for_loop(place, serial, start, division));
             }
         }

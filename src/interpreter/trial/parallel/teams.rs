@@ -61,6 +61,11 @@ impl<'p> Machine<'p> {
             index: iterations.indices.len(),
         });
         iterations.indices.push(indices);
+        if division.has_two_levels
+            && let [.., league, threads] = &mut teams[..region.depth]
+        {
+            league.worker = threads.worker;
+        }
 
         if level + 1 < division.headers.len() {
             return Ok(());
