@@ -107,7 +107,9 @@ pub(super) fn print_findings(
     let notes = Vec::from_iter(outcome.footprints.extract_if(.., is_short));
     printer.report(&one_line, omitted_notes, &mut document)?;
     let (compared, result_findings) = results.map(|results| (results.compared, results.findings)).unzip();
-    let findings = [outcome.unread_changes, outcome.footprints, result_findings.unwrap_or_default()].concat();
+    let result_findings = result_findings.unwrap_or_default();
+    printer.add_cited_files(&result_findings);
+    let findings = [outcome.unread_changes, outcome.footprints, result_findings].concat();
     let mut text = printer.report(&with_notes, findings, &mut document)?;
     text.push_str(&printer.report(&one_line, notes, &mut document)?);
     text.push_str(&printer.report(output, [outcome.comments, outcome.unused_suppressions].concat(), &mut document)?);
@@ -144,6 +146,17 @@ struct FindingPrinter<'m> {
 }
 
 impl FindingPrinter<'_> {
+    /// Lets some findings quote the places that they cite in other files.
+    fn add_cited_files(&mut self, findings: &[Finding]) {
+        for Finding { location, marks, .. } in findings {
+            let path = &location.path;
+            let texts = self.texts.entry(path.clone()).or_insert_with(|| quotable_text(self.source, path));
+            for mark in marks.iter().filter(|mark| mark.location.path != *path) {
+                texts.add_missing(&quotable_text(self.source, &mark.location.path));
+            }
+        }
+    }
+
     fn report(&mut self, output: &Output, findings: Vec<Finding>, document: &mut Document) -> io::Result<String> {
         let mut text = String::new();
         for finding in findings {

@@ -160,7 +160,7 @@ fn the_guide_to_layouts_shows_what_happens() {
 
 #[test]
 fn the_guide_to_porting_shows_what_happens() {
-    assert_eq!(run_session(&read("docs/how-to/porting.md"), "docs", "mixing.f90"), 6);
+    assert_eq!(run_session(&read("docs/how-to/porting.md"), "docs", "mixing.f90"), 8);
 }
 
 #[test]

@@ -36,17 +36,17 @@ pub(super) fn fault(edit: &Edit<'_>, subject: &Subject, fault: Fault) -> Option<
             format!("put '{local}' on the device before this, with ENTER DATA or in a data region"),
         ),
         Need::Read(side) => {
-            (format!("a stale read of '{name}'"), format!("{side} reads it"), update_help(edit, side, &local, "read"))
+            (format!("a stale read of '{name}'"), format!("{side} reads it"), update_help(edit, side, &local))
         }
         Need::Copy(side) => (
             format!("a copy of stale elements of '{name}'"),
             format!("this copies it from {side}"),
-            update_help(edit, side, &local, "copy"),
+            update_help(edit, side, &local),
         ),
         Need::Return => (
             format!("a result in '{name}' that stays on the device"),
             "the callers get control here".to_owned(),
-            update_help(edit, Host, &local, "return"),
+            update_help(edit, Host, &local),
         ),
         Need::Wait => (
             format!("a use of '{name}' before an asynchronous operation on it has ended"),
@@ -72,20 +72,20 @@ pub(super) fn fault(edit: &Edit<'_>, subject: &Subject, fault: Fault) -> Option<
     }
     let reason = match fault.doubt {
         Some(doubt) => format!("the program may now have {description}, but {doubt}"),
-        None => format!("the program has {description}"),
+        None => format!("the program now has {description}"),
     };
     Some(Problem { name, reason, is_certain: fault.doubt.is_none(), marks, help })
 }
 
-/// Returns the advice to give a side the current values before some use.
-fn update_help(edit: &Edit<'_>, side: camfort_residence::Side, name: &str, use_: &str) -> String {
+/// Returns the advice to give a side the current values.
+fn update_help(edit: &Edit<'_>, side: camfort_residence::Side, name: &str) -> String {
     let directive = match (edit.standard, side) {
         (DirectiveApi::OpenAcc, Host) => "!$acc update self",
         (DirectiveApi::OpenAcc, Device) => "!$acc update device",
         (DirectiveApi::OpenMp, Host) => "!$omp target update from",
         (DirectiveApi::OpenMp, Device) => "!$omp target update to",
     };
-    format!("add `{directive}({name})` between that place and the {use_}, while the data is on the device")
+    format!("add `{directive}({name})` between the two places, while the data is on the device")
 }
 
 pub(super) fn loss(edit: &Edit<'_>, subject: &Subject, (doubt, place): (Doubt, Option<Place>)) -> Option<Problem> {
@@ -107,7 +107,7 @@ pub(super) fn changes(edit: &Edit<'_>, problems: Vec<Problem>) -> Vec<OtherChang
     let change = |problem: Problem| {
         let Problem { name, reason, is_certain, marks, help } = problem;
         let (rule, message) = if is_certain {
-            (&rules::RESULTS_DIFFER, format!("After the change of '{}', {}", spelling(unit), reason))
+            (&rules::RESULTS_DIFFER, reason.replacen("the", "The", 1))
         } else {
             (&rules::RESULTS_NOT_COMPARED, format!("The results of '{}' are not compared: {reason}", spelling(unit)))
         };
