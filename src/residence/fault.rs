@@ -67,6 +67,7 @@ pub enum Doubt {
     Alias,
     OtherBuild,
     NotModelled,
+    Recursion,
     Limit,
     Compiler,
     Section,
@@ -82,6 +83,7 @@ impl Display for Doubt {
             Doubt::Alias => "it may have other names",
             Doubt::OtherBuild => "that depends on code that this build does not compile or call",
             Doubt::NotModelled => "that depends on a statement or a directive that is not modelled",
+            Doubt::Recursion => "that depends on a recursive procedure",
             Doubt::Limit => "the search reached its limit",
             Doubt::Compiler => "that depends on the compiler",
             Doubt::Section => "that depends on the sections that are used",
@@ -101,4 +103,6 @@ pub struct Fault {
     pub place: Place,
     /// The write, the clause or the asynchronous operation that causes the fault.
     pub cause: Option<Place>,
+    /// Whether the need is met on some other path.
+    pub is_met_too: bool,
 }

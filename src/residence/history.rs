@@ -2,6 +2,7 @@
 
 use camfort_interpreter::parallel::Presence;
 use camfort_interpreter::program::{Entity, File, ProgramUnit, UnitKey};
+use camfort_syntax::directives::DirectiveApi;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::Residence;
@@ -19,6 +20,8 @@ pub struct History {
     pub faults: Vec<Fault>,
     /// The reason why further faults may be missed, and the place where the variable could no longer be followed.
     pub loss: Option<(Doubt, Option<Place>)>,
+    /// Whether some directive needs the variable to be on the device already.
+    pub needs_presence: bool,
     /// Whether the variable is on the device for longer than one construct.
     pub(crate) is_held: bool,
     arrivals: FxHashMap<UnitKey, Vec<Arrival>>,
@@ -46,7 +49,12 @@ impl History {
 
         let is_declared =
             root.is_declared_on_device() && !root.symbol().is_dummy && dynamic_count(&path.components) == 0;
-        let walk = Walk::new(residence, owner.is_module().then_some((path, &user_paths)), is_declared);
+        // Only OpenACC says that ALLOCATE puts such a variable on the device.
+        let may_be_declared =
+            is_declared && residence.standard == DirectiveApi::OpenMp && first_life(root, path) == Life::Unallocated;
+        let is_declared = is_declared && !may_be_declared;
+        let mut walk = Walk::new(residence, owner.is_module().then_some((path, &user_paths)), is_declared);
+        walk.may_be_declared = may_be_declared;
         let mut course = Course {
             residence,
             walk,
@@ -211,7 +219,11 @@ impl Course<'_> {
     }
 
     fn finish(mut self) -> History {
-        let walk = self.walk;
+        let mut walk = self.walk;
+        // No ALLOCATE that the walk has seen reaches this use, so it has missed one.
+        if let Some((&place, _)) = walk.is_allocated_at.iter().find(|&(_, &is_allocated)| !is_allocated) {
+            walk.lose(Doubt::Alias, Some(place));
+        }
         let mut arrivals: FxHashMap<UnitKey, Vec<Arrival>> = FxHashMap::default();
         for (entry, summary) in &walk.summaries {
             let Entry { unit, paths, state, .. } = entry;
@@ -238,10 +250,16 @@ impl Course<'_> {
                 let is_written = cause.is_some_and(|cause| matches!(cause.position, Position::Statement(_)));
                 let callers = (self.has_unknown_callers && !is_written).then_some(Doubt::UnknownCallers);
                 let doubt = doubt.or(callers).or(general).or(is_met_too.then_some(Doubt::SomePaths));
-                faults.push(Fault { doubt, need, place, cause });
+                faults.push(Fault { doubt, need, place, cause, is_met_too });
             }
         }
         faults.sort_unstable();
-        History { faults, loss: walk.loss, is_held: walk.is_held || walk.is_entered, arrivals }
+        History {
+            faults,
+            loss: walk.loss,
+            needs_presence: walk.needs_presence,
+            is_held: walk.is_held || walk.is_entered,
+            arrivals,
+        }
     }
 }

@@ -7,7 +7,8 @@
 //! 2019) and OMPDart (Marzen et al., 2024) analyse OpenMP in C in a similar way.
 //!
 //! An array counts as one value. Whatever depends on its sections is a fault with a [`Doubt`]. So is whatever depends
-//! on a condition, unless that is the IF clause of the directives or a test whether the variable is allocated.
+//! on a condition, unless that is a constant, the IF clause of a directive or a test whether the variable is
+//! allocated.
 //!
 //! Entry points: [`Residence::variables`] and [`Residence::history`]; result: [`History`]. The crate takes the meaning
 //! of a directive from its plan in `camfort-interpreter`. It knows nothing of a second version.
@@ -34,16 +35,14 @@ use std::sync::{Arc, OnceLock};
 use camfort_interpreter::parallel::Presence;
 use camfort_interpreter::program::{Entity, FileId, Program, ProgramUnit, UnitKey};
 use camfort_project::workspace::Memo;
-use camfort_semantics::identity::UnitPath;
 use camfort_syntax::directives::DirectiveApi;
-use rustc_hash::FxHashSet;
 
 pub use self::fault::{Doubt, Fault, Need, Place, Side};
 pub use self::history::History;
 use self::outline::Outline;
 pub use self::outline::Position;
 pub use self::path::{Path, Start, Variable};
-use self::search::{Callers, LastingData};
+use self::search::{Callers, Controls, LastingData};
 
 /// One version of a program, as it is built with one standard. Threads can share it. It reads a file only when a
 /// question needs that.
@@ -53,7 +52,7 @@ pub struct Residence<'p> {
     standard: DirectiveApi,
     device_files: OnceLock<Vec<FileId>>,
     lasting_data: OnceLock<LastingData>,
-    waiting_units: OnceLock<FxHashSet<UnitPath>>,
+    controls: OnceLock<Controls>,
     outlines: Memo<UnitKey, Arc<Outline>>,
     callers: Memo<UnitKey, Arc<Callers>>,
     histories: Memo<Variable, Arc<History>>,
@@ -67,7 +66,7 @@ impl<'p> Residence<'p> {
             standard,
             device_files: OnceLock::new(),
             lasting_data: OnceLock::new(),
-            waiting_units: OnceLock::new(),
+            controls: OnceLock::new(),
             outlines: Memo::default(),
             callers: Memo::default(),
             histories: Memo::default(),
@@ -76,8 +75,7 @@ impl<'p> Residence<'p> {
 
     /// Returns the unit that corresponds to one in another configuration.
     pub fn unit(&self, other: ProgramUnit<'_>) -> Option<ProgramUnit<'_>> {
-        let path = other.path();
-        self.program.file(other.file.id)?.units().find(|unit| unit.name() == path.name() && unit.path() == path)
+        self.program.file(other.file.id)?.unit_with_path(&other.path())
     }
 
     /// Returns what happens to a variable in the whole program.

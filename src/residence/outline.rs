@@ -3,20 +3,19 @@
 use std::sync::OnceLock;
 
 use camfort_interpreter::program::directives::plan::{DataAction, KernelAccess};
-use camfort_interpreter::program::directives::{Treatment, is_about_data, is_kernel};
+use camfort_interpreter::program::directives::{Treatment, concerns_device, is_kernel};
 use camfort_interpreter::program::{Entity, EntityKey, Program, ProgramUnit, UnitKey};
 use camfort_project::program::calls::{CallResolution, CallSite, DesignatedCalls};
 use camfort_semantics::flow::names_in_text;
 use camfort_semantics::identity::UnitPath;
 use camfort_semantics::procedures::{FileProcedures, namelist_symbols, transferred_namelist};
+use camfort_semantics::values::accesses::inquired_expressions;
 use camfort_source::Span;
 use camfort_syntax::directives::{DirectiveApi, DirectiveId};
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
-use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{
-    Argument, ConstructKind, DimensionSpec, Intent, Reference, StatementId, StatementKind, statement_ids,
-};
+use camfort_syntax::visit::{Access, walk_references, walk_subexpressions};
+use camfort_syntax::{ConstructKind, Intent, Reference, StatementId, StatementKind, statement_ids};
 use rustc_hash::FxHashMap;
 
 use crate::fault::{Doubt, Place};
@@ -36,6 +35,8 @@ pub(crate) struct Outline {
     pub(crate) uses: FxHashMap<EntityKey, Vec<Use>>,
     pub(crate) aims: Vec<Aim>,
     pub(crate) calls: Vec<Call>,
+    /// The variables in the IF clauses of directives.
+    pub(crate) switches: Vec<Path>,
 }
 
 pub(crate) struct Use {
@@ -50,7 +51,9 @@ pub(crate) enum UseKind {
     /// A kernel gets the value from the host.
     ReadByValue,
     Write,
-    Allocate,
+    Allocate {
+        has_source: bool,
+    },
     Deallocate,
     /// An actual argument, by the indices of its call and of the argument.
     Argument(usize, usize),
@@ -97,33 +100,47 @@ pub(crate) struct Dummy {
     pub(crate) key: EntityKey,
     /// Whether it gets a copy of its actual argument.
     pub(crate) is_copy: bool,
+    /// Whether it has a constant size, and its actual argument may have more elements.
+    pub(crate) is_part: bool,
 }
 
 impl Outline {
     pub(crate) fn new<'p>(program: &'p Program<'p>, unit: ProgramUnit<'p>, standard: DirectiveApi) -> Outline {
         let mut builder = Builder { program, unit, outline: Outline::default(), kernels: FxHashMap::default() };
         let code = unit.file.parallel_code();
-        let directives = code.before(unit.file.tree.units[unit.id].first + 1..unit.end() + 1);
-        let directives = Vec::from_iter(directives.filter(|(_, one)| one.api == standard && !one.is_end));
+        let directives = Vec::from_iter(unit.directives().filter(|(_, one)| one.api == standard && !one.is_end));
         for &(id, _) in directives.iter().filter(|(_, directive)| is_kernel(directive)) {
             let statements = code.region(id).into_iter().flat_map(|region| statement_ids(&region.statements));
             builder.kernels.extend(statements.map(|statement| (statement, id)));
         }
 
-        let statements = Vec::from_iter(unit.statements().iter().copied().filter(|&id| unit.file.is_executable(id)));
+        // The bounds in a declaration are evaluated too.
+        let is_evaluated = |&id: &StatementId| {
+            let is_declaration = matches!(unit.file.tree.statements[id].kind, StatementKind::TypeDeclaration(_));
+            unit.file.is_executable(id)
+                || is_declaration
+                    && !unit.is_module()
+                    && unit.file.tree.constructs_around(id).all(|one| one.kind != ConstructKind::DerivedType)
+        };
+        let statements = Vec::from_iter(unit.statements().iter().copied().filter(is_evaluated));
         let calls = designated_calls(unit, statements.iter().copied());
         statements.iter().for_each(|&id| builder.add_statement(id, &calls));
-        for (id, directive) in directives {
-            if is_kernel(directive) || is_about_data(directive) || directive.name().starts_with("declare") {
-                builder.add_directive(id);
-            }
-        }
+        directives.into_iter().filter(|(_, one)| concerns_device(one)).for_each(|(id, _)| builder.add_directive(id));
         builder.outline
     }
 
     /// Returns the uses of a path and of the objects that contain it.
     pub(crate) fn uses_of<'o>(&'o self, path: &'o Path) -> impl Iterator<Item = &'o Use> {
         self.uses.get(&path.root).into_iter().flatten().filter(|used| path.after(&used.designator.path).is_some())
+    }
+
+    /// Returns the places that may change a path.
+    pub(crate) fn changes_of<'o>(&'o self, path: &'o Path) -> impl Iterator<Item = Place> {
+        let changes = |used: &&Use| match used.kind {
+            UseKind::Argument(call, position) => self.calls[call].arguments[position].intent != Some(Intent::In),
+            kind => matches!(kind, UseKind::Write | UseKind::Escape(_)),
+        };
+        self.uses_of(path).filter(changes).map(|used| used.place)
     }
 
     /// Returns whether a use or a pointer assignment concerns a path.
@@ -139,7 +156,7 @@ fn designated_calls(unit: ProgramUnit<'_>, statements: impl Iterator<Item = Stat
 
 impl Call {
     /// Returns a binding for each callee, or `None` for one without a body. This reads the files of the callees.
-    pub(crate) fn bindings<'c>(&'c self, program: &Program<'_>) -> &'c [Option<Binding>] {
+    pub(crate) fn bindings<'c, 'p>(&'c self, program: &'p Program<'p>) -> &'c [Option<Binding>] {
         self.bindings.get_or_init(|| {
             let (Some(unit), Position::Statement(id)) = (program.unit(self.place.unit), self.place.position) else {
                 return vec![None];
@@ -152,18 +169,17 @@ impl Call {
         })
     }
 
-    fn bind(&self, program: &Program<'_>, site: &CallSite<'_>, callee: ProgramUnit<'_>) -> Option<Binding> {
+    fn bind<'p>(&self, program: &'p Program<'p>, site: &CallSite<'_>, callee: ProgramUnit<'_>) -> Option<Binding> {
         let dummies = program.signature(callee).dummies();
         let positions = site.associate(dummies.iter().map(|dummy| dummy.map_or("*", Entity::name)));
         let bind = |(position, actual): (Option<usize>, &Actual)| {
             let dummy = callee.declared((*dummies.get(position?)?)?.name())?;
-            let is_sequence = dummy
-                .declaration()
-                .shape
-                .and_then(|shape| shape.dimensions.last())
-                .is_some_and(|last| !matches!(last, DimensionSpec::Colon(_)));
-            let is_packed = |designator: &Designator| designator.has_gaps && is_sequence;
+            let is_packed = |designator: &Designator| designator.has_gaps && dummy.is_sequence();
+            let variable = actual.designator.as_ref().filter(|actual| actual.path.components.is_empty());
+            let actual_size = variable.and_then(|actual| actual.path.root(program)?.symbol().byte_size());
             Some(Dummy {
+                is_part: dummy.is_sequence()
+                    && dummy.symbol().byte_size().is_some_and(|size| Some(size) != actual_size),
                 key: dummy.key(),
                 is_copy: dummy.symbol().is_value || actual.designator.as_ref().is_none_or(is_packed),
             })
@@ -211,6 +227,10 @@ impl<'p> Builder<'p> {
             self.add_call(site, number, callees);
         }
         self.add_unnamed_uses(id);
+        let inquired = inquired_expressions(statement.kind.executed_statement(), &file.tree.names);
+        special.extend(inquired.filter_map(as_reference).map(Reference::span));
+        let has_source = matches!(statement.kind.executed_statement(), StatementKind::Allocate { options, .. }
+            if options.iter().any(|(keyword, _)| file.text(keyword.name) == "source"));
         if let StatementKind::PointerAssignment { target: pointer, value: target } = statement.kind.executed_statement()
         {
             special.extend(as_reference(target).map(Reference::span));
@@ -219,13 +239,18 @@ impl<'p> Builder<'p> {
 
         walk_references(&file.tree.names, &statement.kind, &mut |reference, access| {
             let context = file.context(id);
-            if context.is_inquiry(reference) {
-                special.extend(reference.arguments().take(1).filter_map(Argument::reference).map(Reference::span));
+            if let Some((intrinsic, arguments)) = context.intrinsic(reference) {
+                let dummies = || intrinsic.arguments.iter().map(|dummy| dummy.name);
+                for (position, argument) in arguments.items.iter().enumerate() {
+                    let is_inspected =
+                        intrinsic.only_inspects(argument.dummy_index(position, dummies(), &file.tree.names));
+                    special.extend(argument.reference().filter(|_| is_inspected).map(Reference::span));
+                }
             }
             let kind = match access {
                 _ if special.contains(&reference.span()) => return,
                 Access::Nullified => return self.add_aim(id, reference, None),
-                Access::Allocated => UseKind::Allocate,
+                Access::Allocated => UseKind::Allocate { has_source },
                 Access::Deallocated => UseKind::Deallocate,
                 Access::Assigned | Access::Input | Access::Specifier => UseKind::Write,
                 Access::Read | Access::Output | Access::Argument => UseKind::Read,
@@ -333,6 +358,12 @@ impl<'p> Builder<'p> {
         let statement = directive.next_statement.min(self.unit.end());
         let scope = Scope { names: &code.directives.names, ..self.scope(statement) };
         let is_modelled = !matches!(code.treatment(id), Treatment::NotModelled(_));
+        if let Some(condition) = &file.plan(id).condition {
+            walk_subexpressions(&condition.expression, &mut |operand| {
+                let designator = as_reference(operand).and_then(|reference| scope.designator(reference));
+                self.outline.switches.extend(designator.map(|designator| designator.path));
+            });
+        }
         // A kernel that only implies a copy of an absent variable acts on it as the host would.
         let items = file.plan(id).data.iter();
         for item in items.filter(|item| !is_modelled || !item.is_implied || item.action == DataAction::Require) {

@@ -8,7 +8,8 @@ use camfort_semantics::names::{SymbolKind, SymbolType};
 use camfort_syntax::forms::{as_name, as_reference, form};
 use camfort_syntax::visit::any_reference_in;
 use camfort_syntax::{
-    Argument, ArgumentValue, ConstructKind, DimensionSpec, Expression, Name, NameTable, Reference, StatementId,
+    Argument, ArgumentValue, ConstructKind, DimensionSpec, Expression, ExpressionKind, LiteralKind, Name, NameTable,
+    Reference, StatementId,
 };
 
 /// A variable or a dummy argument, with the components that are selected from it. Subscripts do not count.
@@ -147,6 +148,17 @@ impl<'p> Scope<'p> {
         }
         let kind = &self.entity(as_name(&operand.expression)?)?.symbol().kind;
         if let SymbolKind::Parameter(value) = *kind { value } else { None }
+    }
+
+    /// Returns the value of a logical literal, or of a named constant that has one.
+    pub(crate) fn truth(self, condition: &Expression) -> Option<bool> {
+        let constant = as_name(condition).and_then(|name| self.entity(name)).map(|entity| self.program.home(entity));
+        let value = match constant.filter(|entity| matches!(entity.symbol().kind, SymbolKind::Parameter(_))) {
+            Some(constant) => constant.declaration().values.first()?,
+            None => condition,
+        };
+        let ExpressionKind::Literal(literal) = &value.kind else { return None };
+        if let LiteralKind::Logical(value) = literal.kind { Some(value) } else { None }
     }
 
     /// Returns the storage that a reference denotes, unless it is no variable.

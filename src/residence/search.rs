@@ -2,11 +2,10 @@
 
 use std::sync::Arc;
 
+use camfort_interpreter::program::directives::concerns_device;
 use camfort_interpreter::program::directives::plan::DataAction;
-use camfort_interpreter::program::directives::{is_about_data, is_kernel};
 use camfort_interpreter::program::{Entity, File, FileId, ProgramUnit, UnitKey};
 use camfort_semantics::identity::{EntityId, UnitPath};
-use camfort_semantics::names::SymbolKind;
 use camfort_source::contains_word;
 use camfort_syntax::directives::DirectiveApi;
 use camfort_syntax::{StatementKind, UnitKind, UseItem};
@@ -33,6 +32,14 @@ pub(crate) struct LastingData {
     pub(crate) components: FxHashSet<EntityId>,
 }
 
+/// What may change the state of a variable without naming it.
+pub(crate) struct Controls {
+    /// The variables in the IF clauses of all directives.
+    pub(crate) switches: FxHashSet<Path>,
+    /// The procedures that may wait for a queue or change a switch of a module, themselves or in a callee.
+    pub(crate) units: FxHashSet<UnitPath>,
+}
+
 impl Residence<'_> {
     /// Returns whether the program has kernels or data directives.
     pub fn uses_device(&self) -> bool {
@@ -52,8 +59,7 @@ impl Residence<'_> {
             };
             let uses_device = |file: &&File| {
                 let mut directives = file.parallel_code().directives.all.iter().filter(|one| one.api == self.standard);
-                directives.any(|one| is_kernel(one) || is_about_data(one) || one.name().starts_with("declare"))
-                    || file.inactive_texts().any(has_sentinel)
+                directives.any(concerns_device) || file.inactive_texts().any(has_sentinel)
             };
             self.program.files_with_text(has_sentinel).filter(uses_device).map(|file| file.id).collect()
         })
@@ -88,15 +94,22 @@ impl Residence<'_> {
         })
     }
 
-    /// Returns the procedures that may wait for a queue, themselves or in a callee.
-    pub(crate) fn waiting_units(&self) -> &FxHashSet<UnitPath> {
-        self.waiting_units.get_or_init(|| {
+    pub(crate) fn controls(&self) -> &Controls {
+        self.controls.get_or_init(|| {
             let waits = |unit: &ProgramUnit<'_>| {
-                let mut directives = unit.file.parallel_code().before(unit.body().start..unit.end() + 1);
-                directives.any(|(id, one)| !one.is_end && unit.file.plan(id).awaited.is_some())
+                unit.directives().any(|(id, one)| !one.is_end && unit.file.plan(id).awaited.is_some())
                     || self.outline(*unit).calls.iter().any(|call| call.name.starts_with("acc_wait"))
             };
-            self.with_callers(self.device_units().filter(waits).collect()).into_iter().map(ProgramUnit::path).collect()
+            let mut units = Vec::from_iter(self.device_units().filter(waits));
+            let switches =
+                FxHashSet::from_iter(self.device_units().flat_map(|unit| self.outline(unit).switches.clone()));
+            for switch in &switches {
+                let files =
+                    switch.root(&self.program).filter(|root| root.is_global()).map(|root| self.files_naming(root));
+                let users = files.into_iter().flatten().flat_map(File::units);
+                units.extend(users.filter(|&unit| self.outline(unit).changes_of(switch).next().is_some()));
+            }
+            Controls { switches, units: self.with_callers(units).into_iter().map(ProgramUnit::path).collect() }
         })
     }
 
@@ -259,17 +272,6 @@ impl Residence<'_> {
             next += 1;
         }
         files
-    }
-
-    /// Returns whether at most one statement assigns an entity, so that it has one value while data is on the device.
-    pub(crate) fn is_set_once(&self, entity: Entity<'_>) -> bool {
-        let Some(path) = Path::new(&self.program, entity, [].into_iter()) else {
-            return matches!(entity.symbol().kind, SymbolKind::Parameter(_) | SymbolKind::Intrinsic);
-        };
-        let Some(root) = path.root(&self.program) else { return false };
-        let files = if root.is_global() { self.files_naming(root) } else { vec![root.file] };
-        let writes = |unit| self.outline(unit).uses_of(&path).filter(|used| used.kind == UseKind::Write).count();
-        files.into_iter().flat_map(File::units).map(writes).sum::<usize>() <= 1
     }
 }
 

@@ -19,8 +19,8 @@ pub(crate) struct State {
     /// Whether that object's copy on the device points to the variable's copy.
     pub(crate) is_attached: bool,
     pub(crate) pending: Option<Pending>,
-    /// The hash of an IF clause that has decided about presence, and its value.
-    pub(crate) condition: Option<(u128, bool)>,
+    /// An IF clause that has decided about presence, with its value until a statement may change that.
+    pub(crate) condition: Option<(Condition, bool)>,
     /// Whether the path has skipped a counted loop, which is rare.
     pub(crate) is_rare: bool,
     /// The names that denote the variable in the present unit.
@@ -90,6 +90,15 @@ pub(crate) enum Queue {
     Variable(u64),
 }
 
+/// The IF clause of a directive.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) struct Condition {
+    /// A hash of its text and its variables.
+    pub(crate) hash: u64,
+    /// Whether it may have another value in the next call of its procedure.
+    pub(crate) is_local: bool,
+}
+
 /// An asynchronous operation that has not ended.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct Pending {
@@ -148,10 +157,13 @@ impl State {
         *self = State { object, condition, is_rare, names, ..State::new(life, is_declared) };
     }
 
-    /// Forgets the values, as for an argument with INTENT(OUT).
-    pub(crate) fn undefine(&mut self) {
-        self.life = self.life.min(Life::Undefined);
-        self.stale = [None; 2];
+    /// Forgets the values of all elements or of some, as for an argument with INTENT(OUT).
+    pub(crate) fn undefine(&mut self, is_whole: bool) {
+        // A clause of the procedure can put no other elements on the device than those of the argument.
+        if is_whole || !self.is_present() {
+            self.life = self.life.min(Life::Undefined);
+        }
+        [Side::Host, Side::Device].into_iter().for_each(|side| self.refresh(side, is_whole));
     }
 
     pub(crate) fn read(&mut self, access: Access, checks: &mut Checks<'_>) {

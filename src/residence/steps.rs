@@ -14,7 +14,7 @@ use camfort_semantics::identity::UnitPath;
 use camfort_source::limits::Threshold;
 use camfort_syntax::directives::DirectiveId;
 use camfort_syntax::forms::{as_reference, unparenthesised};
-use camfort_syntax::visit::any_reference_in;
+use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{
     ConstructId, ConstructKind, DoControl, Expression, ExpressionKind, StatementId, StatementKind, UnaryOperator,
 };
@@ -24,10 +24,10 @@ use crate::Residence;
 use crate::fault::{Doubt, Place};
 use crate::outline::{Outline, Position, UseKind};
 use crate::path::{Extent, Path, Scope, dynamic_count};
-use crate::state::Queue;
+use crate::state::{Condition, Queue};
 
 /// The maximum number of names that a variable has in one unit. Each is a bit of [`Names`].
-const MAX_NAMES: Threshold = Names::BITS as usize;
+pub(crate) const MAX_NAMES: Threshold = Names::BITS as usize - 1;
 
 /// A set of the names in a [`Body`].
 pub(crate) type Names = u32;
@@ -39,6 +39,8 @@ pub(crate) struct Body {
     pub(crate) steps: Vec<Step>,
     /// Whether the unit has further names for the variable.
     pub(crate) is_incomplete: bool,
+    /// Whether a directive needs the variable to be on the device already.
+    pub(crate) needs_presence: bool,
 }
 
 pub(crate) struct Name {
@@ -75,6 +77,8 @@ pub(crate) enum Step {
         id: ConstructId,
         body: Vec<Step>,
     },
+    /// A statement may change the value of an IF clause.
+    Switch,
     Label(StatementId),
     Jump(Target),
     Stop,
@@ -115,8 +119,7 @@ pub(crate) struct Directive {
     pub(crate) kind: DirectiveKind,
     /// Whether UPDATE and HOST_DATA ignore absent data.
     pub(crate) is_optional: bool,
-    /// A hash of the IF clause, and whether the clause has one value wherever it occurs.
-    pub(crate) condition: Option<(u128, bool)>,
+    pub(crate) condition: Option<Condition>,
     pub(crate) queue: Option<Queue>,
     /// The queues that it waits for. An empty list stands for all.
     pub(crate) awaited: Option<Vec<Queue>>,
@@ -154,7 +157,11 @@ impl Body {
             next_directive: DirectiveId::new(0),
         };
         builder.add_uses(&outline, users);
-        let mut steps = builder.block(unit.end(), DirectiveId::new(DirectiveId::MAX_INDEX));
+        let is_need = |action| matches!(action, DataAction::Require | DataAction::Update { .. } | DataAction::Expose);
+        let needs_presence = builder.items.values().flatten().filter_map(Event::own_action).any(is_need);
+        let declarations = builder.own_steps.extract_if(..builder.next, |_, _| true);
+        let mut steps = Vec::from_iter(declarations.flat_map(|(_, steps)| steps));
+        steps.extend(builder.block(unit.end(), DirectiveId::new(DirectiveId::MAX_INDEX)));
 
         // The remaining items are those of DECLARE. For a dummy argument, that is a region around the whole procedure.
         let is_dummy =
@@ -171,7 +178,7 @@ impl Body {
                 awaited: None,
             })];
         }
-        Body { names, steps, is_incomplete }
+        Body { names, steps, is_incomplete, needs_presence }
     }
 }
 
@@ -212,7 +219,7 @@ impl Builder<'_> {
         for (name, Name { path, is_part }) in self.names.iter().enumerate() {
             for used in outline.uses_of(path) {
                 let (own, rest) = path.components.split_at(used.designator.path.components.len());
-                let has_bounds = matches!(used.kind, UseKind::Allocate);
+                let has_bounds = matches!(used.kind, UseKind::Allocate { .. });
                 let extent = if has_bounds { used.designator.object_extent } else { used.designator.extent };
                 let event = Event {
                     place: used.place,
@@ -233,11 +240,12 @@ impl Builder<'_> {
         }
 
         let host = self.unit.host_procedure().unwrap_or(self.unit).path();
-        let waiting = self.residence.waiting_units();
+        let controls = self.residence.controls();
         for (index, call) in outline.calls.iter().enumerate() {
             let arguments = arguments.remove(&index).unwrap_or_default();
-            let is_concerned =
-                |callee: &UnitPath| users.contains(callee) || waiting.contains(callee) || callee.host() == Some(&host);
+            let is_concerned = |callee: &UnitPath| {
+                users.contains(callee) || controls.units.contains(callee) || callee.host() == Some(&host)
+            };
             if !arguments.is_empty()
                 || call.name.starts_with("acc_wait")
                 || call.callees.iter().flatten().any(is_concerned)
@@ -247,6 +255,9 @@ impl Builder<'_> {
         }
         changes.into_iter().for_each(|event| self.push(event.place, Step::Event(event)));
         self.add_aims(outline);
+        for place in controls.switches.iter().flat_map(|switch| outline.changes_of(switch)) {
+            self.push(place, Step::Switch);
+        }
     }
 
     fn add_aims(&mut self, outline: &Outline) {
@@ -374,17 +385,21 @@ impl Builder<'_> {
             condition = Some(unparenthesised(operand));
             arms.swap(0, 1);
         }
-        vec![Step::Branch { test: condition.and_then(|condition| self.tested_name(id, condition)), arms }]
+        let file = self.unit.file;
+        let scope = Scope { program: &self.residence.program, file, statement: id, names: &file.tree.names };
+        match (condition.and_then(|condition| scope.truth(condition)), arms) {
+            (Some(true), [steps, _]) | (Some(false), [_, steps]) => steps,
+            (None, arms) => vec![Step::Branch { test: condition.and_then(|test| self.tested_name(scope, test)), arms }],
+        }
     }
 
     /// Returns the name of the variable in a test such as `allocated(u)`.
-    fn tested_name(&self, statement: StatementId, condition: &Expression) -> Option<usize> {
+    fn tested_name(&self, scope: Scope<'_>, condition: &Expression) -> Option<usize> {
         let (file, test) = (self.unit.file, as_reference(condition)?);
         let [argument] = Vec::from_iter(test.arguments())[..] else { return None };
         if !matches!(file.text(test.parts[0].name.name), "allocated" | "associated") {
             return None;
         }
-        let scope = Scope { program: &self.residence.program, file, statement, names: &file.tree.names };
         let tested = scope.designator(argument.reference()?).filter(|tested| tested.extent == Extent::Whole)?;
         self.names.iter().position(|name| name.path == tested.path)
     }
@@ -426,22 +441,23 @@ impl Builder<'_> {
             items,
             kind,
             is_optional: plan.is_optional,
-            condition: plan.condition.as_ref().map(|condition| self.condition(scope, condition)),
+            condition: plan.condition.as_ref().map(|clause| condition(scope, clause)),
             queue: plan.queue.as_ref().map(queue),
             awaited: plan.awaited.as_ref().map(|names| names.iter().map(queue).collect()),
         })]
     }
+}
 
-    fn condition(&self, scope: Scope<'_>, condition: &Operand) -> (u128, bool) {
-        let mut entities: Vec<Option<Entity<'_>>> = Vec::new();
-        any_reference_in(&condition.expression, |reference| {
-            entities.push(scope.entity(reference.parts[0].name.name).map(|entity| scope.program.home(entity)));
-            false
-        });
-        let keys = Vec::from_iter(entities.iter().map(|entity| entity.map(Entity::key)));
-        let is_fixed = entities.into_iter().all(|entity| entity.is_some_and(|one| self.residence.is_set_once(one)));
-        (digest(&(&*condition.text, keys)), is_fixed)
-    }
+/// Returns the identity of an IF clause.
+fn condition(scope: Scope<'_>, clause: &Operand) -> Condition {
+    let mut entities = Vec::new();
+    walk_subexpressions(&clause.expression, &mut |operand| {
+        let entity = as_reference(operand).and_then(|reference| scope.entity(reference.parts[0].name.name));
+        entities.extend(entity.map(|entity| scope.program.home(entity)));
+    });
+    let keys = Vec::from_iter(entities.iter().copied().map(Entity::key));
+    let is_local = entities.iter().any(|entity| entity.symbol().is_dummy || entity.is_temporary());
+    Condition { hash: digest(&(&*clause.text, keys)) as u64, is_local }
 }
 
 fn condition_of(header: &StatementKind) -> Option<&Expression> {

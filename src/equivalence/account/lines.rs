@@ -58,6 +58,14 @@ impl<'p> Inclusion<'p> {
         statements.filter(move |(_, statement)| touches(statement.span)).map(|(id, _)| id)
     }
 
+    /// Returns whether a line uses a macro, and a macro of the file has a sentinel, as in `#define ACC !$acc`.
+    fn may_expand_to_directive(&self, line: u32) -> bool {
+        let source = &self.reading.file.tree.source;
+        let mut lines = source.texts.all().iter().flat_map(|text| text.bytes.split(|&byte| byte == b'\n'));
+        source.macro_uses.iter().any(|macro_use| self.touches(line)(macro_use.name))
+            && lines.any(|line| line.trim_ascii_start().starts_with(b"#") && contains_word(line, b"!$"))
+    }
+
     /// Returns the innermost unit around a line.
     fn unit(&self, line: u32) -> Option<ProgramUnit<'p>> {
         let file = self.reading.file;
@@ -245,6 +253,7 @@ impl<'a, 'p> Auditor<'a, 'p> {
             Some(_) if is_hint() => Reason::Hint,
             Some(_) => Reason::Directive,
             None if statements.is_empty() && item.text.starts_with("include") => Reason::Dependents,
+            None if statements.is_empty() && inclusion.may_expand_to_directive(line) => Reason::Directive,
             None if statements.is_empty() && is_template_line => Reason::Template,
             None => {
                 let judge = |&id: &StatementId| Some(self.judge_code(inclusion.reading, file.unit_of(id)?, Some(id)));

@@ -50,7 +50,7 @@ pub(crate) fn nests(unit: ProgramUnit<'_>, standard: DirectiveApi) -> Vec<Nest> 
     let code = unit.file.parallel_code();
     let mut nests: Vec<Nest> = Vec::new();
     let mut open_end = None;
-    for (id, directive) in code.before(unit.file.tree.units[unit.id].first + 1..unit.end() + 1) {
+    for (id, directive) in unit.directives() {
         if directive.api != standard || code.treatment(id) == Treatment::Ignored {
             continue;
         }

@@ -71,22 +71,19 @@ impl Program<'_> {
 
     /// Returns the body of the procedure that a path denotes for the calls in a file.
     pub fn callee_at<'a>(&'a self, caller: &'a File, path: &UnitPath) -> Option<ProgramUnit<'a>> {
-        let in_file = || caller.units().find(|unit| unit.name() == path.name() && unit.path() == *path);
         // A main program cannot be looked up, and a module has only the interface of a separate procedure.
         let declared = || {
             let host = self.unit_at(caller, path.host()?.names())?;
             self.procedure(host.file, host.scope(), path.name())
         };
-        let callee = self.unit_at(caller, path.names()).or_else(in_file).or_else(declared)?;
+        let callee = self.unit_at(caller, path.names()).or_else(|| caller.unit_with_path(path)).or_else(declared)?;
         callee.file.tree.subprogram(callee.id).map(|_| callee)
     }
 
     /// Returns the units that may call a procedure, and whether it may also be called through a pointer or an argument.
     pub fn callers(&self, procedure: ProgramUnit<'_>) -> (Vec<ProgramUnit<'_>>, bool) {
         let (callers, is_passed_on) = self.definitions.callers(self.project, &procedure.path());
-        let find = |(file, path): &(PathBuf, UnitPath)| {
-            self.file_at(file)?.units().find(|unit| unit.name() == path.name() && unit.path() == *path)
-        };
+        let find = |(file, path): &(PathBuf, UnitPath)| self.file_at(file)?.unit_with_path(path);
         let mut units = Vec::from_iter(callers.iter().filter_map(find));
         units.sort_by_key(|unit| unit.key());
         units.dedup_by_key(|unit| unit.key());

@@ -1,5 +1,6 @@
 //! Finds the body and the interface of the procedure that a name denotes.
 
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{ProcedureInterface, ScopeId, SymbolKind};
 use camfort_syntax::{
     ArgumentList, Attribute, ExpressionKind, StatementId, StatementKind, TypeSpecOrName, UnitKind, string_contents,
@@ -85,6 +86,11 @@ impl File {
     pub fn units(&self) -> impl Iterator<Item = ProgramUnit<'_>> {
         let ids = self.tree.units.indices().filter(|&id| self.tree.units[id].kind != UnitKind::InterfaceBody);
         ids.map(|id| ProgramUnit { file: self, id })
+    }
+
+    /// Returns the unit with a path.
+    pub fn unit_with_path(&self, path: &UnitPath) -> Option<ProgramUnit<'_>> {
+        self.units().find(|unit| unit.name() == path.name() && unit.path() == *path)
     }
 
     /// Returns the interface that a statement such as `procedure(flux) :: f` names.

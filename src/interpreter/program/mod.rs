@@ -9,6 +9,7 @@ mod ids;
 mod linkage;
 pub(crate) mod pointers;
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::path::Path;
 use std::rc::Rc;
@@ -22,6 +23,7 @@ use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, SymbolKi
 use camfort_semantics::values::accesses::{FileAccesses, Liveness, OuterConstants};
 use camfort_source::Configuration;
 use camfort_source::limits;
+use camfort_syntax::directives::{DirectiveId, ParsedDirective};
 use camfort_syntax::visit::{Access, any_reference_in, walk_references};
 use camfort_syntax::*;
 use oxc_index::IndexVec;
@@ -90,6 +92,11 @@ impl<'p> ProgramUnit<'p> {
         // `10 continue` does nothing, but may be the target of a jump.
         let is_continue = |id: StatementId| matches!(tree.statements[id].kind, StatementKind::Continue);
         self.statements().iter().copied().find(|&id| self.file.is_executable(id) || is_continue(id)).unwrap_or(end)..end
+    }
+
+    /// Returns the directives of the unit, without those of the units that it contains.
+    pub fn directives(self) -> impl Iterator<Item = (DirectiveId, &'p ParsedDirective)> {
+        self.file.parallel_code().before(self.file.tree.units[self.id].first + 1..self.end() + 1)
     }
 
     /// Returns the texts in the unit that this configuration does not compile.
@@ -207,6 +214,12 @@ impl<'p> Entity<'p> {
     /// Returns whether the entity counts as an automatic data object, to which SAVE does not apply.
     pub(crate) fn is_automatic(self) -> bool {
         self.symbol().may_be_automatic() && !self.declaration().is_initialised() && self.is_declared_with_variable()
+    }
+
+    /// Returns whether the entity is an array with an explicit shape or an assumed size.
+    pub fn is_sequence(self) -> bool {
+        let last = self.declaration().shape.and_then(|shape| shape.dimensions.last());
+        last.is_some_and(|last| !matches!(last, DimensionSpec::Colon(_)))
     }
 
     /// Returns whether the entity is a variable that each call of its procedure has anew.
@@ -373,11 +386,11 @@ impl<'p> Program<'p> {
         self.project.files_with_word(word).filter_map(|path| self.file_at(path))
     }
 
-    /// Returns the files whose own text passes a test. No other is parsed.
+    /// Returns the files that have or include a text that passes a test. No other is parsed.
     pub fn files_with_text(&self, test: impl Fn(&[u8]) -> bool) -> impl Iterator<Item = &File> {
-        let files = &self.project.options().files;
-        let paths = self.project.all_paths().filter(move |path| files.read(path).is_ok_and(|text| test(&text)));
-        paths.filter_map(|path| self.file_at(path))
+        let ids =
+            BTreeSet::from_iter(self.project.files_with_text(test).into_iter().filter_map(|path| self.ids.get(path)));
+        ids.into_iter().filter_map(|&id| self.file(id))
     }
 
     /// Returns a statement that the index of definitions has found, if this configuration has it.

@@ -17,6 +17,7 @@ use super::graph::{CallGraph, FileGraph};
 use super::reachability::{FileEntries, Reachability};
 use super::scan::{FileScan, ScannedText, inactive_tree};
 use super::whole::WholeProgram;
+use crate::workspace::mentions::Mention;
 use crate::workspace::{Driver, FileView, Project, ResultCache};
 
 /// The contribution of one file to the [`ProgramModel`].
@@ -152,7 +153,7 @@ fn collect_with_callees(project: &Project, driver: &Driver, paths: &[&Path]) -> 
     add_calls(&files, &mut unfollowed_calls);
     let mut pending_names = Vec::from_iter(unfollowed_calls.drain().flat_map(|(_, callees)| callees));
     while !pending_names.is_empty() {
-        let defining_files = pending_names.iter().flat_map(|name| words.defining_files(name));
+        let defining_files = pending_names.iter().flat_map(|name| words.sources_with_includes(name, Mention::Defined));
         let new_paths = Vec::from_iter(defining_files.filter(|&path| seen_paths.insert(path)));
         if !new_paths.is_empty() {
             let new_files = collect(&new_paths);

@@ -79,9 +79,13 @@ impl WordSearch {
         self.texts(word, mention).filter(|text| text.includers.is_empty()).map(|text| &*text.path)
     }
 
-    /// Returns the source files that may define a procedure with a lower-case name, perhaps in an included file.
-    pub(crate) fn defining_files<'w>(&'w self, name: &str) -> impl Iterator<Item = &'w Path> + use<'w> {
-        let texts = self.texts(name, Mention::Defined);
+    /// Returns the source files that mention a lower-case word in one way, perhaps in an included file.
+    pub(crate) fn sources_with_includes<'w>(
+        &'w self,
+        word: &str,
+        mention: Mention,
+    ) -> impl Iterator<Item = &'w Path> + use<'w> {
+        let texts = self.texts(word, mention);
         let files = texts.flat_map(|text| text.includers.iter().chain(text.includers.is_empty().then_some(&text.path)));
         files.map(PathBuf::as_path)
     }

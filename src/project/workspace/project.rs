@@ -252,12 +252,20 @@ impl Project {
 
     /// Like [`Project::files_with_procedure`], but also returns the source files that include such a text.
     pub fn files_defining<'p>(&'p self, name: &str) -> impl Iterator<Item = &'p Path> + use<'p> {
-        self.words().defining_files(name)
+        self.words().sources_with_includes(name, Mention::Defined)
     }
 
-    /// Returns the source files that contain a lower-case word.
+    /// Returns the source files that have or include a text that passes a test. A file may be listed several times.
+    pub fn files_with_text(&self, test: impl Fn(&[u8]) -> bool) -> Vec<&Path> {
+        let passes = |path: &Path| self.options.files.read(path).is_ok_and(|text| test(&text));
+        let includers =
+            self.includers.iter().filter(|(path, _)| passes(path)).flat_map(|(_, includers)| &includers.sources);
+        self.all_paths().filter(|path| passes(path)).chain(includers.map(PathBuf::as_path)).collect()
+    }
+
+    /// Returns the source files that contain a lower-case word, perhaps in an included file.
     pub fn files_with_word<'p>(&'p self, word: &str) -> impl Iterator<Item = &'p Path> + use<'p> {
-        self.words().sources(word, Mention::Any)
+        self.words().sources_with_includes(word, Mention::Any)
     }
 
     /// Returns the source files that may allocate a variable or a component with a lower-case name, or aim it.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use camfort_interpreter::program::{ProgramUnit, UnitKey};
-use camfort_source::contains_word;
+use camfort_source::{contains_word, words};
 use camfort_syntax::Intent;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -12,8 +12,8 @@ use super::{Context, Frame, Outcomes, States, Walk};
 use crate::fault::{Doubt, Need, Place};
 use crate::outline::{Binding, Call, UseKind};
 use crate::path::{Extent, Path, dynamic_count};
-use crate::state::{Life, Outcome, Queue, State};
-use crate::steps::{Body, Event};
+use crate::state::{Condition, Life, Outcome, Queue, State};
+use crate::steps::{Body, Event, MAX_NAMES};
 
 /// The start of a procedure, with the names and the state that the variable has there.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -35,6 +35,7 @@ impl Walk<'_> {
     /// Returns the summary for an entry, or `None` if this is a recursive call.
     pub(crate) fn summary(&mut self, entry: &Entry) -> Option<Rc<Summary>> {
         if let Some(known) = self.summaries.get(entry) {
+            self.recursive.extend(known.is_none().then(|| entry.clone()));
             return known.clone();
         }
         self.summaries.insert(entry.clone(), None);
@@ -42,7 +43,7 @@ impl Walk<'_> {
         let unit = residence.program.unit(entry.unit)?;
         let body = self.body(unit, &entry.paths);
 
-        let mut state = State { names: (1 << entry.paths.len().min(31)) - 1, ..entry.state };
+        let mut state = State { names: (1 << entry.paths.len().min(MAX_NAMES)) - 1, ..entry.state };
         for path in &entry.paths {
             let Some(dummy) = path
                 .root(&residence.program)
@@ -54,7 +55,7 @@ impl Walk<'_> {
                 Some(Intent::Out) if dummy.symbol().is_allocatable => state.renew(Life::Unallocated, self.is_declared),
                 // A pointer component keeps its target.
                 Some(Intent::Out) if dynamic_count(&path.components) == 0 && !dummy.symbol().is_pointer => {
-                    state.undefine()
+                    state.undefine(!dummy.is_sequence())
                 }
                 _ => {}
             }
@@ -69,7 +70,14 @@ impl Walk<'_> {
             outcomes: Outcomes::new(),
             has_directives: false,
         };
-        let exits = self.follow_body(&mut frame).into_iter().map(|state| State { names: 0, ..state }).collect();
+        let leave = |exit: State| {
+            let outlives = |condition: &(Condition, bool)| !condition.0.is_local || Some(*condition) == state.condition;
+            State { names: 0, condition: exit.condition.filter(outlives), ..exit }
+        };
+        let exits = self.follow_body(&mut frame).into_iter().map(leave).collect();
+        if frame.has_directives && self.recursive.contains(entry) {
+            self.lose(Doubt::Recursion, None);
+        }
         let summary = Rc::new(Summary { outcomes: frame.outcomes, exits, has_directives: frame.has_directives });
         self.summaries.insert(entry.clone(), Some(Rc::clone(&summary)));
         Some(summary)
@@ -85,6 +93,17 @@ impl Walk<'_> {
         if body.is_incomplete {
             self.lose(Doubt::Limit, None);
         }
+        self.needs_presence |= body.needs_presence;
+        let residence = self.residence;
+        for inner in
+            unit.file.units().filter(|inner| inner.host_procedure().is_some_and(|host| host.key() == unit.key()))
+        {
+            if body.names.iter().any(|name| residence.outline(inner).mentions(&name.path))
+                && residence.callers(inner).is_passed_on
+            {
+                self.lose(Doubt::UnknownCallers, None);
+            }
+        }
         for path in paths {
             let Some(root) = path.root(&self.residence.program) else { continue };
             let name = path.component_names().last().unwrap_or(root.name());
@@ -97,10 +116,11 @@ impl Walk<'_> {
     /// Takes account of code that another build compiles, and that has the variable's name.
     pub(crate) fn note_hidden_text<'t>(&mut self, texts: impl Iterator<Item = &'t [u8]>, name: &str) {
         let sentinel = self.residence.standard.sentinel();
-        for text in texts.filter(|text| contains_word(text, name.as_bytes())) {
+        let has_word = |text, wanted: &str| words(text).any(|word| word.eq_ignore_ascii_case(wanted.as_bytes()));
+        for text in texts.filter(|text| has_word(text, name)) {
             self.doubt = Some(Doubt::OtherBuild);
-            let keeps_data = contains_word(text, b"enter") || contains_word(text, b"declare");
-            if keeps_data && contains_word(text, sentinel.trim_start_matches('!').as_bytes()) {
+            if contains_word(text, &sentinel.as_bytes()[1..]) && (has_word(text, "enter") || has_word(text, "declare"))
+            {
                 self.lose(Doubt::OtherBuild, None);
             }
         }
@@ -165,7 +185,7 @@ impl Walk<'_> {
         let Some(callee) = self.residence.program.unit(binding.callee) else { return States::from([state]) };
         let mut paths = self.shared_paths(frame, callee, state);
         let is_shared = !paths.is_empty();
-        let mut passed = Vec::new();
+        let (mut passed, mut has_all) = (Vec::new(), is_shared);
         for &argument in arguments {
             let UseKind::Argument(_, position) = argument.kind else { continue };
             match binding.dummies.get(position).copied().flatten() {
@@ -176,16 +196,17 @@ impl Walk<'_> {
                         components: components[components.len() - argument.depth..].to_vec(),
                     });
                     passed.push(argument);
+                    has_all |= argument.extent == Extent::Whole && !dummy.is_part;
                 }
                 // The host packs the elements, and unpacks them afterwards.
                 Some(_) | None => state = self.call_copying(frame, call, argument, state),
             }
         }
-        if paths.is_empty() && state.pending.is_none() {
+        if paths.is_empty() && state.pending.is_none() && state.condition.is_none() {
             return States::from([state]);
         }
 
-        let is_section = !is_shared && !passed.is_empty() && passed.iter().all(|one| one.extent != Extent::Whole);
+        let is_section = !has_all && !passed.is_empty();
         let received = if is_section { state.of_section() } else { state };
         let entry = Entry {
             unit: binding.callee,
@@ -193,10 +214,7 @@ impl Walk<'_> {
             state: State { names: 0, ..received.across_call() },
             context: frame.context,
         };
-        let Some(summary) = self.summary(&entry) else {
-            self.doubt = self.doubt.or(frame.has_directives.then_some(Doubt::NotModelled));
-            return States::from([state]);
-        };
+        let Some(summary) = self.summary(&entry) else { return States::from([state]) };
         frame.has_directives |= summary.has_directives;
 
         // A procedure such as `write_field(u)` serves many arrays, so the call is the better place.
@@ -209,13 +227,7 @@ impl Walk<'_> {
             let mut exit =
                 if exit.holders == state.holders { State { mapped: state.mapped, ..exit } } else { exit.across_call() };
             blamed.into_iter().for_each(|place| exit.blame_call(&state, place));
-            // A dummy argument in an IF clause may have another value in the next call.
-            let condition = if exit.is_present() {
-                exit.condition
-            } else {
-                state.condition.or(exit.condition.filter(|_| is_shared))
-            };
-            State { names: state.names, condition, ..if is_section { state.with_section(exit) } else { exit } }
+            State { names: state.names, ..if is_section { state.with_section(exit) } else { exit } }
         };
         summary.exits.iter().map(leave).collect()
     }

@@ -73,6 +73,9 @@ impl Walk<'_> {
                 state = self.use_variable(frame, item, state);
                 continue;
             };
+            if action == DataAction::Require && item.dynamic_depth == 0 {
+                *self.is_allocated_at.entry(item.place).or_default() |= state.life != Life::Unallocated;
+            }
             match item.dynamic_depth {
                 0 if state.life != Life::Unallocated => {
                     let clause = Clause { directive, item };
@@ -90,11 +93,11 @@ impl Walk<'_> {
 
 /// Returns the states in which the IF clause of a directive is false, and those in which it is true or missing.
 fn split(directive: &Directive, states: States) -> [States; 2] {
-    let Some((condition, is_fixed)) = directive.condition else { return [States::new(), states] };
+    let Some(condition) = directive.condition else { return [States::new(), states] };
     [false, true].map(|value| {
         let possible = states.iter().filter(|state| state.condition != Some((condition, !value)));
         let remember = |&state: &State| {
-            let decides = is_fixed && (state.condition.is_none() || !state.is_present());
+            let decides = state.condition.is_none() || !state.is_present();
             if decides { State { condition: Some((condition, value)), ..state } } else { state }
         };
         possible.map(remember).collect()

@@ -46,6 +46,14 @@ pub(crate) struct Walk<'w> {
     /// Whether a directive has found the variable on the device, and whether ENTER DATA has named it.
     pub(crate) is_held: bool,
     pub(crate) is_entered: bool,
+    /// Whether some directive needs the variable to be on the device already.
+    pub(crate) needs_presence: bool,
+    /// Whether some compilers put the variable on the device when it is allocated, and others do not.
+    pub(crate) may_be_declared: bool,
+    /// For each use on the device, whether the variable is allocated there on some path.
+    pub(crate) is_allocated_at: BTreeMap<Place, bool>,
+    /// The entries whose summaries were needed for themselves.
+    recursive: FxHashSet<Entry>,
     /// The reason why no fault is certain.
     pub(crate) doubt: Option<Doubt>,
     /// The reason why faults may be missed too, and the place where the variable was lost.
@@ -109,6 +117,10 @@ impl<'w> Walk<'w> {
             work: 0,
             is_held: is_declared,
             is_entered: false,
+            needs_presence: false,
+            may_be_declared: false,
+            is_allocated_at: BTreeMap::new(),
+            recursive: FxHashSet::default(),
             doubt: None,
             loss: None,
         }
@@ -201,6 +213,7 @@ impl<'w> Walk<'w> {
                 left.extend(frame.jumps.remove(&Target::Exit(*id)).unwrap_or_default());
                 left
             }
+            Step::Switch => states.into_iter().map(|state| State { condition: None, ..state }).collect(),
             Step::Label(id) => {
                 states.extend(frame.jumps.get(&Target::Label(*id)).into_iter().flatten());
                 states
@@ -221,6 +234,6 @@ fn moves_data(steps: &[Step]) -> bool {
         Step::Call { .. } | Step::Directive(_) => true,
         Step::Branch { arms, .. } => arms.iter().any(|arm| moves_data(arm)),
         Step::Loop { body, .. } | Step::Block { body, .. } => moves_data(body),
-        Step::Event(_) | Step::Aim { .. } | Step::Label(_) | Step::Jump(_) | Step::Stop => false,
+        Step::Event(_) | Step::Aim { .. } | Step::Switch | Step::Label(_) | Step::Jump(_) | Step::Stop => false,
     })
 }

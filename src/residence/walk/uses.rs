@@ -13,7 +13,7 @@ impl Walk<'_> {
     pub(super) fn use_variable(&mut self, frame: &mut Frame<'_>, event: &Event, mut state: State) -> State {
         if !state.is_named_by(event) {
             // The variable's own name now gets other storage.
-            if event.kind == UseKind::Allocate && frame.entry.is_named_by(event) {
+            if matches!(event.kind, UseKind::Allocate { .. }) && frame.entry.is_named_by(event) {
                 self.lose(Doubt::Alias, Some(event.place));
             }
             return state;
@@ -21,19 +21,22 @@ impl Walk<'_> {
 
         let is_whole = event.extent == Extent::Whole;
         match event.kind {
-            UseKind::Allocate | UseKind::Deallocate if !is_whole => state.life = state.life.max(Life::Undefined),
-            UseKind::Allocate if event.depth == 0 => state.renew(Life::Undefined, self.is_declared),
-            // A component of a new object may have a default value.
-            UseKind::Allocate if event.dynamic_depth == 0 => state.renew(Life::Defined, self.is_declared),
-            UseKind::Allocate | UseKind::Deallocate => state.renew(Life::Unallocated, self.is_declared),
-            UseKind::Read | UseKind::ReadByValue => self.access(frame, event, false, None, &mut state),
-            UseKind::Write => {
+            UseKind::Allocate { has_source: true } | UseKind::Write => {
                 // The assignment of an object gives its components new storage, and so may that of an array.
-                if is_whole && (state.life == Life::Unallocated || event.dynamic_depth > 0) {
+                let is_new = event.kind != UseKind::Write || event.dynamic_depth > 0;
+                if is_whole && (is_new || state.life == Life::Unallocated) {
                     state.renew(Life::Undefined, self.is_declared);
+                } else if is_new {
+                    state.life = Life::Defined;
                 }
                 self.access(frame, event, true, None, &mut state);
             }
+            UseKind::Allocate { .. } | UseKind::Deallocate if !is_whole => state.life = state.life.max(Life::Undefined),
+            UseKind::Allocate { .. } if event.depth == 0 => state.renew(Life::Undefined, self.is_declared),
+            // A component of a new object may have a default value.
+            UseKind::Allocate { .. } if event.dynamic_depth == 0 => state.renew(Life::Defined, self.is_declared),
+            UseKind::Allocate { .. } | UseKind::Deallocate => state.renew(Life::Unallocated, self.is_declared),
+            UseKind::Read | UseKind::ReadByValue => self.access(frame, event, false, None, &mut state),
             UseKind::Escape(doubt) => {
                 self.lose(doubt, Some(event.place));
                 state.life = Life::Defined;
@@ -52,15 +55,19 @@ impl Walk<'_> {
         doubt: Option<Doubt>,
         state: &mut State,
     ) {
-        // A use of what is not allocated shows that the path is impossible.
+        let (place, context) = (event.place, frame.context);
+        let is_in_kernel = context.is_on_device && event.kind != UseKind::ReadByValue;
+        if is_in_kernel {
+            *self.is_allocated_at.entry(place).or_default() |= state.life != Life::Unallocated;
+        }
+        // The program does not take this path, as after `if (has_salt) allocate (salt(n))` and `if (has_salt) then`.
         if state.life == Life::Unallocated {
             return;
         }
-        let (place, context) = (event.place, frame.context);
-        let is_in_kernel = context.is_on_device && event.kind != UseKind::ReadByValue;
+        let needs_mapping = event.has_dynamic_component || self.may_be_declared;
         let is_open_acc = self.residence.standard == DirectiveApi::OpenAcc;
         frame.apply(state, |state, checks| {
-            if is_in_kernel && event.has_dynamic_component && context.doubt.is_none() {
+            if is_in_kernel && needs_mapping && context.doubt.is_none() {
                 // With its object absent too, or in OpenMP, some compilers copy the component themselves.
                 let is_certain = is_open_acc && state.object.is_present();
                 state.require(place, (!is_certain).then_some(Doubt::Compiler), checks);

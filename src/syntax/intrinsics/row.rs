@@ -130,6 +130,12 @@ impl ResultShape {
 }
 
 impl Intrinsic {
+    /// Returns whether the procedure needs no value of the argument at a position, but only its type, shape or status.
+    pub fn only_inspects(&self, position: Option<usize>) -> bool {
+        self.is_inquiry() && (position == Some(0) || matches!(self.name, "associated" | "same_type_as"))
+            || position.and_then(|position| self.arguments.get(position)).is_some_and(|dummy| dummy.name == "mold")
+    }
+
     /// Returns whether the function inspects its first argument without reading its value.
     pub fn is_inquiry(&self) -> bool {
         matches!(self.class, IntrinsicClass::Inquiry | IntrinsicClass::TypeInquiry)

@@ -1,6 +1,6 @@
 //! The verdicts of `guard --same-results` on the ports in `tests/fixtures/guard/residence`.
 //!
-//! A file is a right port, and its first line gives the verdict: `!expect same`. The base is the file without its
+//! A file is a port, and its first line gives the verdict: `!expect same`. The base is the file without its
 //! directives, or the file itself if that verdict is `unchanged`. Each line `!slip VERDICT: OLD => NEW` makes a wrong
 //! port of it. There, `\n` stands for a line break.
 

@@ -512,3 +512,32 @@ fn an_assignment_to_a_namesake_in_a_construct_does_not_overwrite_an_initial_valu
         assert!(output.contains("'x' has another initial value"), "{output}");
     }
 }
+
+const PORTED_STEP: &str = "subroutine step(u)\nreal :: u(4)\ninclude 'kernel.inc'\nend\n\
+                           program main\nreal :: u(4)\nu = 1\ninclude 'enter.inc'\ncall step(u)\nprint *, u\nend\n";
+
+#[test]
+fn directives_in_included_files_are_followed_through_the_program() {
+    let kernel = "do i = 1, 4\nu(i) = 2*u(i)\nend do\n";
+    let mut files = Vec::new();
+    let ported = format!("!$acc parallel loop\n{kernel}");
+    for (side, kernel) in [("old", kernel), ("new", &ported)] {
+        let texts = [("a.f90", PORTED_STEP), ("kernel.inc", kernel), ("enter.inc", "!$acc enter data copyin(u)\n")];
+        files.extend(texts.map(|(name, text)| (format!("{side}/{name}"), text)));
+    }
+    let folder = Folder::with(&Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), *text))));
+    let result = folder.run(&["guard", "--same-results", "--base", "old", "new"]);
+    assert_eq!(result.status, 1, "{}", result.output);
+    assert!(
+        result.output.contains("stale read of 'u'") && result.output.contains("u(i) = 2*u(i)"),
+        "{}",
+        result.output
+    );
+}
+
+#[test]
+fn a_directive_that_a_macro_gives_is_not_compared() {
+    let text = |line| format!("#define ACC !$acc\nsubroutine step(u)\nreal :: u(4)\n{line}\nu = 2*u\nend\n");
+    let result = guard(&versions(&text(""), &text("ACC update device(u)")), &["--same-results"]);
+    assert_eq!(result.status, 3, "{}", result.output);
+}

@@ -7,12 +7,12 @@ use camfort_residence::{Fault, Path, Position, Residence, Variable};
 use camfort_syntax::directives::DirectiveApi;
 use rustc_hash::FxHashMap;
 
+use super::faults::texts;
 use crate::changes::directives::{directive_texts, nests_not_in};
 use crate::changes::structure::{is_procedure, running_units};
 use crate::changes::versions::ProgramPair;
 use crate::runs::reached_callees;
 use crate::selection::ChangedProcedure;
-use crate::verdict::changed_code::text_digest;
 
 /// An edited unit in one build.
 pub(super) struct Edit<'p> {
@@ -37,8 +37,7 @@ pub(super) struct Subject {
 pub(super) fn edits<'p>(primary: &'p ProgramPair<'p>, procedures: &[ChangedProcedure<'p>]) -> Vec<Edit<'p>> {
     let mut edits: Vec<Edit<'p>> = Vec::new();
     for (index, procedure) in procedures.iter().enumerate() {
-        for variant in
-            procedure.variants.iter().filter(|one| text_digest(one.units[Old]) != text_digest(one.units[New]))
+        for variant in procedure.variants.iter().filter(|variant| code(variant.units[Old]) != code(variant.units[New]))
         {
             for standard in DirectiveApi::ALL.into_iter().filter(|&one| variant.standard.is_none_or(|own| own == one)) {
                 let Some(mut edit) = Edit::new(variant.pair, standard, variant.units.map(Some)) else { continue };
@@ -70,9 +69,16 @@ pub(super) fn edits<'p>(primary: &'p ProgramPair<'p>, procedures: &[ChangedProce
     edits
 }
 
-fn own_directives(unit: ProgramUnit<'_>) -> Vec<Vec<u8>> {
-    let directives = unit.file.parallel_code().before(unit.file.tree.units[unit.id].first + 1..unit.end() + 1);
-    directives.map(|(_, directive)| directive_texts(unit.file, directive)).map(|[text, _]| text).collect()
+/// Returns the texts of a procedure with its internal procedures. A directive that has moved has another successor.
+fn code(procedure: ProgramUnit<'_>) -> Vec<Vec<u8>> {
+    running_units(procedure)
+        .into_iter()
+        .flat_map(|unit| texts(unit).chain(own_directives(unit).into_iter().flatten()))
+        .collect()
+}
+
+fn own_directives(unit: ProgramUnit<'_>) -> Vec<[Vec<u8>; 2]> {
+    unit.directives().map(|(_, directive)| directive_texts(unit.file, directive)).collect()
 }
 
 /// Returns the variables of all edits, each once for each build.

@@ -25,15 +25,19 @@ pub(super) fn compare(edit: &Edit<'_>, subject: &Subject) -> Comparison {
         |side: Side| subject.variables[side].as_ref().map_or_default(|one| edit.residences[side].history(one));
     let [old, new] = [Old, New].map(history);
     let mut places = Places { edit, texts: FxHashMap::default() };
-    let mut known: FxHashMap<_, bool> = FxHashMap::default();
+    // A fault is also new if it has become certain, or if the paths without it have gone.
+    let gravity = |fault: &Fault| (fault.doubt.is_none(), !fault.is_met_too);
+    let mut known = FxHashMap::default();
     for fault in &old.faults {
-        *known.entry(places.identity(Old, fault)).or_default() |= fault.doubt.is_none();
+        let worst = known.entry(places.identity(Old, fault)).or_insert(gravity(fault));
+        *worst = gravity(fault).max(*worst);
     }
-    let is_new = |fault: &&Fault| {
-        known.get(&places.identity(New, fault)).is_none_or(|&was_certain| !was_certain && fault.doubt.is_none())
-    };
+    let is_new = |fault: &&Fault| known.get(&places.identity(New, fault)).is_none_or(|&worst| gravity(fault) > worst);
 
-    let loss = |side: Side| [&old, &new][side].loss.filter(|_| edit.residences[side].keeps_data());
+    let loss = |side: Side| {
+        let history = [&old, &new][side];
+        history.loss.filter(|_| history.needs_presence || edit.residences[side].keeps_data())
+    };
     Comparison {
         faults: new.faults.iter().filter(is_new).copied().collect(),
         loss: loss(New).or_else(|| loss(Old).map(|(doubt, _)| (doubt, None))),
@@ -59,15 +63,19 @@ impl Places<'_> {
 
     fn place_identity(&mut self, side: Side, place: Place) -> Option<PlaceIdentity> {
         let unit = self.edit.residences[side].program.unit(place.unit)?;
-        let others = self.texts.entry((side, place.unit)).or_insert_with(|| {
-            let Some(other) = self.edit.counterpart(side, unit) else { return FxHashSet::default() };
-            let directives = other.file.parallel_code().before(other.file.tree.units[other.id].first..other.end() + 1);
-            let statements = other.statements().iter().map(|&id| Position::Statement(id));
-            statements.chain(directives.map(|(id, _)| Position::Directive(id))).map(|one| text(other, one)).collect()
-        });
+        let others = self
+            .texts
+            .entry((side, place.unit))
+            .or_insert_with(|| self.edit.counterpart(side, unit).into_iter().flat_map(texts).collect());
         let text = Some(text(unit, place.position)).filter(|text| others.contains(text));
         Some((self.edit.pair.surroundings.old_path(side, unit.path()), text))
     }
+}
+
+/// Returns the texts of the statements of a unit, followed by those of its directives.
+pub(super) fn texts(unit: ProgramUnit<'_>) -> impl Iterator<Item = Vec<u8>> {
+    let statements = unit.statements().iter().map(|&id| Position::Statement(id));
+    statements.chain(unit.directives().map(|(id, _)| Position::Directive(id))).map(move |position| text(unit, position))
 }
 
 fn text(unit: ProgramUnit<'_>, position: Position) -> Vec<u8> {

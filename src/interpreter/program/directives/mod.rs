@@ -45,6 +45,11 @@ pub fn is_about_data(directive: &ParsedDirective) -> bool {
     directive.leaves.first().is_some_and(|leaf| DATA_DIRECTIVES.contains(&leaf.name()))
 }
 
+/// Returns whether a directive is a kernel, moves data or declares it.
+pub fn concerns_device(directive: &ParsedDirective) -> bool {
+    is_kernel(directive) || is_about_data(directive) || matches!(&*directive.name(), "declare" | "declare target")
+}
+
 impl Program<'_> {
     /// Returns the same program as a compiler with a standard sees it.
     pub fn built_with(&self, standard: DirectiveApi) -> Self {

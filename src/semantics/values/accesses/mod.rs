@@ -36,4 +36,5 @@ pub use model::{
     UnitAccesses, ValueInfo, ValueOrigin,
 };
 pub use section::AccessSection;
+pub use uses::inquired_expressions;
 pub use values::OuterConstants;

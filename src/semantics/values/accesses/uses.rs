@@ -412,9 +412,7 @@ impl<'t> VariableUseCollector<'_, 't> {
         for (position, argument) in arguments.items.iter().enumerate() {
             let index = argument.dummy_index(position, intrinsic.arguments.iter().map(|dummy| dummy.name), names);
             let dummy = index.and_then(|index| intrinsic.arguments.get(index));
-            let is_inquired = intrinsic.is_inquiry()
-                && (index == Some(0) || matches!(intrinsic.name, "associated" | "same_type_as"))
-                || dummy.is_some_and(|dummy| dummy.name == "mold");
+            let is_inquired = intrinsic.only_inspects(index);
             let intent = dummy.map_or(Intent::In, |dummy| dummy.intent);
             if intent == Intent::In && !is_inquired {
                 walk_argument(self, argument, Access::Read);
@@ -461,7 +459,7 @@ fn may_skip_operands(expression: &Expression) -> bool {
 }
 
 /// Returns the expressions of which a statement needs only the shape: MOLD= of ALLOCATE, and the items of INQUIRE.
-fn inquired_expressions<'t>(kind: &'t StatementKind, names: &NameTable) -> impl Iterator<Item = &'t Expression> {
+pub fn inquired_expressions<'t>(kind: &'t StatementKind, names: &NameTable) -> impl Iterator<Item = &'t Expression> {
     let options = if let StatementKind::Allocate { options, .. } = kind { options.as_slice() } else { &[] };
     let items = if let StatementKind::InputOutput(transfer) = kind
         && transfer.operation == IoOperation::Inquire
