@@ -1,8 +1,10 @@
 //! The uses of a variable that find it absent or stale.
 
+use std::cmp::Ordering;
 use std::fmt::{self, Display};
+use std::hash::{Hash, Hasher};
 
-use camfort_interpreter::program::UnitKey;
+use camfort_interpreter::program::{FileId, UnitKey};
 use camfort_source::Span;
 
 use crate::outline::Position;
@@ -16,6 +18,45 @@ pub struct Place {
     pub position: Position,
     /// Its text.
     pub span: Span,
+    /// Whether its file is one of those whose writes are told apart.
+    pub is_in_focus: bool,
+}
+
+/// The place that has made a variable stale, or that holds it. A real model has hundreds of them, and a state for each
+/// combination would be too many. So all places that are not in focus count as equal, and one stands for the others.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Cause(pub(crate) Place);
+
+impl Cause {
+    fn key(&self) -> Option<(FileId, Span)> {
+        self.0.is_in_focus.then_some((self.0.unit.0, self.0.span))
+    }
+}
+
+impl PartialEq for Cause {
+    fn eq(&self, other: &Cause) -> bool {
+        self.key() == other.key()
+    }
+}
+
+impl Eq for Cause {}
+
+impl PartialOrd for Cause {
+    fn partial_cmp(&self, other: &Cause) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for Cause {
+    fn cmp(&self, other: &Cause) -> Ordering {
+        self.key().cmp(&other.key())
+    }
+}
+
+impl Hash for Cause {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.key().hash(hasher);
+    }
 }
 
 /// The two memories.

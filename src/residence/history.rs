@@ -10,7 +10,7 @@ use crate::fault::{Doubt, Fault, Need, Place, Side};
 use crate::outline::Position;
 use crate::path::{Path, Start, Variable, dynamic_count};
 use crate::search::is_main;
-use crate::state::{Life, Outcome, State};
+use crate::state::{Aspect, Life, Outcome, State};
 use crate::walk::{Context, Entry, Outcomes, States, Walk};
 
 /// What happens to one variable.
@@ -71,12 +71,15 @@ impl History {
 
         let mut first = State::new(first_life(root, path), is_declared);
         first.object.is_structured = root.is_declared_on_device() && dynamic_count(&path.components) == 1;
-        match variable.start {
-            Start::Declaration if owner.is_module() => course.follow_global(root, &users, first),
-            Start::Declaration if root.is_temporary() || is_main(owner) => _ = course.call(owner, first),
-            Start::Declaration => _ = course.call_in_any_order(&[owner], first),
-            Start::Temporary => _ = course.call(owner, State::new(Life::Defined, false)),
-            Start::UnknownCallers => course.follow_argument(owner, first),
+        let aspects = [Aspect::Values].into_iter().chain(residence.controls().has_queues.then_some(Aspect::Queues));
+        for first in aspects.map(|aspect| State { aspect, ..first }) {
+            match variable.start {
+                Start::Declaration if owner.is_module() => course.follow_global(root, &users, first),
+                Start::Declaration if root.is_temporary() || is_main(owner) => _ = course.call(owner, first),
+                Start::Declaration => _ = course.call_in_any_order(&[owner], first),
+                Start::Temporary => _ = course.call(owner, State { life: Life::Defined, ..first }),
+                Start::UnknownCallers => course.follow_argument(owner, first),
+            }
         }
         course.finish()
     }
@@ -180,10 +183,7 @@ impl Course<'_> {
         if self.has_directives {
             self.walk.doubt = Some(Doubt::OtherBuild);
         }
-        if self.walk.is_entered {
-            self.walk.lose(Doubt::OtherBuild, None);
-        }
-        self.walk.is_entered |= is_entered;
+        self.walk.may_be_entered |= std::mem::replace(&mut self.walk.is_entered, is_entered);
     }
 
     /// Returns a first state once unknown code has allocated and set the variable.
@@ -212,6 +212,7 @@ impl Course<'_> {
             unit: procedure.key(),
             position: Position::Statement(end),
             span: procedure.file.tree.statements[end].span,
+            is_in_focus: false,
         };
         if let Some(stale) = exit.stale[Side::Host as usize].filter(|_| exit.is_present()) {
             self.outcomes.entry((place, Need::Return)).or_default().insert(stale.outcome(Some(Doubt::UnknownCallers)));
@@ -220,6 +221,9 @@ impl Course<'_> {
 
     fn finish(mut self) -> History {
         let mut walk = self.walk;
+        if walk.may_be_entered && !walk.is_entered && !walk.is_declared {
+            walk.lose(Doubt::OtherBuild, None);
+        }
         // No ALLOCATE that the walk has seen reaches this use, so it has missed one.
         if let Some((&place, _)) = walk.is_allocated_at.iter().find(|&(_, &is_allocated)| !is_allocated) {
             walk.lose(Doubt::Alias, Some(place));
@@ -246,6 +250,7 @@ impl Course<'_> {
             let is_met_too = outcomes.contains(&Outcome::Met);
             for &outcome in outcomes {
                 let Outcome::Unmet { doubt, cause } = outcome else { continue };
+                let cause = cause.map(|cause| cause.0);
                 // Callers may have put the variable on the device, but they cannot copy it between a write and a read.
                 let is_written = cause.is_some_and(|cause| matches!(cause.position, Position::Statement(_)));
                 let callers = (self.has_unknown_callers && !is_written).then_some(Doubt::UnknownCallers);

@@ -30,6 +30,7 @@ mod state;
 mod steps;
 mod walk;
 
+use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
 use camfort_interpreter::parallel::Presence;
@@ -50,6 +51,7 @@ pub struct Residence<'p> {
     /// The program in the configuration that has the macro of the standard.
     pub program: Program<'p>,
     standard: DirectiveApi,
+    focus: &'p [PathBuf],
     device_files: OnceLock<Vec<FileId>>,
     lasting_data: OnceLock<LastingData>,
     controls: OnceLock<Controls>,
@@ -59,11 +61,13 @@ pub struct Residence<'p> {
 }
 
 impl<'p> Residence<'p> {
-    /// Prepares the analysis of a program.
-    pub fn new(program: &Program<'p>, standard: DirectiveApi) -> Self {
+    /// Prepares the analysis of a program. Each write in the files in `focus` that causes a fault is reported, whereas
+    /// one example stands for all other writes.
+    pub fn new(program: &Program<'p>, standard: DirectiveApi, focus: &'p [PathBuf]) -> Self {
         Residence {
             program: program.built_with(standard),
             standard,
+            focus,
             device_files: OnceLock::new(),
             lasting_data: OnceLock::new(),
             controls: OnceLock::new(),
@@ -107,6 +111,9 @@ impl<'p> Residence<'p> {
     }
 
     fn outline(&self, unit: ProgramUnit<'_>) -> Arc<Outline> {
-        self.outlines.get_or_compute(&unit.key(), || Arc::new(Outline::new(&self.program, unit, self.standard)))
+        self.outlines.get_or_compute(&unit.key(), || {
+            let is_in_focus = self.focus.contains(&unit.file.tree.source.texts.root().path);
+            Arc::new(Outline::new(&self.program, unit, self.standard, is_in_focus))
+        })
     }
 }

@@ -105,8 +105,14 @@ pub(crate) struct Dummy {
 }
 
 impl Outline {
-    pub(crate) fn new<'p>(program: &'p Program<'p>, unit: ProgramUnit<'p>, standard: DirectiveApi) -> Outline {
-        let mut builder = Builder { program, unit, outline: Outline::default(), kernels: FxHashMap::default() };
+    pub(crate) fn new<'p>(
+        program: &'p Program<'p>,
+        unit: ProgramUnit<'p>,
+        standard: DirectiveApi,
+        is_in_focus: bool,
+    ) -> Outline {
+        let mut builder =
+            Builder { program, unit, is_in_focus, outline: Outline::default(), kernels: FxHashMap::default() };
         let code = unit.file.parallel_code();
         let directives = Vec::from_iter(unit.directives().filter(|(_, one)| one.api == standard && !one.is_end));
         for &(id, _) in directives.iter().filter(|(_, directive)| is_kernel(directive)) {
@@ -191,6 +197,7 @@ impl Call {
 struct Builder<'p> {
     program: &'p Program<'p>,
     unit: ProgramUnit<'p>,
+    is_in_focus: bool,
     outline: Outline,
     /// The kernel around each statement that has one.
     kernels: FxHashMap<StatementId, DirectiveId>,
@@ -202,7 +209,7 @@ impl<'p> Builder<'p> {
     }
 
     fn place(&self, position: Position, span: Span) -> Place {
-        Place { unit: self.unit.key(), position, span }
+        Place { unit: self.unit.key(), position, span, is_in_focus: self.is_in_focus }
     }
 
     fn add(&mut self, place: Place, designator: Designator, kind: UseKind) {

@@ -34,6 +34,8 @@ pub(crate) struct LastingData {
 
 /// What may change the state of a variable without naming it.
 pub(crate) struct Controls {
+    /// Whether some directive has an ASYNC clause.
+    pub(crate) has_queues: bool,
     /// The variables in the IF clauses of all directives.
     pub(crate) switches: FxHashSet<Path>,
     /// The procedures that may wait for a queue or change a switch of a module, themselves or in a callee.
@@ -109,7 +111,13 @@ impl Residence<'_> {
                 let users = files.into_iter().flatten().flat_map(File::units);
                 units.extend(users.filter(|&unit| self.outline(unit).changes_of(switch).next().is_some()));
             }
-            Controls { switches, units: self.with_callers(units).into_iter().map(ProgramUnit::path).collect() }
+            let has_queues =
+                self.device_units().flat_map(ProgramUnit::directives).any(|(_, one)| one.clause("async").is_some());
+            Controls {
+                has_queues,
+                switches,
+                units: self.with_callers(units).into_iter().map(ProgramUnit::path).collect(),
+            }
         })
     }
 

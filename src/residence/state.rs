@@ -1,6 +1,6 @@
 //! The state of one variable on one path through the program, and the effect of each use on it.
 
-use crate::fault::{Doubt, Need, Place, Side};
+use crate::fault::{Cause, Doubt, Need, Place, Side};
 use crate::path::Extent;
 use crate::steps::Names;
 
@@ -9,6 +9,7 @@ const MAX_COUNT: u8 = 3;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct State {
+    pub(crate) aspect: Aspect,
     pub(crate) life: Life,
     /// For the host and the device, the reason why it lacks the current values.
     pub(crate) stale: [Option<Stale>; 2],
@@ -27,6 +28,13 @@ pub(crate) struct State {
     pub(crate) names: Names,
 }
 
+/// What a state records, besides presence. The two are independent, so their states are added and not multiplied.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) enum Aspect {
+    Values,
+    Queues,
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum Life {
     Unallocated,
@@ -38,7 +46,7 @@ pub(crate) enum Life {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct Stale {
     /// The write on the other side, or the clause that has created a copy without values.
-    pub(crate) cause: Place,
+    cause: Cause,
     doubt: Option<Doubt>,
     /// Whether every element is stale, so that the elements of a use do not matter.
     is_whole: bool,
@@ -102,7 +110,7 @@ pub(crate) struct Condition {
 /// An asynchronous operation that has not ended.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct Pending {
-    cause: Place,
+    cause: Cause,
     /// Its queue, and one that has waited for that. There is none if it stands for operations in several queues.
     queues: [Option<Queue>; 2],
     /// For the host and the device, whether it writes there, or `None` if it has no access.
@@ -125,7 +133,7 @@ pub(crate) struct Access {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Outcome {
     Met,
-    Unmet { doubt: Option<Doubt>, cause: Option<Place> },
+    Unmet { doubt: Option<Doubt>, cause: Option<Cause> },
 }
 
 /// Receives the outcome of each need.
@@ -134,6 +142,7 @@ pub(crate) type Checks<'c> = dyn FnMut(Place, Need, Outcome) + 'c;
 impl State {
     pub(crate) fn new(life: Life, is_declared: bool) -> State {
         State {
+            aspect: Aspect::Values,
             life,
             stale: [None; 2],
             holders: Holders { is_structured: is_declared && life != Life::Unallocated, dynamic: 0 },
@@ -153,8 +162,8 @@ impl State {
 
     /// Gives the variable new storage, or none. `is_declared` says that DECLARE puts that storage on the device.
     pub(crate) fn renew(&mut self, life: Life, is_declared: bool) {
-        let State { object, condition, is_rare, names, .. } = *self;
-        *self = State { object, condition, is_rare, names, ..State::new(life, is_declared) };
+        let State { aspect, object, condition, is_rare, names, .. } = *self;
+        *self = State { aspect, object, condition, is_rare, names, ..State::new(life, is_declared) };
     }
 
     /// Forgets the values of all elements or of some, as for an argument with INTENT(OUT).
@@ -167,21 +176,28 @@ impl State {
     }
 
     pub(crate) fn read(&mut self, access: Access, checks: &mut Checks<'_>) {
-        self.order(access, false, checks);
+        if self.aspect == Aspect::Queues {
+            return self.order(access, false, checks);
+        }
         let outcome = self.stale[access.side as usize].map_or(Outcome::Met, |stale| stale.outcome(access.doubt));
         checks(access.place, Need::Read(access.side), outcome);
     }
 
     pub(crate) fn write(&mut self, access: Access, checks: &mut Checks<'_>) {
-        self.order(access, true, checks);
+        if self.aspect == Aspect::Queues {
+            return self.order(access, true, checks);
+        }
         self.life = Life::Defined;
         self.refresh(access.side, access.extent == Extent::Whole && access.doubt.is_none());
         if self.is_present() {
             let other = &mut self.stale[access.side.other() as usize];
             let is_certain = other.is_some_and(|stale| stale.doubt.is_none());
             if access.doubt.is_none() || !is_certain {
-                *other =
-                    Some(Stale { cause: access.place, doubt: access.doubt, is_whole: access.extent == Extent::Whole });
+                *other = Some(Stale {
+                    cause: Cause(access.place),
+                    doubt: access.doubt,
+                    is_whole: access.extent == Extent::Whole,
+                });
             }
         }
     }
@@ -195,10 +211,12 @@ impl State {
     /// Copies the variable from the side of an access to the other.
     pub(crate) fn copy(&mut self, source: Access, checks: &mut Checks<'_>) {
         let target = source.side.other();
-        // A compiler may take the values of the host at once.
-        let doubt = source.doubt.or((source.side == Side::Host && source.queue.is_some()).then_some(Doubt::Compiler));
-        self.order(Access { doubt, ..source }, false, checks);
-        self.order(Access { side: target, ..source }, true, checks);
+        if self.aspect == Aspect::Queues {
+            // A compiler may take the values of the host at once.
+            let is_early = source.side == Side::Host && source.queue.is_some();
+            self.order(Access { doubt: source.doubt.or(is_early.then_some(Doubt::Compiler)), ..source }, false, checks);
+            return self.order(Access { side: target, ..source }, true, checks);
+        }
 
         let is_whole = source.extent == Extent::Whole;
         match self.stale[source.side as usize] {
@@ -218,8 +236,8 @@ impl State {
     /// Creates the copy on the device, without values.
     pub(crate) fn create(&mut self, place: Place, extent: Extent) {
         self.mapped = if extent == Extent::Whole { Mapped::All } else { Mapped::OwnSection };
-        self.stale[Side::Device as usize] =
-            (self.life == Life::Defined).then_some(Stale { cause: place, doubt: None, is_whole: true });
+        self.stale[Side::Device as usize] = (self.life == Life::Defined && self.aspect == Aspect::Values)
+            .then_some(Stale { cause: Cause(place), doubt: None, is_whole: true });
     }
 
     /// Removes the copy on the device, whose last holder has gone.
@@ -267,8 +285,12 @@ impl State {
 
         let Some(queue) = access.queue else { return };
         let queues = [Some(queue), None];
-        let pending =
-            self.pending.get_or_insert(Pending { cause: access.place, queues, writes: [None; 2], doubt: access.doubt });
+        let pending = self.pending.get_or_insert(Pending {
+            cause: Cause(access.place),
+            queues,
+            writes: [None; 2],
+            doubt: access.doubt,
+        });
         if is_queued(pending) {
             // The earlier operation still ends with its own queue too.
             if pending.queues[0] != access.queue {
@@ -280,7 +302,7 @@ impl State {
         }
         pending.writes[side] = pending.writes[side].max(Some(is_write));
         if is_write && access.doubt.is_none() && pending.queues[0].is_some() {
-            (pending.cause, pending.doubt) = (access.place, None);
+            (pending.cause, pending.doubt) = (Cause(access.place), None);
         }
     }
 
@@ -326,18 +348,25 @@ impl State {
         State { mapped: if self.mapped == Mapped::OwnSection { Mapped::Section } else { self.mapped }, ..self }
     }
 
-    /// Blames a call for the writes that its callee has made since the state `before`.
-    pub(crate) fn blame_call(&mut self, before: &State, call: Place) {
-        let earlier = before.stale.map(|stale| stale.map(|stale| stale.cause));
-        for stale in self.stale.iter_mut().flatten().filter(|stale| !earlier.contains(&Some(stale.cause))) {
-            stale.cause = call;
+    /// Adapts a state that a callee has left. Its summary was computed for the state `entry`, and it was called in the
+    /// equal state `before`, whose causes may be other places. The callee's own writes are blamed on the `call`, if any.
+    pub(crate) fn adapt_causes(&mut self, entry: &State, before: &State, call: Option<Place>) {
+        let causes = |state: &State| {
+            let [host, device] = state.stale.map(|stale| stale.map(|stale| stale.cause));
+            [host, device, state.pending.map(|pending| pending.cause)]
+        };
+        let stale = self.stale.iter_mut().flatten().map(|stale| &mut stale.cause);
+        for cause in stale.chain(self.pending.iter_mut().map(|pending| &mut pending.cause)) {
+            let mut pairs = causes(entry).into_iter().zip(causes(before));
+            let inherited = pairs.find(|(known, _)| known.is_some_and(|known| known.0 == cause.0));
+            *cause = inherited.and_then(|(_, own)| own).or(call.map(Cause)).unwrap_or(*cause);
         }
     }
 }
 
 impl Stale {
     fn in_part(self) -> Stale {
-        Stale { doubt: self.doubt.or(Some(Doubt::Section)), ..self }
+        Stale { doubt: self.doubt.or(Some(Doubt::Section)), is_whole: false, ..self }
     }
 
     pub(crate) fn outcome(self, doubt: Option<Doubt>) -> Outcome {

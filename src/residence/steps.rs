@@ -3,7 +3,7 @@
 //! The steps form a tree, and not a graph of blocks. A directive lies *between* two statements, so a graph would need
 //! a node for an empty branch; and a region must end with the condition and the counts with which it began.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_interpreter::program::directives::plan::{DataAction, Operand, QueueName};
 use camfort_interpreter::program::directives::{Treatment, is_about_data};
@@ -151,6 +151,7 @@ impl Body {
             unit,
             names: &names,
             jumps: Jumps::new(&unit.file.tree, unit.statements()),
+            left_constructs: FxHashSet::default(),
             own_steps: BTreeMap::new(),
             items: BTreeMap::new(),
             next: unit.body().start,
@@ -205,6 +206,8 @@ struct Builder<'b> {
     unit: ProgramUnit<'b>,
     names: &'b [Name],
     jumps: Jumps,
+    /// The constructs to which an EXIT or a CYCLE refers.
+    left_constructs: FxHashSet<ConstructId>,
     /// The steps of each statement and the items of each directive, until they have their place in the tree.
     own_steps: BTreeMap<StatementId, Vec<Step>>,
     items: BTreeMap<DirectiveId, Vec<Event>>,
@@ -216,6 +219,7 @@ impl Builder<'_> {
     /// Lists the steps of each statement in the order of its evaluation: reads, calls, and then changes.
     fn add_uses(&mut self, outline: &Outline, users: &FxHashSet<UnitPath>) {
         let (mut changes, mut arguments) = (Vec::new(), BTreeMap::<usize, Vec<Event>>::new());
+        let mut reads = BTreeSet::new();
         for (name, Name { path, is_part }) in self.names.iter().enumerate() {
             for used in outline.uses_of(path) {
                 let (own, rest) = path.components.split_at(used.designator.path.components.len());
@@ -233,7 +237,12 @@ impl Builder<'_> {
                 match (used.place.position, used.kind) {
                     (Position::Directive(id), _) => self.items.entry(id).or_default().push(event),
                     (_, UseKind::Argument(call, _)) => arguments.entry(call).or_default().push(event),
-                    (_, UseKind::Read | UseKind::ReadByValue) => self.push(used.place, Step::Event(event)),
+                    (position, UseKind::Read | UseKind::ReadByValue) => {
+                        // One read stands for the others of its statement, as in `u(i-1) + u(i+1)`.
+                        if reads.insert((position, name, event.depth, event.extent)) {
+                            self.push(used.place, Step::Event(event));
+                        }
+                    }
                     _ => changes.push(event),
                 }
             }
@@ -312,7 +321,8 @@ impl Builder<'_> {
         let statement = &file.tree.statements[id];
         let mut steps = self.own_steps.remove(&id).unwrap_or_default();
         let kind = statement.kind.executed_statement();
-        let construct = |name| exited_construct(&file.tree, id, name);
+        let mut construct =
+            |name| exited_construct(&file.tree, id, name).inspect(|&left| _ = self.left_constructs.insert(left));
         for target in self.jumps.targets(id) {
             steps.push(Step::Branch { test: None, arms: [vec![Step::Jump(Target::Label(target))], Vec::new()] });
         }
@@ -362,8 +372,15 @@ impl Builder<'_> {
             }
             _ => arms.into_iter().flat_map(|(_, steps)| steps).collect(),
         };
+        let is_left = self.left_constructs.contains(&id);
         match header {
             _ if body.is_empty() => body,
+            // A nest of loops repeats its steps just as one loop does.
+            StatementKind::Do { control: DoControl::Counted { .. }, .. }
+                if !is_left && matches!(body[..], [Step::Loop { .. }]) =>
+            {
+                body
+            }
             StatementKind::Do { control, .. } => {
                 let kind = match control {
                     DoControl::Forever => LoopKind::Forever,
@@ -372,7 +389,8 @@ impl Builder<'_> {
                 };
                 vec![Step::Loop { id, kind, body }]
             }
-            _ => vec![Step::Block { id, body }],
+            _ if is_left => vec![Step::Block { id, body }],
+            _ => body,
         }
     }
 

@@ -190,7 +190,9 @@ pub(crate) struct ProgramPair<'p> {
 
 impl<'p> ProgramPair<'p> {
     pub(crate) fn new(programs: &'p [Program<'p>; 2], surroundings: &'p Surroundings, files: &'p Files) -> Self {
-        let residences = DirectiveApi::ALL.map(|standard| programs.each_ref().map(|one| Residence::new(one, standard)));
+        let residences = DirectiveApi::ALL.map(|standard| {
+            [Old, New].map(|side| Residence::new(&programs[side], standard, &surroundings.edited_paths[side]))
+        });
         ProgramPair { programs, surroundings, files, module_literals: Default::default(), residences }
     }
 

@@ -26,6 +26,7 @@ pub(crate) struct Entry {
 
 /// What a procedure needs and leaves, for one [`Entry`].
 pub(crate) struct Summary {
+    entry: State,
     pub(crate) outcomes: Outcomes,
     pub(crate) exits: States,
     pub(crate) has_directives: bool,
@@ -78,7 +79,12 @@ impl Walk<'_> {
         if frame.has_directives && self.recursive.contains(entry) {
             self.lose(Doubt::Recursion, None);
         }
-        let summary = Rc::new(Summary { outcomes: frame.outcomes, exits, has_directives: frame.has_directives });
+        let summary = Rc::new(Summary {
+            entry: entry.state,
+            outcomes: frame.outcomes,
+            exits,
+            has_directives: frame.has_directives,
+        });
         self.summaries.insert(entry.clone(), Some(Rc::clone(&summary)));
         Some(summary)
     }
@@ -121,7 +127,7 @@ impl Walk<'_> {
             self.doubt = Some(Doubt::OtherBuild);
             if contains_word(text, &sentinel.as_bytes()[1..]) && (has_word(text, "enter") || has_word(text, "declare"))
             {
-                self.lose(Doubt::OtherBuild, None);
+                self.may_be_entered = true;
             }
         }
     }
@@ -226,7 +232,7 @@ impl Walk<'_> {
         let leave = |&exit: &State| {
             let mut exit =
                 if exit.holders == state.holders { State { mapped: state.mapped, ..exit } } else { exit.across_call() };
-            blamed.into_iter().for_each(|place| exit.blame_call(&state, place));
+            exit.adapt_causes(&summary.entry, &state, blamed);
             State { names: state.names, ..if is_section { state.with_section(exit) } else { exit } }
         };
         summary.exits.iter().map(leave).collect()

@@ -97,8 +97,7 @@ fn split(directive: &Directive, states: States) -> [States; 2] {
     [false, true].map(|value| {
         let possible = states.iter().filter(|state| state.condition != Some((condition, !value)));
         let remember = |&state: &State| {
-            let decides = state.condition.is_none() || !state.is_present();
-            if decides { State { condition: Some((condition, value)), ..state } } else { state }
+            if state.is_present() { state } else { State { condition: Some((condition, value)), ..state } }
         };
         possible.map(remember).collect()
     })

@@ -46,6 +46,8 @@ pub(crate) struct Walk<'w> {
     /// Whether a directive has found the variable on the device, and whether ENTER DATA has named it.
     pub(crate) is_held: bool,
     pub(crate) is_entered: bool,
+    /// Whether code that this build does not run has such a directive.
+    pub(crate) may_be_entered: bool,
     /// Whether some directive needs the variable to be on the device already.
     pub(crate) needs_presence: bool,
     /// Whether some compilers put the variable on the device when it is allocated, and others do not.
@@ -117,6 +119,7 @@ impl<'w> Walk<'w> {
             work: 0,
             is_held: is_declared,
             is_entered: false,
+            may_be_entered: false,
             needs_presence: false,
             may_be_declared: false,
             is_allocated_at: BTreeMap::new(),
@@ -164,7 +167,7 @@ impl<'w> Walk<'w> {
             Step::Aim { place, cleared, passed } => {
                 states.into_iter().map(|state| self.aim(frame, *place, *cleared, passed, state)).collect()
             }
-            Step::Call { index, arguments } => self.call(frame, *index, arguments, states),
+            Step::Call { index, arguments } => without_needless(self.call(frame, *index, arguments, states)),
             Step::Directive(directive) => self.execute(frame, directive, states),
             Step::Branch { test, arms: [first, second] } => {
                 let is_allocated = |state: &State| {
@@ -204,9 +207,7 @@ impl<'w> Walk<'w> {
                     }
                 }
                 left.extend(frame.jumps.remove(&Target::Exit(*id)).unwrap_or_default());
-                // A rare path adds nothing to a usual one with the same state.
-                let is_new = |state: &&State| !state.is_rare || !left.contains(&State { is_rare: false, ..**state });
-                left.iter().filter(is_new).copied().collect()
+                without_needless(left)
             }
             Step::Block { id, body } => {
                 let mut left = self.follow(frame, body, states);
@@ -225,6 +226,18 @@ impl<'w> Walk<'w> {
             Step::Stop => States::new(),
         }
     }
+}
+
+/// Removes the rare states that a usual path has too.
+fn without_needless(states: States) -> States {
+    if !states.iter().any(|state| state.is_rare) {
+        return states;
+    }
+    states
+        .iter()
+        .filter(|state| !state.is_rare || !states.contains(&State { is_rare: false, ..**state }))
+        .copied()
+        .collect()
 }
 
 /// Returns whether some steps have a call or a data directive. Without one, a loop that is skipped only leaves the

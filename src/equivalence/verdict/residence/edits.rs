@@ -129,7 +129,8 @@ impl<'p> Edit<'p> {
             };
             for unit in self.units[side].into_iter().flat_map(running_units) {
                 let changed = residence.paths(unit, self.changed_positions(side, unit));
-                residence.paths(unit, |_| true).iter().for_each(|path| add(unit, path, changed.contains(path)));
+                let paths = if side == New { residence.paths(unit, |_| true) } else { changed.clone() };
+                paths.iter().for_each(|path| add(unit, path, changed.contains(path)));
             }
             for &callee in &self.callees[side] {
                 let items = residence.paths(callee, |position| matches!(position, Position::Directive(_)));

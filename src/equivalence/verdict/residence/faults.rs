@@ -1,5 +1,7 @@
 //! Compares the faults of one variable in the two versions.
 
+use std::sync::Arc;
+
 use camfort_diagnostics::fingerprint::without_layout;
 use camfort_interpreter::program::{ProgramUnit, UnitKey};
 use camfort_project::workspace::Side::{self, New, Old};
@@ -23,7 +25,9 @@ pub(super) struct Comparison {
 pub(super) fn compare(edit: &Edit<'_>, subject: &Subject) -> Comparison {
     let history =
         |side: Side| subject.variables[side].as_ref().map_or_default(|one| edit.residences[side].history(one));
-    let [old, new] = [Old, New].map(history);
+    let new = history(New);
+    let is_needed = !new.faults.is_empty() || subject.variables[New].is_none();
+    let old = if is_needed { history(Old) } else { Arc::default() };
     let mut places = Places { edit, texts: FxHashMap::default() };
     // A fault is also new if it has become certain, or if the paths without it have gone.
     let gravity = |fault: &Fault| (fault.doubt.is_none(), !fault.is_met_too);
@@ -57,7 +61,7 @@ struct Places<'e> {
 impl Places<'_> {
     fn identity(&mut self, side: Side, fault: &Fault) -> (Need, [Option<PlaceIdentity>; 2]) {
         // A library that has left one result on the device may leave another there.
-        let cause = fault.cause.filter(|_| fault.need != Need::Return);
+        let cause = fault.cause.filter(|cause| cause.is_in_focus && fault.need != Need::Return);
         (fault.need, [Some(fault.place), cause].map(|place| self.place_identity(side, place?)))
     }
 
