@@ -176,14 +176,20 @@ impl Course<'_> {
             return;
         }
 
-        // Such a procedure is dead code, or another build calls it.
-        let is_entered = std::mem::take(&mut self.walk.is_entered);
+        // Such a procedure is dead code, or another build calls it. Its walk counts only where no main program gets to.
+        let mut other = Walk::new(self.residence, self.walk.global, self.walk.is_declared);
+        std::mem::swap(&mut self.walk, &mut other);
         self.has_directives = false;
         self.call_in_any_order(&uncalled, self.with_values(first));
+        std::mem::swap(&mut self.walk, &mut other);
         if self.has_directives {
             self.walk.doubt = Some(Doubt::OtherBuild);
         }
-        self.walk.may_be_entered |= std::mem::replace(&mut self.walk.is_entered, is_entered);
+        self.walk.may_be_entered |= other.is_entered;
+        self.walk.needs_presence |= other.needs_presence;
+        let is_dead = |entry: &Entry| self.residence.program_count(entry.unit) == 0;
+        self.walk.reported.extend(other.reported.into_iter().filter(is_dead));
+        self.walk.summaries.extend(other.summaries.into_iter().filter(|(entry, _)| is_dead(entry)));
     }
 
     /// Returns a first state once unknown code has allocated and set the variable.

@@ -57,6 +57,7 @@ pub struct Residence<'p> {
     controls: OnceLock<Controls>,
     outlines: Memo<UnitKey, Arc<Outline>>,
     callers: Memo<UnitKey, Arc<Callers>>,
+    program_counts: Memo<UnitKey, usize>,
     histories: Memo<Variable, Arc<History>>,
 }
 
@@ -73,6 +74,7 @@ impl<'p> Residence<'p> {
             controls: OnceLock::new(),
             outlines: Memo::default(),
             callers: Memo::default(),
+            program_counts: Memo::default(),
             histories: Memo::default(),
         }
     }

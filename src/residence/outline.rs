@@ -92,6 +92,8 @@ pub(crate) struct Actual {
 /// A callee with a body, and its dummy argument for each actual argument.
 pub(crate) struct Binding {
     pub(crate) callee: UnitKey,
+    /// Whether another file has a procedure with the same path, which the build for the device may take.
+    pub(crate) has_namesake: bool,
     pub(crate) dummies: Vec<Option<Dummy>>,
 }
 
@@ -190,7 +192,11 @@ impl Call {
                 is_copy: dummy.symbol().is_value || actual.designator.as_ref().is_none_or(is_packed),
             })
         };
-        Some(Binding { callee: callee.key(), dummies: positions.into_iter().zip(&self.arguments).map(bind).collect() })
+        Some(Binding {
+            callee: callee.key(),
+            has_namesake: program.has_namesake(callee),
+            dummies: positions.into_iter().zip(&self.arguments).map(bind).collect(),
+        })
     }
 }
 

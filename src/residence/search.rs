@@ -2,12 +2,10 @@
 
 use std::sync::Arc;
 
-use camfort_interpreter::program::directives::concerns_device;
 use camfort_interpreter::program::directives::plan::DataAction;
+use camfort_interpreter::program::directives::{concerns_device, may_use_device};
 use camfort_interpreter::program::{Entity, File, FileId, ProgramUnit, UnitKey};
 use camfort_semantics::identity::{EntityId, UnitPath};
-use camfort_source::contains_word;
-use camfort_syntax::directives::DirectiveApi;
 use camfort_syntax::{StatementKind, UnitKind, UseItem};
 use rustc_hash::FxHashSet;
 
@@ -55,10 +53,7 @@ impl Residence<'_> {
 
     fn device_files(&self) -> &[FileId] {
         self.device_files.get_or_init(|| {
-            let has_sentinel = |text: &[u8]| match self.standard {
-                DirectiveApi::OpenAcc => contains_word(text, b"$acc"),
-                DirectiveApi::OpenMp => contains_word(text, b"$omp") && contains_word(text, b"target"),
-            };
+            let has_sentinel = |text: &[u8]| may_use_device(text, self.standard);
             let uses_device = |file: &&File| {
                 let mut directives = file.parallel_code().directives.all.iter().filter(|one| one.api == self.standard);
                 directives.any(concerns_device) || file.inactive_texts().any(has_sentinel)
@@ -202,7 +197,11 @@ impl Residence<'_> {
         if callers.is_passed_on || callers.calls.iter().all(|&(caller, _)| caller == procedure.key()) {
             starts.push(Start::UnknownCallers);
         }
-        for &(caller, index) in &callers.calls {
+        // Where a main program calls a procedure, its dead callers do not count.
+        let is_live = |unit| self.program_count(unit) > 0;
+        for &(caller, index) in
+            callers.calls.iter().filter(|&&(caller, _)| is_live(caller) || !is_live(procedure.key()))
+        {
             let Some(outline) = self.program.unit(caller).map(|unit| self.outline(unit)) else { continue };
             let call = &outline.calls[index];
             let bindings = call.bindings(&self.program).iter().flatten();
@@ -252,9 +251,10 @@ impl Residence<'_> {
     }
 
     /// Returns the number of main programs that may call a unit.
-    pub fn program_count(&self, unit: ProgramUnit<'_>) -> usize {
-        let unit = self.program.unit(unit.key());
-        self.with_callers(Vec::from_iter(unit)).into_iter().filter(|&unit| is_main(unit)).count()
+    pub fn program_count(&self, unit: UnitKey) -> usize {
+        self.program_counts.get_or_compute(&unit, || {
+            self.with_callers(Vec::from_iter(self.program.unit(unit))).into_iter().filter(|&unit| is_main(unit)).count()
+        })
     }
 
     /// Returns the files that may name a variable of a module, also under a new name.

@@ -80,6 +80,13 @@ impl Program<'_> {
         callee.file.tree.subprogram(callee.id).map(|_| callee)
     }
 
+    /// Returns whether another file defines a procedure with the same path.
+    pub fn has_namesake(&self, procedure: ProgramUnit<'_>) -> bool {
+        let others =
+            self.project.files_with_procedure(procedure.name()).filter(|&path| path != self.paths[procedure.file.id]);
+        others.filter_map(|path| self.file_at(path)).any(|file| file.unit_with_path(&procedure.path()).is_some())
+    }
+
     /// Returns the units that may call a procedure, and whether it may also be called through a pointer or an argument.
     pub fn callers(&self, procedure: ProgramUnit<'_>) -> (Vec<ProgramUnit<'_>>, bool) {
         let (callers, is_passed_on) = self.definitions.callers(self.project, &procedure.path());

@@ -21,8 +21,7 @@ use camfort_project::workspace::{Memo, Project};
 use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, SymbolKind, nearest_files};
 use camfort_semantics::values::accesses::{FileAccesses, Liveness, OuterConstants};
-use camfort_source::Configuration;
-use camfort_source::limits;
+use camfort_source::{Configuration, MacroOverride, limits};
 use camfort_syntax::directives::{DirectiveId, ParsedDirective};
 use camfort_syntax::visit::{Access, any_reference_in, walk_references};
 use camfort_syntax::*;
@@ -318,6 +317,8 @@ pub struct Program<'p> {
     files: IndexVec<FileId, OnceLock<Option<File>>>,
     /// The index of the project, which all its configurations share.
     pub(crate) definitions: Arc<Definitions>,
+    /// For each standard, the macros that its directives need. All configurations share these too.
+    needed_macros: Arc<[OnceLock<Vec<MacroOverride>>; 2]>,
     own_effects: Memo<UnitKey, Arc<CodeEffects>>,
     summaries: Memo<UnitKey, Arc<EffectSummary>>,
     statement_summaries: Memo<(FileId, Vec<StatementId>), Arc<EffectSummary>>,
@@ -341,6 +342,7 @@ impl<'p> Program<'p> {
             files: paths.iter().map(|_| OnceLock::new()).collect(),
             paths,
             definitions: Arc::default(),
+            needed_macros: Arc::default(),
             own_effects: Memo::default(),
             summaries: Memo::default(),
             statement_summaries: Memo::default(),
@@ -353,7 +355,12 @@ impl<'p> Program<'p> {
 
     /// Returns the same program in another configuration.
     pub fn in_configuration(&self, configuration: Configuration) -> Self {
-        Program { configuration, definitions: Arc::clone(&self.definitions), ..Program::new(self.project) }
+        Program {
+            configuration,
+            definitions: Arc::clone(&self.definitions),
+            needed_macros: Arc::clone(&self.needed_macros),
+            ..Program::new(self.project)
+        }
     }
 
     /// Returns the preprocessor configuration.

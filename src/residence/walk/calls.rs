@@ -62,11 +62,15 @@ impl Walk<'_> {
             }
         }
 
+        let is_input = |path: &Path| {
+            let root = path.root(&residence.program);
+            path.components.is_empty() && root.is_some_and(|root| root.symbol().is_input() && !root.symbol().is_pointer)
+        };
         let mut frame = Frame {
             unit,
             body: &body,
             entry: state,
-            context: entry.context,
+            context: Context { is_input: entry.context.is_input || entry.paths.iter().any(is_input), ..entry.context },
             jumps: FxHashMap::default(),
             outcomes: Outcomes::new(),
             has_directives: false,
@@ -167,7 +171,7 @@ impl Walk<'_> {
                 self.doubt = Some(Doubt::UnknownCallee);
                 state.life = state.life.max(Life::Undefined);
             }
-            let intent = call.arguments[position].intent;
+            let intent = if frame.context.is_input { Some(Intent::In) } else { call.arguments[position].intent };
             let doubt = Some(if call.is_library && intent.is_some() { Doubt::Section } else { Doubt::UnknownCallee });
             if intent != Some(Intent::Out) {
                 self.access(frame, argument, false, doubt, &mut state);
@@ -212,6 +216,9 @@ impl Walk<'_> {
             return States::from([state]);
         }
 
+        if binding.has_namesake && !paths.is_empty() {
+            self.doubt = Some(Doubt::OtherBuild);
+        }
         let is_section = !has_all && !passed.is_empty();
         let received = if is_section { state.of_section() } else { state };
         let entry = Entry {

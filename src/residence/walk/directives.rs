@@ -45,7 +45,7 @@ impl Walk<'_> {
             let context = frame.context;
             let is_exposed = directive.items.iter().any(|item| item.own_action() == Some(DataAction::Expose));
             if is_exposed || matches!(directive.kind, DirectiveKind::Kernel(_)) {
-                frame.context = Context { is_on_device: true, queue: directive.queue, doubt: None };
+                frame.context = Context { is_on_device: true, queue: directive.queue, doubt: None, ..context };
             }
             let ending = self.follow(frame, body, entering);
             frame.context = context;

@@ -34,7 +34,7 @@ pub(crate) type Outcomes = BTreeMap<(Place, Need), BTreeSet<Outcome>>;
 pub(crate) struct Walk<'w> {
     residence: &'w Residence<'w>,
     /// The variable's own name, if procedures can use it, and those that do, directly or in a callee.
-    global: Option<(&'w Path, &'w FxHashSet<UnitPath>)>,
+    pub(crate) global: Option<(&'w Path, &'w FxHashSet<UnitPath>)>,
     /// Whether DECLARE keeps the variable on the device.
     pub(crate) is_declared: bool,
     bodies: FxHashMap<(UnitKey, Vec<Path>), Rc<Body>>,
@@ -70,6 +70,8 @@ pub(crate) struct Context {
     queue: Option<Queue>,
     /// The reason why they may run on the other side.
     doubt: Option<Doubt>,
+    /// Whether the variable has INTENT(IN) here or in a caller, so that no unknown callee may change it.
+    is_input: bool,
 }
 
 /// One call of a procedure in one state.
@@ -180,14 +182,16 @@ impl<'w> Walk<'w> {
                 left.extend(self.follow(frame, second, states));
                 left
             }
-            Step::Loop { kind: LoopKind::Concurrent, .. } if frame.context == Context::default() => {
+            Step::Loop { kind: LoopKind::Concurrent, .. }
+                if !frame.context.is_on_device && frame.context.doubt.is_none() =>
+            {
                 // A compiler may run the loop on either side.
-                let mut left = States::new();
+                let (mut left, outer) = (States::new(), frame.context);
                 for is_on_device in [false, true] {
-                    frame.context = Context { is_on_device, queue: None, doubt: Some(Doubt::Compiler) };
+                    frame.context = Context { is_on_device, doubt: Some(Doubt::Compiler), ..outer };
                     left.extend(self.take(frame, step, states.clone()));
                 }
-                frame.context = Context::default();
+                frame.context = outer;
                 left
             }
             Step::Loop { id, kind, body } => {

@@ -172,8 +172,7 @@ impl<'p> Edit<'p> {
 
     /// Returns whether several main programs reach a fault. The one that has it may be built only for the host.
     pub(super) fn has_other_programs(&self, fault: &Fault) -> bool {
-        let residence = &self.residences[New];
-        residence.program.unit(fault.place.unit).is_some_and(|unit| residence.program_count(unit) > 1)
+        self.residences[New].program_count(fault.place.unit) > 1
     }
 }
 

@@ -17,10 +17,10 @@ pub(crate) mod sharing;
 use std::hash::BuildHasher;
 
 use camfort_project::workspace::FileView;
-use camfort_source::{Configuration, MacroSetting, OPENACC_MACRO};
+use camfort_source::{MacroOverride, MacroSetting, OPENACC_MACRO, contains_word, limits};
 use camfort_syntax::directives::DirectiveApi::{self, OpenAcc, OpenMp};
 use camfort_syntax::directives::DirectiveLeaf::{self, *};
-use camfort_syntax::directives::{Clause, DirectiveId, ParsedDirective};
+use camfort_syntax::directives::{Clause, DirectiveId, Directives, ParsedDirective};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Expression, ExpressionKind, Identifier, StatementId, forms, statement_ids};
 use rustc_hash::FxBuildHasher;
@@ -50,14 +50,53 @@ pub fn concerns_device(directive: &ParsedDirective) -> bool {
     is_kernel(directive) || is_about_data(directive) || matches!(&*directive.name(), "declare" | "declare target")
 }
 
+/// Returns whether a text has the words of a directive for the device.
+pub fn may_use_device(text: &[u8], standard: DirectiveApi) -> bool {
+    match standard {
+        OpenAcc => contains_word(text, b"$acc"),
+        OpenMp => contains_word(text, b"$omp") && contains_word(text, b"target"),
+    }
+}
+
+/// Returns whether a line for the preprocessor follows a continued directive.
+fn has_hidden_continuation(text: &[u8]) -> bool {
+    let lines = Vec::from_iter(text.split(|&byte| byte == b'\n').map(<[u8]>::trim_ascii));
+    lines.array_windows().any(|[line, next]| line.starts_with(b"!$") && line.ends_with(b"&") && next.starts_with(b"#"))
+}
+
 impl Program<'_> {
     /// Returns the same program as a compiler with a standard sees it.
     pub fn built_with(&self, standard: DirectiveApi) -> Self {
-        let configuration = self.configuration.clone();
-        self.in_configuration(match standard {
-            OpenMp => Configuration { has_openmp: true, ..configuration },
-            OpenAcc => configuration.with_override(OPENACC_MACRO.0, MacroSetting::Exact(OPENACC_MACRO.1)),
-        })
+        let mut configuration = self.configuration.clone();
+        match standard {
+            OpenMp => configuration.has_openmp = true,
+            OpenAcc => {
+                configuration = configuration.with_override(OPENACC_MACRO.0, MacroSetting::Exact(OPENACC_MACRO.1))
+            }
+        }
+        for needed in
+            self.needed_macros[standard as usize].get_or_init(|| limits::ignore(|| self.find_needed_macros(standard)))
+        {
+            if configuration.overrides.iter().all(|known| known.name != needed.name) {
+                configuration.overrides.push(needed.clone());
+            }
+        }
+        self.in_configuration(configuration)
+    }
+
+    /// Returns the macros without which a directive for the device is malformed, as if `#ifdef` hides its last line.
+    fn find_needed_macros(&self, standard: DirectiveApi) -> Vec<MacroOverride> {
+        let is_malformed = |view: &FileView<'_>| {
+            Directives::parse(view.tree())
+                .all
+                .iter()
+                .any(|one| one.api == standard && one.fault.is_some() && concerns_device(one))
+        };
+        let paths =
+            self.project.files_with_text(|text| may_use_device(text, standard) && has_hidden_continuation(text));
+        let views = paths.into_iter().filter_map(|path| self.project.read(path).ok()).filter(is_malformed);
+        let builds = views.filter_map(|view| view.all_builds().into_iter().find(|build| !is_malformed(build)));
+        builds.flat_map(|build| build.configuration().overrides.clone()).collect()
     }
 
     /// Returns whether a file has the text that a compiler with a standard sees, such as that after `#ifdef _OPENACC`.
