@@ -188,6 +188,9 @@ impl Course<'_> {
         self.walk.may_be_entered |= other.is_entered;
         self.walk.needs_presence |= other.needs_presence;
         let is_dead = |entry: &Entry| self.residence.program_count(entry.unit) == 0;
+        let is_in_dead_code =
+            |(_, place): &(Doubt, Option<Place>)| place.is_some_and(|one| self.residence.program_count(one.unit) == 0);
+        self.walk.loss = self.walk.loss.or(other.loss.filter(is_in_dead_code));
         self.walk.reported.extend(other.reported.into_iter().filter(is_dead));
         self.walk.summaries.extend(other.summaries.into_iter().filter(|(entry, _)| is_dead(entry)));
     }
@@ -230,8 +233,11 @@ impl Course<'_> {
         if walk.may_be_entered && !walk.is_entered && !walk.is_declared {
             walk.lose(Doubt::OtherBuild, None);
         }
-        // No ALLOCATE that the walk has seen reaches this use, so it has missed one.
-        if let Some((&place, _)) = walk.is_allocated_at.iter().find(|&(_, &is_allocated)| !is_allocated) {
+        // No ALLOCATE that the walk has seen reaches this use, so it has missed one. The target of a pointer is
+        // followed by itself.
+        if let Some((&place, _)) =
+            walk.is_allocated_at.iter().find(|&(_, &is_allocated)| !is_allocated && !walk.is_aimed)
+        {
             walk.lose(Doubt::Alias, Some(place));
         }
         let mut arrivals: FxHashMap<UnitKey, Vec<Arrival>> = FxHashMap::default();

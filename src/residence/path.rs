@@ -9,7 +9,7 @@ use camfort_syntax::forms::{as_name, as_reference, form};
 use camfort_syntax::visit::any_reference_in;
 use camfort_syntax::{
     Argument, ArgumentValue, ConstructKind, DimensionSpec, Expression, ExpressionKind, LiteralKind, Name, NameTable,
-    Reference, StatementId,
+    Reference, Section, StatementId,
 };
 
 /// A variable or a dummy argument, with the components that are selected from it. Subscripts do not count.
@@ -189,11 +189,6 @@ impl<'p> Scope<'p> {
     }
 
     fn extent(self, subscript: &Argument, declared: Option<&DimensionSpec>) -> Extent {
-        let ArgumentValue::Section(section) = &subscript.value else {
-            let is_swept = |index: &Expression| any_reference_in(index, |name| self.is_counter(name));
-            return if subscript.expression().is_some_and(is_swept) { Extent::Swept } else { Extent::Part };
-        };
-
         let (lower, upper) = match declared {
             Some(DimensionSpec::Explicit(lower, upper)) => (Some(lower.as_ref()), Some(upper)),
             Some(DimensionSpec::Colon(_) | DimensionSpec::Star(_)) | None => (None, None),
@@ -204,8 +199,16 @@ impl<'p> Scope<'p> {
             None => false,
         };
         let is_last = |last: &Expression| upper.is_some_and(|upper| form(last) == form(upper));
-        let is_whole = section.lower.as_deref().is_none_or(is_first) && section.upper.as_deref().is_none_or(is_last);
-        if is_whole && section.stride.is_none() { Extent::Whole } else { Extent::Part }
+        match (&subscript.value, subscript.expression()) {
+            (ArgumentValue::Section(Section { lower, upper, stride: None }), _)
+                if lower.as_deref().is_none_or(is_first) && upper.as_deref().is_none_or(is_last) =>
+            {
+                Extent::Whole
+            }
+            (_, Some(index)) if is_first(index) && is_last(index) => Extent::Whole,
+            (_, Some(index)) if any_reference_in(index, |name| self.is_counter(name)) => Extent::Swept,
+            _ => Extent::Part,
+        }
     }
 
     fn is_counter(self, reference: &Reference) -> bool {

@@ -54,6 +54,8 @@ pub(crate) struct Walk<'w> {
     pub(crate) may_be_declared: bool,
     /// For each use on the device, whether the variable is allocated there on some path.
     pub(crate) is_allocated_at: BTreeMap<Place, bool>,
+    /// Whether a pointer assignment has taken a name from the variable while that was not allocated.
+    pub(crate) is_aimed: bool,
     /// The entries whose summaries were needed for themselves.
     recursive: FxHashSet<Entry>,
     /// The reason why no fault is certain.
@@ -125,6 +127,7 @@ impl<'w> Walk<'w> {
             needs_presence: false,
             may_be_declared: false,
             is_allocated_at: BTreeMap::new(),
+            is_aimed: false,
             recursive: FxHashSet::default(),
             doubt: None,
             loss: None,

@@ -97,6 +97,7 @@ impl Walk<'_> {
         let gained = passed.iter().filter(|[source, _]| state.names & 1 << source != 0);
         let names = gained.fold(state.names & !cleared, |names, [_, pointer]| names | 1 << pointer);
         let changed = names ^ state.names;
+        self.is_aimed |= state.life == Life::Unallocated && state.names & !names != 0;
         let mut paths = frame.body.names.iter().enumerate().filter(|(index, _)| changed & 1 << index != 0);
         // Other procedures know such a pointer, but not what it points to now.
         if paths.clone().any(|(_, name)| !self.is_local(frame.unit, &name.path)) {

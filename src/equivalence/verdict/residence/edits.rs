@@ -182,7 +182,9 @@ impl Subject {
         let likelihood = |&&(index, relies_on_it): &&(usize, bool)| {
             let edit = &edits[index];
             let has_cause = fault.cause.is_some_and(|cause| edit.contains(cause.unit));
-            (edit.procedure.is_some(), edit.contains(fault.place.unit), has_cause, relies_on_it)
+            let file = edit.units[New].map(|unit| unit.file.id);
+            let is_near = fault.cause.iter().chain([&fault.place]).any(|place| Some(place.unit.0) == file);
+            (edit.procedure.is_some(), edit.contains(fault.place.unit), has_cause, is_near, relies_on_it)
         };
         self.edits.iter().rev().max_by_key(likelihood).map_or(0, |&(index, _)| index)
     }
