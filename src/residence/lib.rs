@@ -89,8 +89,8 @@ impl<'p> Residence<'p> {
         self.histories.get_or_compute(variable, || Arc::new(History::new(self, variable)))
     }
 
-    /// Returns whether a variable, or a component of it, is on the device when a procedure starts. With `is_midway`, the
-    /// answer holds anywhere in the procedure. Both may be those of another configuration.
+    /// Returns whether a variable, or a component of it, is on the device when a procedure starts. With `is_midway`,
+    /// the answer holds anywhere in the procedure. Both may be those of another configuration.
     pub fn presence(
         &self,
         procedure: ProgramUnit<'_>,

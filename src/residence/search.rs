@@ -10,7 +10,7 @@ use camfort_syntax::{StatementKind, UnitKind, UseItem};
 use rustc_hash::FxHashSet;
 
 use crate::Residence;
-use crate::outline::{Position, UseKind};
+use crate::outline::{Call, Position, UseKind};
 use crate::path::{Path, Start, Variable};
 
 /// The calls of one procedure.
@@ -73,16 +73,17 @@ impl Residence<'_> {
                 let (code, outline) = (unit.file.parallel_code(), self.outline(unit));
                 data.exists |= code.declares_device_data();
                 for used in outline.uses.values().flatten() {
-                    let (Position::Directive(id), UseKind::Item(DataAction::Map { .. })) = (used.place.position, used.kind)
-                    else {
+                    let Position::Directive(id) = used.place.position else { continue };
+                    if !matches!(used.kind, UseKind::Item(DataAction::Map { .. })) {
                         continue;
-                    };
+                    }
                     let is_entered = code.directives.all[id].name().ends_with("enter data");
                     let region = code.region(id).filter(|_| !unit.file.plan(id).is_kernel);
-                    let is_around = |position| {
-                        matches!(position, Position::Statement(id) if region.is_some_and(|one| one.statements.contains(&id)))
+                    let is_enclosed = |call: &Call| match (region, call.place.position) {
+                        (Some(region), Position::Statement(id)) => region.statements.contains(&id),
+                        _ => false,
                     };
-                    data.exists = data.exists || is_entered || outline.calls.iter().any(|call| is_around(call.place.position));
+                    data.exists = data.exists || is_entered || outline.calls.iter().any(is_enclosed);
                     let component = used.designator.path.components.last().filter(|_| is_entered);
                     data.components.extend(component.map(|component| component.id.clone()));
                 }

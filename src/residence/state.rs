@@ -1,11 +1,13 @@
 //! The state of one variable on one path through the program, and the effect of each use on it.
 
+use camfort_source::limits::Threshold;
+
 use crate::fault::{Cause, Doubt, Need, Place, Side};
 use crate::path::Extent;
 use crate::steps::Names;
 
 /// The highest count of ENTER DATA directives that is told from greater ones.
-const MAX_COUNT: u8 = 3;
+const MAX_COUNT: Threshold<u8> = 3;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct State {
@@ -349,7 +351,8 @@ impl State {
     }
 
     /// Adapts a state that a callee has left. Its summary was computed for the state `entry`, and it was called in the
-    /// equal state `before`, whose causes may be other places. The callee's own writes are blamed on the `call`, if any.
+    /// equal state `before`, whose causes may be other places. The callee's own writes are blamed on the `call`, if
+    /// there is one.
     pub(crate) fn adapt_causes(&mut self, entry: &State, before: &State, call: Option<Place>) {
         let causes = |state: &State| {
             let [host, device] = state.stale.map(|stale| stale.map(|stale| stale.cause));

@@ -199,8 +199,8 @@ impl<'p> Machine<'p> {
         self.use_in_teams(depth, address, touch, is_scalar);
     }
 
-    /// Ends the copies of a region. `serial` is its number if it delivers its results only once, and `last` is the worker
-    /// that has run last.
+    /// Ends the copies of a region. `serial` is its number if it delivers its results only once, and `last` is the
+    /// worker that has run last.
     pub(super) fn release_copies(
         &mut self,
         copies: Vec<PrivateCopy<'p>>,

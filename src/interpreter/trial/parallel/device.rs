@@ -48,7 +48,7 @@ impl<'p> Machine<'p> {
         held
     }
 
-    /// Puts an input on the device when a directive first names it, if the program has it there at the start of the run.
+    /// Puts an input on the device when a directive first names it, if the program has it there when the run starts.
     fn map_resident_input(&mut self, data: &HeldData<'p>) {
         let Some(region) = self.region_at(data.span.start) else { return };
         if self.world.monitor.device.first_presences.contains_key(&region) {
