@@ -18,6 +18,9 @@ use crate::walk::{Context, Entry, Outcomes, States, Walk};
 pub struct History {
     /// The faults, the certain ones first.
     pub faults: Vec<Fault>,
+    /// The faults in callees that `faults` blames on their calls. A version in which such a callee has a directive
+    /// blames the callee itself.
+    pub inner_faults: Vec<Fault>,
     /// The reason why further faults may be missed, and the place where the variable could no longer be followed.
     pub loss: Option<(Doubt, Option<Place>)>,
     /// Whether some directive needs the variable to be on the device already.
@@ -241,6 +244,7 @@ impl Course<'_> {
             walk.lose(Doubt::Alias, Some(place));
         }
         let mut arrivals: FxHashMap<UnitKey, Vec<Arrival>> = FxHashMap::default();
+        let mut inner_outcomes = Outcomes::new();
         for (entry, summary) in &walk.summaries {
             let Entry { unit, paths, state, .. } = entry;
             let is_current = state.stale.map(|stale| stale.is_none() && state.pending.is_none());
@@ -249,34 +253,41 @@ impl Course<'_> {
             if state.life != Life::Unallocated && !known.contains(&arrival) {
                 known.push(arrival);
             }
-            for (key, outcomes) in
-                summary.iter().filter(|_| walk.reported.contains(entry)).flat_map(|one| &one.outcomes)
-            {
-                self.outcomes.entry(*key).or_default().extend(outcomes);
+            let all = if walk.reported.contains(entry) { &mut self.outcomes } else { &mut inner_outcomes };
+            for (key, outcomes) in summary.iter().flat_map(|summary| &summary.outcomes) {
+                all.entry(*key).or_default().extend(outcomes);
             }
         }
 
         let general = walk.loss.map(|(doubt, _)| doubt).or(walk.doubt);
-        let mut faults = Vec::new();
-        for (&(place, need), outcomes) in &self.outcomes {
-            let is_met_too = outcomes.contains(&Outcome::Met);
-            for &outcome in outcomes {
-                let Outcome::Unmet { doubt, cause } = outcome else { continue };
-                let cause = cause.map(|cause| cause.0);
-                // Callers may have put the variable on the device, but they cannot copy it between a write and a read.
-                let is_written = cause.is_some_and(|cause| matches!(cause.position, Position::Statement(_)));
-                let callers = (self.has_unknown_callers && !is_written).then_some(Doubt::UnknownCallers);
-                let doubt = doubt.or(callers).or(general).or(is_met_too.then_some(Doubt::SomePaths));
-                faults.push(Fault { doubt, need, place, cause, is_met_too });
-            }
-        }
-        faults.sort_unstable();
+        let [faults, inner_faults] =
+            [self.outcomes, inner_outcomes].map(|outcomes| faults(&outcomes, self.has_unknown_callers, general));
         History {
             faults,
+            inner_faults,
             loss: walk.loss,
             needs_presence: walk.needs_presence,
             is_held: walk.is_held || walk.is_entered,
             arrivals,
         }
     }
+}
+
+/// Returns the faults among some outcomes, the certain ones first. `general` is a doubt about all of them.
+fn faults(outcomes: &Outcomes, has_unknown_callers: bool, general: Option<Doubt>) -> Vec<Fault> {
+    let mut faults = Vec::new();
+    for (&(place, need), outcomes) in outcomes {
+        let is_met_too = outcomes.contains(&Outcome::Met);
+        for &outcome in outcomes {
+            let Outcome::Unmet { doubt, cause } = outcome else { continue };
+            let cause = cause.map(|cause| cause.0);
+            // Callers may have put the variable on the device, but they cannot copy it between a write and a read.
+            let is_written = cause.is_some_and(|cause| matches!(cause.position, Position::Statement(_)));
+            let callers = (has_unknown_callers && !is_written).then_some(Doubt::UnknownCallers);
+            let doubt = doubt.or(callers).or(general).or(is_met_too.then_some(Doubt::SomePaths));
+            faults.push(Fault { doubt, need, place, cause, is_met_too });
+        }
+    }
+    faults.sort_unstable();
+    faults
 }

@@ -101,6 +101,20 @@ pub(super) fn subjects(driver: &Driver, edits: &[Edit<'_>]) -> Vec<Subject> {
     subjects
 }
 
+/// Returns the index of the edit that has the use or the cause of a fault, or else that of the edit through whose
+/// variables the fault was found. An edit that needs another configuration has other variables.
+pub(super) fn culprit(edits: &[Edit<'_>], finder: usize, fault: &Fault) -> usize {
+    let program = &edits[finder].residences[New].program;
+    let units = fault.cause.iter().chain([&fault.place]).filter_map(|place| program.unit(place.unit));
+    let places = Vec::from_iter(units.map(|unit| (unit.file.id, unit.path())));
+    let has_place = |&index: &usize| {
+        edits[index].units[New].is_some_and(|own| {
+            is_procedure(own) && places.iter().any(|(file, path)| *file == own.file.id && own.path().encloses(path))
+        })
+    };
+    [finder].into_iter().chain(0..edits.len()).find(has_place).unwrap_or(finder)
+}
+
 impl<'p> Edit<'p> {
     /// Returns `None` unless a version of the program uses a device with this standard.
     fn new(pair: &'p ProgramPair<'p>, standard: DirectiveApi, units: [Option<ProgramUnit<'p>>; 2]) -> Option<Self> {

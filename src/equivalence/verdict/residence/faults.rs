@@ -32,7 +32,7 @@ pub(super) fn compare(edit: &Edit<'_>, subject: &Subject) -> Comparison {
     // A fault is also new if it has become certain, or if the paths without it have gone.
     let gravity = |fault: &Fault| (fault.doubt.is_none(), !fault.is_met_too);
     let mut known = FxHashMap::default();
-    for fault in &old.faults {
+    for fault in old.faults.iter().chain(&old.inner_faults) {
         let worst = known.entry(places.identity(Old, fault)).or_insert(gravity(fault));
         *worst = gravity(fault).max(*worst);
     }

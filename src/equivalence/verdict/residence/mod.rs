@@ -42,7 +42,8 @@ pub(crate) fn add_faults<'p>(
             let index = subject.edit_for(&fault, &edits);
             let is_unsure = fault.need == Need::Presence && (lacked_data || edits[index].has_other_programs(&fault));
             let doubt = fault.doubt.or(is_unsure.then_some(Doubt::OtherBuild));
-            problems[index].extend(report::fault(&edits[index], subject, Fault { doubt, ..fault }));
+            let culprit = edits::culprit(&edits, index, &fault);
+            problems[culprit].extend(report::fault(&edits[index], subject, Fault { doubt, ..fault }));
         } else if let Some(loss) = loss {
             for &(index, _) in subject.edits.iter().filter(|&&(_, relies_on_it)| relies_on_it) {
                 problems[index].extend(report::loss(&edits[index], subject, loss));
