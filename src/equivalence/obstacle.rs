@@ -25,6 +25,8 @@ pub(crate) struct Obstacle {
     pub(crate) name: Option<String>,
     /// Whether the budget ran out. That leaves every edit untested, and no missing module explains it.
     pub(crate) is_shortage: bool,
+    /// Whether it only says that a statement never ran, and names nothing that was in the way.
+    pub(crate) is_unexplained: bool,
 }
 
 impl Obstacle {
@@ -39,7 +41,15 @@ impl Obstacle {
             location: None,
             name: None,
             is_shortage: false,
+            is_unexplained: false,
         }
+    }
+
+    /// Creates the objection to a difference in some statements that were run without those before them.
+    pub(crate) fn of_invented_state() -> Self {
+        let reason = "no run of the whole procedure tested the edit, and the statements around it differ for values \
+                      that the earlier statements may never produce";
+        Obstacle::new(Cause::UnusualInputs, reason)
     }
 
     pub(crate) fn at(self, side: Side, site: Site) -> Self {

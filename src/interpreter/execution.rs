@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use camfort_semantics::identity::EntityId;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
@@ -352,6 +353,10 @@ pub struct Execution {
     pub sliced_array: Option<Label>,
     /// The upper bounds of allocatable and pointer arrays that were guessed, each with the name of its array.
     pub guessed_bounds: Vec<(Label, InputId)>,
+    /// The same for the lower bounds, each with its dimension counted from 0.
+    pub guessed_lower_bounds: Vec<(Label, usize, InputId)>,
+    /// The identities of the invented module variables, COMMON variables and components.
+    pub shared_variables: Vec<(Label, EntityId)>,
     /// The shapes of the tested procedure's dummy arrays, by their keys, unless they are allocatable or pointers.
     pub dummy_shapes: BTreeMap<u64, DummyShape>,
     /// The named constants that may have been made smaller.

@@ -54,7 +54,7 @@ pub struct Probe {
 }
 
 /// The parts of a program that a run watches.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Probes {
     /// The operands, for [`Execution::operands`](crate::Execution::operands).
     pub operands: FxHashMap<ExpressionId, Probe>,

@@ -8,14 +8,14 @@ use std::ops::Range;
 
 use camfort_diagnostics::fingerprint::without_layout;
 use camfort_interpreter::program::directives::{Treatment, is_about_data, is_kernel};
-use camfort_interpreter::program::{File, ProgramUnit};
+use camfort_interpreter::program::{File, Program, ProgramUnit};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::directives::{DirectiveApi, DirectiveId, ParsedDirective};
 use camfort_syntax::visit::Access;
 use camfort_syntax::{StatementId, StatementKind, statement_ids};
 use rustc_hash::FxHashSet;
 
-use super::structure::callees_at;
+use super::structure::{callees_at, running_units};
 use super::variant::Variant;
 
 pub(crate) struct Nest {
@@ -28,7 +28,7 @@ pub(crate) struct Nest {
 }
 
 /// Something that a run must do to test a nest.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Exercise {
     /// Execute the directive before the statement.
     Directive(DirectiveId),
@@ -116,40 +116,58 @@ impl Variant<'_> {
 
     /// Returns what the runs must do in a new unit to test its directives.
     pub(crate) fn exercises(&self, unit: ProgramUnit<'_>) -> Vec<(StatementId, Exercise)> {
-        let (file, nests) = (unit.file, self.tested_nests(unit));
-        let mut exercises = Vec::new();
-        let mut device_arrays = FxHashSet::default();
-        for nest in &nests {
-            for &id in &nest.directives {
-                let directive = &file.parallel_code().directives.all[id];
-                if !directive.is_end || is_about_data(directive) {
-                    exercises.push((directive.next_statement, Exercise::Directive(id)));
-                }
-            }
-            let independent = file.independent_statements(&nest.directives);
-            let may_conflict = |id| !independent.contains(&id) || !callees_at(file, id).is_empty();
-            let writers = nest.statement_ids().filter(|&id| may_write(file, id) && may_conflict(id));
-            exercises.extend(writers.map(|id| (id, Exercise::Iterations)));
-            for id in nest.statement_ids().filter(|_| nest.uses_device(file)) {
-                file.walk_entities(id, |entity, reference, access| {
-                    let is_written = access.may_define();
-                    let is_array = entity.rank().is_some() || reference.parts.len() > 1;
-                    device_arrays.extend(is_array.then(|| (reference.names(), is_written)));
-                });
-            }
-        }
-
-        let inside = BTreeSet::from_iter(nests.iter().flat_map(Nest::statement_ids));
-        for &id in unit.statements().iter().filter(|&id| !inside.contains(id) && !device_arrays.is_empty()) {
-            let is_shared = file.tree.any_reference(id, |reference, access| {
-                let is_used = |is_written| device_arrays.contains(&(reference.names(), is_written));
-                matches!(access, Access::Read | Access::Output | Access::Argument) && is_used(true)
-                    || access == Access::Assigned && is_used(false)
-            });
-            exercises.extend((is_shared && file.is_executable(id)).then_some((id, Exercise::HostUse)));
-        }
-        exercises
+        exercises(&self.pair.programs[New], unit, &self.tested_nests(unit))
     }
+
+    /// Returns whether the configuration has OpenACC, but not the macro under which some of its directives stand.
+    pub(crate) fn lacks_directives(&self) -> bool {
+        self.standard.is_some_and(|standard| lacks_directives(self.units[New], standard))
+    }
+}
+
+/// See [`Variant::lacks_directives`].
+pub(crate) fn lacks_directives(procedure: ProgramUnit<'_>, standard: DirectiveApi) -> bool {
+    standard == DirectiveApi::OpenAcc
+        && running_units(procedure).into_iter().any(|unit| unit.lacks_directives(standard))
+}
+
+/// Returns what the runs must do to test some nests of a unit.
+pub(crate) fn exercises(program: &Program<'_>, unit: ProgramUnit<'_>, nests: &[Nest]) -> Vec<(StatementId, Exercise)> {
+    let file = unit.file;
+    let mut exercises = Vec::new();
+    let mut device_arrays = FxHashSet::default();
+    for nest in nests {
+        for &id in &nest.directives {
+            let directive = &file.parallel_code().directives.all[id];
+            if !directive.is_end || is_about_data(directive) {
+                exercises.push((directive.next_statement, Exercise::Directive(id)));
+            }
+        }
+        let independent = file.independent_statements(&nest.directives);
+        let may_conflict = |id| !independent.contains(&id) || !callees_at(file, id).is_empty();
+        let writers = nest
+            .statement_ids()
+            .filter(|&id| may_write(file, id) && may_conflict(id) && !program.leads_to_end(file, id));
+        exercises.extend(writers.map(|id| (id, Exercise::Iterations)));
+        for id in nest.statement_ids().filter(|_| nest.uses_device(file)) {
+            file.walk_entities(id, |entity, reference, access| {
+                let is_written = access.may_define();
+                let is_array = entity.rank().is_some() || reference.parts.len() > 1;
+                device_arrays.extend(is_array.then(|| (reference.names(), is_written)));
+            });
+        }
+    }
+
+    let inside = BTreeSet::from_iter(nests.iter().flat_map(Nest::statement_ids));
+    for &id in unit.statements().iter().filter(|&id| !inside.contains(id) && !device_arrays.is_empty()) {
+        let is_shared = file.tree.any_reference(id, |reference, access| {
+            let is_used = |is_written| device_arrays.contains(&(reference.names(), is_written));
+            matches!(access, Access::Read | Access::Output | Access::Argument) && is_used(true)
+                || access == Access::Assigned && is_used(false)
+        });
+        exercises.extend((is_shared && file.is_executable(id)).then_some((id, Exercise::HostUse)));
+    }
+    exercises
 }
 
 /// Returns whether a statement may assign a variable other than that of a loop.

@@ -9,8 +9,8 @@
 //! `statements` aligns the executable statements by their `meaning`, and finds their changed `operands`. A meaning is
 //! the term that the `normaliser` builds from `constants`, `moved` entities, and the `declarations`, `types` and
 //! `callees` of names. `facts` compares all other statements. `mentions` lists the names that statements use,
-//! `literals` finds the constants that may have been rounded, `kinds` the edits that depend on the kinds of reals, and
-//! `scratch` the variables that hold no result.
+//! `literals` finds the constants that may have been rounded, `kinds` the edits that depend on the kinds of reals,
+//! `scratch` the variables that hold no result, and `origins` the values that are copied to a variable.
 
 pub(super) mod callees;
 mod conditions;
@@ -30,6 +30,7 @@ mod moved;
 pub(super) mod moves;
 pub(super) mod normaliser;
 pub(super) mod operands;
+pub(super) mod origins;
 pub(super) mod scratch;
 pub(super) mod signature;
 pub(super) mod statements;

@@ -1,26 +1,57 @@
-//! Finds the *scratch variables*: the saved local variables and private module variables that are always set before
-//! they are read, such as a loop counter under a blanket SAVE. The value that a call leaves in one is not a
-//! result.
+//! Finds the *scratch variables*: the saved local variables and module variables that are always set before they are
+//! read, such as a loop counter under a blanket SAVE. The value that a call leaves in one is not a result.
 
-use camfort_interpreter::program::accesses::{direct_access, is_private, users};
-use camfort_interpreter::program::{Entity, Program, ProgramUnit};
+use camfort_interpreter::program::accesses::{direct_access, is_plain, is_private, may_hide_a_read, users};
+use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::flow::FirstAccess;
+use camfort_source::contains_word;
 use camfort_syntax::StatementId;
 
 use super::structure::{callees_at, is_procedure, running_units};
+use super::variant::Variant;
 
 /// Returns whether a variable is a scratch variable, given the entity of its declaration in each version.
-pub(crate) fn is_scratch(versions: [(&Program<'_>, Entity<'_>); 2]) -> bool {
-    // If a work array has been fused away, all its old readers have changed, and their own runs test them.
-    let is_unused = |&(_, variable): &(_, Entity<'_>)| users(variable).all(|unit| !is_read_in(unit, variable));
-    let is_set_first = |&(program, variable): &(_, Entity<'_>)| {
-        users(variable).all(|unit| !is_read_in(unit, variable) || reads_only_own_values(program, unit, variable))
+pub(crate) fn is_scratch(variant: &Variant<'_>, versions: [Entity<'_>; 2]) -> bool {
+    let programs = variant.pair.programs;
+    let is_set_first = |side: Side, unit| {
+        !is_read_in(unit, versions[side]) || reads_only_own_values(&programs[side], unit, versions[side])
     };
-    versions.iter().all(|&(_, variable)| is_private(variable))
-        && (versions.iter().any(is_unused) || versions.iter().all(is_set_first))
+    if versions.into_iter().all(is_private) {
+        // If a work array has been fused away, all its old readers have changed, and their own runs test them.
+        let is_unused = |variable| users(variable).all(|unit| !is_read_in(unit, variable));
+        return versions.into_iter().any(is_unused)
+            || Side::enumerate(versions).all(|(side, variable)| users(variable).all(|unit| is_set_first(side, unit)));
+    }
+
+    // The search reads many files, so the compared procedure is examined first.
+    let is_candidate = |side: Side| {
+        let variable = versions[side];
+        variable.symbol().use_associated
+            && !variable.symbol().in_common
+            && is_plain(variable)
+            && running_units(variant.units[side]).into_iter().all(|unit| is_set_first(side, unit))
+    };
+    let is_written = |side: Side| programs[side].may_change(variant.units[side], versions[side]);
+    let is_always_set_first = |side: Side| {
+        let name = versions[side].name();
+        let is_sound = |file: &File| {
+            file.tree.source.missing_includes.is_empty() && file.units().all(|unit| !may_hide_a_read(unit, name))
+        };
+        let mut files = programs[side].files_with_text(|text| contains_word(text, name.as_bytes()));
+        programs[side].has_main_program()
+            && files.all(|file| is_sound(file) && file.units().all(|unit| is_set_first(side, unit)))
+    };
+    is_candidate(Old)
+        && is_candidate(New)
+        && (is_written(Old) || is_written(New))
+        && variant
+            .pair
+            .public_scratch
+            .get_or_compute(&versions[New].identity(), || is_always_set_first(Old) && is_always_set_first(New))
 }
 
-fn is_read_in(unit: ProgramUnit<'_>, variable: Entity<'_>) -> bool {
+pub(super) fn is_read_in(unit: ProgramUnit<'_>, variable: Entity<'_>) -> bool {
     let identity = variable.identity();
     unit.statements().iter().any(|&id| direct_access(unit.file, id, &identity) == FirstAccess::Read)
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use camfort_guard::pairing::UnitPair;
+use camfort_interpreter::program::accesses::is_plain;
 use camfort_interpreter::program::{Entity, ProgramUnit, Site};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::identity::UnitPath;
@@ -13,6 +14,7 @@ use rustc_hash::FxHashSet;
 use super::literals::{long_literals, one_sided_literals};
 use super::meaning::Meanings;
 use super::operands::{OperandCounts, is_constant};
+use super::scratch::is_read_in;
 use super::signature::Signature;
 use super::statements::{ChangeTable, ChangedStatement, UnitChanges};
 use super::structure::{
@@ -108,11 +110,15 @@ impl<'p> Variant<'p> {
     }
 
     /// Returns whether a statement gives such a module variable a constant value, or calls a helper that can change
-    /// only such variables, as one that allocates them does.
+    /// only such variables, as one that allocates them does. An assignment to a removed variable counts too, if only
+    /// other procedures read that.
     pub(crate) fn prepares_one_sided_variables(&self, side: Side, unit: ProgramUnit<'_>, id: StatementId) -> bool {
         let file = unit.file;
         let kind = unit.file.tree.statements[id].kind.executed_statement();
         if let StatementKind::Assignment { target, value } = kind {
+            if side == Old && self.only_sets_removed_variable(unit, id, target) {
+                return true;
+            }
             let is_shared = file.entity_at(id, target).is_some_and(|variable| variable.symbol().use_associated);
             return is_shared
                 && self.is_dynamic_only_here(side, unit, id, target) == Some(true)
@@ -138,6 +144,17 @@ impl<'p> Variant<'p> {
                 || !callees.is_empty() && callees.iter().all(|callee| is_only_read(position, callee))
         };
         procedure.arguments().any(is_one_sided) && procedure.arguments().enumerate().all(is_harmless)
+    }
+
+    fn only_sets_removed_variable(&self, unit: ProgramUnit<'_>, id: StatementId, target: &Reference) -> bool {
+        let Some(variable) = unit.file.entity_at(id, target).filter(|&variable| is_plain(variable)) else {
+            return false;
+        };
+        let identity = variable.identity();
+        variable.symbol().use_associated
+            && self.pair.is_removed(&identity)
+            && callees_at(unit.file, id).is_empty()
+            && !running_units(self.units[Old]).into_iter().any(|reader| is_read_in(reader, variable))
     }
 
     /// Returns whether a variable is allocatable or a pointer only in this version.

@@ -7,6 +7,7 @@ use std::sync::{Arc, OnceLock};
 use camfort_guard::ProgramComparison;
 use camfort_guard::pairing::{Correspondence, Lifetime, UnitPair, VariablePair};
 use camfort_interpreter::program::{File, Program, ProgramUnit};
+use camfort_project::workspace::Memo;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::Versions;
 use camfort_residence::Residence;
@@ -186,6 +187,9 @@ pub(crate) struct ProgramPair<'p> {
     module_literals: [OnceLock<Literals>; 2],
     /// For each standard, the analysis of the data on the device in both versions.
     residences: [[Residence<'p>; 2]; 2],
+    removed_variables: Memo<EntityId, bool>,
+    /// For public module variables, whether each is a [scratch variable](super::scratch).
+    pub(super) public_scratch: Memo<EntityId, bool>,
 }
 
 impl<'p> ProgramPair<'p> {
@@ -193,11 +197,35 @@ impl<'p> ProgramPair<'p> {
         let residences = DirectiveApi::ALL.map(|standard| {
             [Old, New].map(|side| Residence::new(&programs[side], standard, &surroundings.edited_paths[side]))
         });
-        ProgramPair { programs, surroundings, files, module_literals: Default::default(), residences }
+        ProgramPair {
+            programs,
+            surroundings,
+            files,
+            module_literals: Default::default(),
+            residences,
+            removed_variables: Memo::default(),
+            public_scratch: Memo::default(),
+        }
     }
 
     pub(crate) fn residences(&self, standard: DirectiveApi) -> &[Residence<'p>; 2] {
         &self.residences[standard as usize]
+    }
+
+    /// Returns whether a module of both versions has lost a variable, and nothing has taken its place.
+    pub(crate) fn is_removed(&self, variable: &EntityId) -> bool {
+        let name = variable.name();
+        let is_lost = || {
+            let module = self
+                .edited_files(Old)
+                .find_map(|file| file.unit_with_path(variable.unit()?))
+                .filter(|unit| unit.is_module())?;
+            let is_paired =
+                self.surroundings.correspondence.variables().iter().any(|pair| pair.places[Old].last().name() == name);
+            Some(!is_paired && self.counterpart(Old, module, None)?.declared(name).is_none())
+        };
+        self.surroundings.changed_names.contains(name)
+            && self.removed_variables.get_or_compute(variable, || is_lost() == Some(true))
     }
 
     /// Returns the files of the new version that have a lower-case word.

@@ -5,11 +5,11 @@
 
 use std::ops::AddAssign;
 
-use camfort_interpreter::Execution;
 use camfort_interpreter::inputs::{Comparisons, InputId, Reals, Scenario};
 use camfort_interpreter::probe::{Evaluation, ExpressionId, OperandRole};
 use camfort_interpreter::program::{File, Site};
 use camfort_interpreter::trace::Effect;
+use camfort_interpreter::{Execution, Label};
 use camfort_source::Span;
 use camfort_syntax::*;
 
@@ -161,6 +161,8 @@ pub(crate) struct Lead {
     pub(crate) obstacle: StatementId,
     pub(crate) scenario: Scenario,
     pub(crate) inputs: Vec<InputId>,
+    /// The invented variable that a message names.
+    pub(crate) variable: Option<Label>,
     /// Whether the operands of the decision come from constants, so that only another path can change it.
     pub(crate) is_fixed: bool,
     pub(crate) boundary: Option<(InputId, i64)>,
@@ -188,6 +190,10 @@ pub(crate) struct Goal {
     is_variable: bool,
     /// Whether constants kept every run so far from reaching the statement. `None` until a run came near it.
     pub(crate) is_unreachable: Option<bool>,
+    /// Whether a condition of only constants has kept a run out of its branch. Other runs may stop before that.
+    pub(crate) is_ruled_out: bool,
+    /// Whether the statement has been compared by itself, and found the same.
+    pub(crate) is_cleared_alone: bool,
 
     /// Whether any run has used a value that it assigns, even in vain.
     is_read: bool,
@@ -218,6 +224,12 @@ impl Goal {
     /// Creates the goal of an unchanged statement that changed directives concern.
     pub(crate) fn directed() -> Self {
         Goal { is_only_directed: true, ..Goal::default() }
+    }
+
+    /// Returns the goal for a run of only this statement, in which its target is an output.
+    pub(super) fn for_statement_alone(&self) -> Self {
+        let checks = self.checks.iter().map(|check| Check::new(check.target)).collect();
+        Goal { checks, counterpart: self.counterpart, is_read: true, ..Goal::default() }
     }
 
     /// Adds the checks for a changed statement of a file.
@@ -410,7 +422,11 @@ impl Goal {
 
     /// Returns whether constants keep the statement or its action from running.
     pub(crate) fn is_disabled(&self) -> bool {
-        if self.has_run { !self.has_acted && !self.is_variable } else { self.is_unreachable == Some(true) }
+        if self.has_run {
+            !self.has_acted && !self.is_variable
+        } else {
+            self.is_ruled_out || self.is_unreachable == Some(true)
+        }
     }
 
     /// Returns the first check that has not passed, preferring a clause that never had one of its values.
@@ -429,7 +445,7 @@ impl Goal {
 
     /// Returns why the statement, which is of this kind, does not count yet.
     pub(crate) fn gap(&self, kind: &StatementKind) -> Option<Gap> {
-        if self.is_disabled() {
+        if self.is_disabled() || self.is_cleared_alone {
             return None;
         }
         match self.exercises.first() {

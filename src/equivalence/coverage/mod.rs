@@ -11,14 +11,14 @@ mod overwrites;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_interpreter::Execution;
-use camfort_interpreter::execution::Decision;
+use camfort_interpreter::execution::{Decision, Origin};
 use camfort_interpreter::inputs::{InputId, Inputs, Scenario};
 use camfort_interpreter::probe::{OperandRole, Probes};
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit, Site};
 use camfort_interpreter::trace::Trace;
+use camfort_interpreter::{Execution, Label};
 use camfort_project::workspace::Side::{self, New};
-use camfort_semantics::names::SymbolId;
+use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_source::limits::{Cutoff, Hint};
 use camfort_syntax::visit::Access;
 use camfort_syntax::*;
@@ -111,6 +111,12 @@ impl Coverage {
         }
     }
 
+    /// Returns a new coverage with only the goal of one statement.
+    pub(crate) fn for_statement(&self, site: Site) -> Coverage {
+        let goals = self.goals.get(&site).map(|goal| (site, goal.for_statement_alone())).into_iter().collect();
+        Coverage { goals, probes: self.probes.clone(), ..Coverage::default() }
+    }
+
     /// Returns the statements that do not count yet.
     pub(crate) fn gaps(&self, program: &Program<'_>) -> Vec<(Site, Gap)> {
         let gap = |site: Site, goal: &Goal| goal.gap(&program.file(site.file)?.tree.statements[site.statement].kind);
@@ -201,6 +207,9 @@ impl Coverage {
                 goal.is_unreachable != Some(false) && !has_run && trace == Trace::NONE && execution.halt.is_none(),
             );
 
+            goal.is_ruled_out |=
+                !has_run && trace == Trace::NONE && rules_out(file, obstacle, site.statement, execution);
+
             // A run has come closer if a later statement stopped it.
             let obstacle = if has_run { obstacle.max(site.statement) } else { obstacle };
             if goal.lead.as_ref().is_none_or(|lead| lead.obstacle <= obstacle) {
@@ -211,6 +220,7 @@ impl Coverage {
                     obstacle,
                     scenario: scenario.clone(),
                     inputs: deciding_inputs(execution, inputs, trace),
+                    variable: deciding_variable(execution, trace),
                     is_fixed: !has_run
                         && trace != Trace::NONE
                         && execution.traces.comes_from_constants(trace, MAX_CONSTANT_NODES)
@@ -226,6 +236,26 @@ impl Coverage {
         let unreached = self.goals.iter().filter(|(_, goal)| !goal.has_run && goal.is_unreachable == Some(true));
         unreached.map(|(&site, _)| (site, Gap::NeverRan)).chain(self.gaps(program)).collect()
     }
+}
+
+/// Returns whether a header of a construct around a statement has chosen another branch in a run, and would do so in
+/// every run because it has only constants.
+fn rules_out(file: &File, header: StatementId, id: StatementId, run: &Execution) -> bool {
+    let Some(construct) = file.tree.constructs_around(id).find(|construct| construct.headers.contains(&header)) else {
+        return false;
+    };
+    let selector = (construct.kind == ConstructKind::SelectCase).then_some(construct.headers[0]);
+    let mut is_constant = matches!(construct.kind, ConstructKind::If | ConstructKind::SelectCase);
+    for test in selector.into_iter().chain([header]) {
+        file.walk_entities(test, |entity, _, _| {
+            is_constant &= matches!(entity.symbol().kind, SymbolKind::Parameter(_) | SymbolKind::Intrinsic);
+        });
+    }
+    // The statement's own branch needs a true condition, and a later branch a false one.
+    let needed = construct.branch_header(id) == Some(header);
+    is_constant
+        && header < id
+        && run.decisions.get(&file.site(header)).is_some_and(|one| !one.outcomes[usize::from(needed)])
 }
 
 /// Returns the statement whose decision kept a run from closing a gap of a goal, and that decision.
@@ -283,6 +313,14 @@ pub(crate) fn deciding_inputs(execution: &Execution, inputs: &Inputs, condition:
         ids.retain(|&id| !inputs.is_size(id));
     }
     MAX_DECIDING_INPUTS.take(ids).collect()
+}
+
+/// Returns the nearest input on which a condition depends, preferring a table or the result of a call.
+pub(crate) fn deciding_variable(run: &Execution, condition: Trace) -> Option<Label> {
+    let nearest = run.traces.nearest_inputs(condition, MAX_CONDITION_NODES).into_iter();
+    let elements = nearest.map(|input| &run.inputs[input as usize].element);
+    let element = elements.min_by_key(|element| element.subscripts.is_empty() && element.origin != Origin::Result)?;
+    Some(element.variable.clone())
 }
 
 /// Returns the decision that kept a run from reaching a statement.

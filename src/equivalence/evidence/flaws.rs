@@ -4,6 +4,7 @@ use camfort_diagnostics::{Finding, Location};
 use camfort_interpreter::Execution;
 use camfort_interpreter::parallel::{DirectivePlace, Flaw, FlawKind};
 use camfort_interpreter::program::Program;
+use camfort_interpreter::program::directives::RoundedReduction;
 use camfort_project::workspace::Side::{New, Old};
 use rustc_hash::FxHashSet;
 
@@ -11,10 +12,12 @@ use crate::cause::Cause;
 use crate::changes::variant::Variant;
 use crate::obstacle::Obstacle;
 use crate::rules;
+use crate::runs::Runner;
 use crate::wording::{heading, location, spelling};
 
 /// Returns a finding for each new flaw that is certain, and the obstacle for the first other one.
-pub(crate) fn new_flaws(variant: &Variant<'_>, runs: &[Execution; 2]) -> (Vec<Finding>, Option<Obstacle>) {
+pub(crate) fn new_flaws(runner: &Runner<'_>, runs: &[Execution; 2]) -> (Vec<Finding>, Option<Obstacle>) {
+    let variant = &runner.variant;
     let [old, new] = runs.each_ref().map(|run| &run.parallel);
     let is_known = |flaw: &&Flaw| {
         let is_alike = |known: &&Flaw| {
@@ -39,8 +42,10 @@ pub(crate) fn new_flaws(variant: &Variant<'_>, runs: &[Execution; 2]) -> (Vec<Fi
     let forced = runs[New].is_forced.then_some("only in a run that forced its branches");
     let (mut findings, mut obstacle) = (Vec::new(), None);
     for flaw in new.flaws.iter().filter(|flaw| !is_known(flaw) && !is_outdone(flaw)) {
-        match flaw.doubt.or(forced).filter(|_| flaw.kind != FlawKind::Rounding) {
+        let other_build = || variant.lacks_directives().then_some("only without the macro of its other directives");
+        match flaw.doubt.or(forced).or_else(other_build).filter(|_| flaw.kind != FlawKind::Rounding) {
             None => findings.push(report(variant, flaw)),
+            Some(_) if runner.refutes(flaw) => {}
             Some(doubt) => obstacle = obstacle.or_else(|| Some(doubtful_report(variant, flaw, doubt))),
         }
     }
@@ -51,6 +56,19 @@ pub(crate) fn new_flaws(variant: &Variant<'_>, runs: &[Execution; 2]) -> (Vec<Fi
         Some(Obstacle::new(Cause::RemovedSafeguard, reason))
     };
     (findings, obstacle.or_else(lost_side))
+}
+
+/// Returns the finding for a reduction of reals that no run has executed.
+pub(crate) fn rounded_reduction(variant: &Variant<'_>, reduction: &RoundedReduction) -> Finding {
+    let flaw = Flaw {
+        kind: FlawKind::Rounding,
+        subject: reduction.name.clone(),
+        uses: Vec::new(),
+        directive: Some((variant.units[New].file.id, reduction.clause)),
+        remedy: "accept rounding with --same-results=algebraic".to_owned(),
+        doubt: None,
+    };
+    report(variant, &flaw)
 }
 
 fn doubtful_report(variant: &Variant<'_>, flaw: &Flaw, doubt: &str) -> Obstacle {

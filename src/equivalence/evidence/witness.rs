@@ -57,10 +57,10 @@ pub(crate) struct Witness<'w> {
     pub(crate) known: OnceCell<(FxHashSet<u64>, Vec<Trace>)>,
 }
 
-/// Formats two values with as few digits as show that they differ.
-fn distinguished(old: &Data, new: &Data) -> [String; 2] {
-    let mut shortened = [4, 7].into_iter().map(|digits| [old, new].map(|value| format!("{value:.digits$}")));
-    shortened.find(|[old, new]| old != new).unwrap_or_else(|| [old.to_string(), new.to_string()])
+/// Formats two values with as few digits as show that they differ, if any do.
+fn distinguished(old: &Data, new: &Data) -> Option<[String; 2]> {
+    let shortened = [4, 7].into_iter().map(|digits| [old, new].map(|value| format!("{value:.digits$}")));
+    shortened.chain([[old.to_string(), new.to_string()]]).find(|[old, new]| old != new)
 }
 
 impl Witness<'_> {
@@ -128,10 +128,11 @@ impl Witness<'_> {
         let change = values.map(|(old, new)| match (&old.value.data, &new.value.data) {
             // A token is a hash for a value of unknown type, and would mean nothing to the user.
             (Data::Token(_), _) | (_, Data::Token(_)) => format!("{} has other contents than before", new.element),
-            (before, after) => {
-                let [before, after] = distinguished(before, after);
-                format!("{} was {before} and is now {after}", new.element)
-            }
+            (before, after) => match distinguished(before, after) {
+                Some([before, after]) => format!("{} was {before} and is now {after}", new.element),
+                None if before.type_() != after.type_() => format!("{} has another kind or length", new.element),
+                None => format!("{} has changed by less than the digits of {after:.4} show", new.element),
+            },
         });
         let effects = &rules::EFFECTS_DIFFER;
         let change = change.unwrap_or_default();
@@ -356,13 +357,15 @@ impl Witness<'_> {
 
         let shown =
             |output: &Output| (!matches!(output.value.data, Data::Token(_))).then(|| output.value.data.to_string());
+        let values = values.map(|(old, new)| (new, [old, new].map(shown)));
+        let [old, new] = values.clone().map(|(_, texts)| texts).filter(|[old, new]| old != new).unwrap_or_default();
         let recorded = listed.iter().take(MAX_RECORDED_INPUTS);
         let record = DifferenceRecord {
             procedure: self.runner.variant.units[New].path().to_string(),
             inputs: recorded.map(|input| (input.element.to_string(), input.data.to_string())).collect(),
-            element: values.map(|(_, new)| new.element.to_string()),
-            old: values.and_then(|(old, _)| shown(old)),
-            new: values.and_then(|(_, new)| shown(new)),
+            element: values.map(|(output, _)| output.element.to_string()),
+            old,
+            new,
         };
         finding.add_record("difference", &record);
     }

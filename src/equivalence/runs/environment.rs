@@ -68,6 +68,8 @@ pub(crate) struct OtherVersion<'p> {
     shared_variables: RefCell<FxHashMap<EntityId, bool>>,
     /// The answers of [`Environment::is_result`].
     results: RefCell<FxHashMap<EntityId, bool>>,
+    /// Whether the last values of scratch variables are left out of the outputs.
+    pub(super) has_scratch: bool,
     /// The answers of [`Environment::may_skip`], by the first and the last statement.
     skippable: RefCell<FxHashMap<(Site, StatementId), bool>>,
 }
@@ -127,6 +129,7 @@ impl<'p> OtherVersion<'p> {
             words_near_edits: OnceCell::new(),
             shared_variables: RefCell::default(),
             results: RefCell::default(),
+            has_scratch: true,
         }
     }
 
@@ -267,13 +270,19 @@ impl Environment for OtherVersion<'_> {
         *known.entry(variable.identity()).or_insert_with(|| self.has_counterpart(variable) == Some(true))
     }
 
+    fn is_removed(&self, variable: &EntityId) -> bool {
+        self.side == Old && self.variant.pair.is_removed(variable)
+    }
+
     fn is_result(&self, variable: Entity<'_>) -> bool {
         let is_scratch_here = || {
-            let programs = self.variant.pair.programs;
             let owner = variable.owner()?;
             let other = self.variant.counterpart(self.side, owner)?.declared(variable.name())?;
             let own = owner.declared(variable.name())?;
-            Some(is_scratch([(&programs[self.side], own), (&programs[self.side.other()], other)]))
+            Some(
+                self.has_scratch
+                    && is_scratch(&self.variant, if self.side == Old { [own, other] } else { [other, own] }),
+            )
         };
         *self.results.borrow_mut().entry(variable.identity()).or_insert_with(|| is_scratch_here() != Some(true))
     }

@@ -3,8 +3,8 @@
 //! Entry point: [`Runner::valid_runs`]; result: two executions, which `differences`, `absorption` and `digits` compare.
 //! `validity` repairs the inputs until they suit the old version. `environment` decides which callees are executed,
 //! with `parallel_callees`. If a run halts, `remedies` chooses a measure, such as one of the `shortcuts`. `excerpts`
-//! finds the blocks that can be run in place of the whole procedure, and `allocations` the statements whose effect a
-//! declaration of the other version has.
+//! finds the blocks that can be run in place of the whole procedure, `independence` the parallel loops that need no
+//! run, and `allocations` the statements whose effect a declaration of the other version has.
 
 pub(super) mod absorption;
 mod allocations;
@@ -13,13 +13,16 @@ pub(super) mod differences;
 pub(super) mod digits;
 mod environment;
 pub(super) mod excerpts;
+mod independence;
 pub(super) mod loops;
 mod parallel_callees;
 mod remedies;
 pub(super) mod shortcuts;
 mod validity;
 
-use camfort_interpreter::execution::{Budget, CallKind, Resource};
+use std::cell::OnceCell;
+
+use camfort_interpreter::execution::{Budget, CallKind, Input, Resource};
 use camfort_interpreter::hash::mix;
 use camfort_interpreter::inputs::{Adjustments, Assumption, InputId, Inputs, Reals, Scenario, Subjects};
 use camfort_interpreter::program::{Program, ProgramUnit, Site, UnitKey};
@@ -30,8 +33,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::allocations::replaces_declaration;
 use self::environment::{Inlining, OtherVersion};
+use self::independence::IndependentNest;
 pub(crate) use self::parallel_callees::reached_callees;
-use super::changes::structure::running_units;
+use super::changes::origins::Variable;
+use super::changes::structure::{callees_at, running_units};
 use super::changes::variant::Variant;
 use super::coverage::Coverage;
 use super::coverage::goal::Goal;
@@ -61,7 +66,12 @@ pub(crate) struct Runner<'p> {
     pub(crate) variant: Variant<'p>,
     /// The statements that are run, if they are not the whole procedure.
     pub(crate) excerpt: Option<[Excerpt; 2]>,
+    /// Whether these are one statement without calls. An alias then only makes two operands equal.
+    pub(crate) is_formula: bool,
     assumptions: &'p [Assumption],
+    independent_nests: OnceCell<Vec<IndependentNest>>,
+    /// Whether each edit has been cleared by itself, so that it does not matter if no run was valid.
+    pub(crate) needs_no_runs: bool,
     pub(crate) inputs: Inputs,
     pub(crate) environments: [OtherVersion<'p>; 2],
     pub(crate) coverage: [Coverage; 2],
@@ -115,11 +125,38 @@ impl<'p> Runner<'p> {
             running_units(variant.units[side]).into_iter().for_each(|unit| coverage.add_unit(&variant, side, unit));
             coverage
         });
+        Runner::with_coverage(variant, coverage, assumptions, budget)
+    }
+
+    /// Returns a new runner for one statement that was edited in place. It ignores directives and assumptions.
+    pub(crate) fn for_statement(&self, excerpt: [Excerpt; 2], budget: Budget) -> Self {
+        let variant = Variant { standard: None, tests_directives: false, ..self.variant };
+        let sites = [Old, New].map(|side| variant.units[side].file.site(excerpt[side].statements.start));
+        let coverage = [Old, New].map(|side| self.coverage[side].for_statement(sites[side]));
+        let mut runner = Runner::with_coverage(variant, coverage, &[], budget);
+        runner.is_formula = Side::enumerate(variant.units).all(|(side, unit)| {
+            callees_at(unit.file, sites[side].statement).is_empty()
+                && !unit.file.has_implicit_call(sites[side].statement)
+        });
+        runner.environments.iter_mut().for_each(|environment| environment.has_scratch = false);
+        runner.restrict_to(excerpt);
+        runner
+    }
+
+    fn with_coverage(
+        variant: Variant<'p>,
+        coverage: [Coverage; 2],
+        assumptions: &'p [Assumption],
+        budget: Budget,
+    ) -> Self {
         let differently_used = variant.differently_used_names();
         let may_reorder_accesses = variant.tests_directives || !differently_used.is_empty();
         Runner {
             variant,
             excerpt: None,
+            is_formula: false,
+            independent_nests: OnceCell::new(),
+            needs_no_runs: false,
             assumptions,
             inputs: Inputs::default(),
             environments: [Old, New].map(|side| OtherVersion::new(variant, side, may_reorder_accesses)),
@@ -168,6 +205,20 @@ impl<'p> Runner<'p> {
 
     pub(crate) fn program(&self, side: Side) -> &'p Program<'p> {
         &self.variant.pair.programs[side]
+    }
+
+    /// Returns whether the runs so far, or the tests of single edits, can clear the procedure at all.
+    pub(crate) fn has_evidence(&self) -> bool {
+        self.run_count > 0 || self.needs_no_runs
+    }
+
+    /// Returns the shared variable or the dummy argument of which an input of a run is a part.
+    pub(crate) fn variable_of(&self, run: &Execution, input: &Input) -> Option<Variable<'p>> {
+        let label = &input.element.variable;
+        if let Some((_, id)) = run.shared_variables.iter().find(|(known, _)| known == label) {
+            return Some(Variable { id: id.clone(), entity: None });
+        }
+        self.variant.units[New].declared(label.as_name()?).filter(|entity| entity.symbol().is_dummy).map(Variable::new)
     }
 
     /// Returns the goals of both versions.

@@ -2,15 +2,18 @@
 
 use camfort_interpreter::execution::{Resource, Violation};
 use camfort_interpreter::inputs::{Reals, Repair, Scenario, Unknown};
+use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::Trace;
 use camfort_interpreter::{Execution, Halt, HaltKind};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::limits::Cutoff;
+use camfort_syntax::{DoControl, StatementKind};
 use rustc_hash::FxHashSet;
 
 use super::Runner;
 use crate::cause::Cause;
-use crate::coverage::deciding_inputs;
+use crate::changes::structure::is_jump;
+use crate::coverage::{deciding_inputs, deciding_variable};
 use crate::obstacle::{Obstacle, guessed_bounds};
 
 /// The number of times that a scenario is repeated while its sizes are being learnt.
@@ -142,7 +145,7 @@ impl Runner<'_> {
                 if let Some(halt) = halt
                     && old.violations.is_empty()
                 {
-                    self.record_halt(Old, halt);
+                    self.record_halt(Old, &old, halt);
                 }
                 self.follow(Old, &old, scenario);
                 return None;
@@ -167,7 +170,7 @@ impl Runner<'_> {
             if let Some(halt) = halt
                 && new.violations.is_empty()
             {
-                self.record_halt(New, halt);
+                self.record_halt(New, &new, halt);
                 return None;
             }
             return Some([old, new]);
@@ -236,14 +239,39 @@ impl Runner<'_> {
         runs
     }
 
+    /// Returns the obstacle for the innermost loop around a statement that only its data can end, such as a search in
+    /// a table.
+    fn endless_loop(&self, side: Side, run: &Execution, site: Site) -> Option<Obstacle> {
+        let file = self.program(side).file(site.file)?;
+        let mut headers = file.tree.constructs_around(site.statement).map(|construct| construct.headers[0]);
+        let header = headers.find(|&id| {
+            matches!(
+                file.tree.statements[id].kind,
+                StatementKind::Do { control: DoControl::While(_) | DoControl::Forever, .. }
+            )
+        })?;
+        let tests = file.extent_statements(header).filter(|&id| id == header || is_jump(file, id));
+        let decision = tests.filter_map(|id| run.decisions.get(&file.site(id))).find(|one| one.is_variable());
+        let values = match decision.and_then(|decision| deciding_variable(run, decision.trace)) {
+            Some(name) => format!("the invented values of '{name}'"),
+            None => "invented values".to_owned(),
+        };
+        let reason = format!("the loop in line {} did not end on {values}", self.line(side, file.site(header))?);
+        Some(Obstacle::new(Cause::Budget, reason).at(side, file.site(header)))
+    }
+
     /// Records a halt that has no remedy: as a rejection if other inputs may avoid it, and otherwise as an obstacle.
-    fn record_halt(&mut self, side: Side, halt: &Halt) {
+    fn record_halt(&mut self, side: Side, run: &Execution, halt: &Halt) {
         let cause = match halt.kind {
             HaltKind::NotModelled(_) => Cause::NotModelled,
             HaltKind::Budget(_) => Cause::Budget,
             HaltKind::Fault(_) | HaltKind::Stop(_) | HaltKind::Excluded(..) => Cause::NoValidInputs,
         };
-        let obstacle = Obstacle::new(cause, halt.kind.to_string()).at(side, halt.site);
+        let endless_loop = || {
+            self.endless_loop(side, run, halt.site).filter(|_| matches!(halt.kind, HaltKind::Budget(Resource::Steps)))
+        };
+        let obstacle =
+            endless_loop().unwrap_or_else(|| Obstacle::new(cause, halt.kind.to_string()).at(side, halt.site));
         if self.shortage.is_some() {
             return;
         }

@@ -5,6 +5,7 @@
 use camfort_interpreter::execution::Budget;
 use camfort_project::workspace::Side::{self, New, Old};
 
+use super::limits::LazyOrigins;
 use super::{FIRST_RUNS, Search};
 use crate::cause::Cause;
 use crate::runs::excerpts::find_excerpts;
@@ -15,6 +16,8 @@ enum Outcome<'p> {
     Cleared(Vec<Search<'p>>),
     /// The search of the only excerpt. Of several edits, one may make up for another.
     Differs(Box<Search<'p>>),
+    /// Some excerpt has given a reason to suspect an edit.
+    Doubtful,
     Undecided,
 }
 
@@ -22,9 +25,10 @@ impl<'p> Search<'p> {
     /// Makes all runs of a changed procedure. Returns the searches that decide its verdict, and the steps of all runs.
     pub(crate) fn run(mut self) -> (Vec<Search<'p>>, u64) {
         self.start(FIRST_RUNS);
+        let origins = &LazyOrigins::new();
         let mut outcome = None;
         if self.runner.has_long_runs() && self.lacks_only_runs() {
-            outcome = Some(self.search_excerpts());
+            outcome = Some(self.search_excerpts(origins));
         }
         if !matches!(outcome, Some(Outcome::Cleared(_))) {
             self.finish();
@@ -33,7 +37,7 @@ impl<'p> Search<'p> {
             }
         }
 
-        let outcome = outcome.unwrap_or_else(|| self.search_excerpts());
+        let outcome = outcome.unwrap_or_else(|| self.search_excerpts(origins));
         let steps = self.runner.steps;
         // If the edit has run with the rest of the procedure and made no difference, its values may be of no use.
         let has_run = self.runner.goals().any(|goal| goal.has_run && !goal.is_only_directed);
@@ -44,13 +48,17 @@ impl<'p> Search<'p> {
                 searches
             }
             Outcome::Differs(search) if !has_run => vec![*search],
-            Outcome::Differs(_) | Outcome::Undecided => vec![self],
+            Outcome::Differs(_) | Outcome::Doubtful => vec![self],
+            Outcome::Undecided => {
+                self.test_alone(origins);
+                vec![self]
+            }
         };
         (searches, steps)
     }
 
     /// Returns whether the runs so far have given no reason to suspect the edit or the assumptions.
-    fn lacks_only_runs(&self) -> bool {
+    pub(super) fn lacks_only_runs(&self) -> bool {
         let cause = self.runner.obstacle.as_ref().map(|obstacle| obstacle.cause);
         let has_contradiction = self.runner.failed_assumption.is_some() && !self.runner.has_passed_assumptions;
         self.differing_runs == 0
@@ -62,7 +70,7 @@ impl<'p> Search<'p> {
 
     /// Returns whether a finished search has tested all its goals, and has found at most rounding.
     pub(super) fn is_cleared(&self) -> bool {
-        self.runner.run_count > 0
+        self.runner.has_evidence()
             && self.runner.shortage.is_none()
             && !self.is_settled()
             && self.gaps(Old).is_empty()
@@ -70,7 +78,7 @@ impl<'p> Search<'p> {
     }
 
     /// Searches each excerpt, at the expense of this search's budget.
-    fn search_excerpts(&mut self) -> Outcome<'p> {
+    fn search_excerpts(&mut self, origins: &LazyOrigins<'p>) -> Outcome<'p> {
         let Some(excerpts) = find_excerpts(&self.runner.variant) else { return Outcome::Undecided };
         let is_single = excerpts.len() == 1 || self.runner.variant.changes_only_directives();
         let mut searches = Vec::new();
@@ -81,20 +89,33 @@ impl<'p> Search<'p> {
             let mut search = Search::new(self.runner.variant, &[], Budget { steps, ..self.runner.budget });
             (search.is_repeated, search.accepts_rounding) = (self.is_repeated, self.accepts_rounding);
             search.runner.restrict_to(excerpt);
-            search.start(FIRST_RUNS);
-            search.finish();
+            search.search_excerpt(origins);
+            search.test_alone(origins);
             self.runner.steps += search.runner.steps;
 
             if !search.is_cleared() {
                 let is_shown = search.has_difference()
                     || search.runner.obstacle.as_ref().is_some_and(|obstacle| obstacle.difference.is_some());
-                return if is_single && is_shown { Outcome::Differs(Box::new(search)) } else { Outcome::Undecided };
+                return match search.lacks_only_runs() {
+                    true => Outcome::Undecided,
+                    false if is_single && is_shown => Outcome::Differs(Box::new(search)),
+                    false => Outcome::Doubtful,
+                };
             }
             searches.push(search);
         }
 
         let is_complete = [Old, New].into_iter().all(|side| self.is_covered_by(side, &searches));
         if is_complete { Outcome::Cleared(searches) } else { Outcome::Undecided }
+    }
+
+    /// Makes all runs of an excerpt.
+    pub(super) fn search_excerpt(&mut self, origins: &LazyOrigins<'p>) {
+        self.start(FIRST_RUNS);
+        self.finish();
+        if self.is_cleared() {
+            self.test_limits(origins);
+        }
     }
 
     /// Returns whether each goal is also a goal of some other search. That of a crossed statement need not be.

@@ -8,12 +8,17 @@
 //! `pursuit` repairs inputs, `outcome` records a scenario's result, and `stresses` makes the unusual runs.
 //! `unknowns` varies the facts that the sources leave open. `lost_terms` enlarges the terms that are too small to show.
 //! `excerpts` repeats the search for the blocks around the edits, if the procedure is too long or gives no verdict.
+//! `alone` clears the edits that are left, each by itself. `limits` gives both the constants that may reach them.
+//! `set_up` tries other sizes against a difference.
 
+mod alone;
 mod excerpts;
+mod limits;
 mod lost_terms;
 mod modes;
 mod outcome;
 mod pursuit;
+mod set_up;
 mod stresses;
 mod unknowns;
 
@@ -85,6 +90,8 @@ pub(crate) struct Search<'p> {
     pub(crate) quotations: Vec<Note>,
     /// Whether the versions have differed for a negative size, and for no other.
     pub(crate) needs_valid_sizes: bool,
+    /// Whether a kernel was cleared without a run, so that no run has followed its data.
+    pub(crate) has_unrun_kernel: bool,
     /// Whether another configuration has had all kinds of runs for the same texts, so that only the goals remain.
     pub(crate) is_repeated: bool,
     /// Whether the user accepts other rounding.
@@ -99,8 +106,13 @@ pub(crate) struct Search<'p> {
 
 impl<'p> Search<'p> {
     pub(crate) fn new(variant: Variant<'p>, assumptions: &'p [Assumption], budget: Budget) -> Self {
+        Search::with_runner(Runner::new(variant, assumptions, budget))
+    }
+
+    fn with_runner(runner: Runner<'p>) -> Self {
         Search {
-            runner: Runner::new(variant, assumptions, budget),
+            runner,
+            has_unrun_kernel: false,
             scenarios: Vec::new(),
             refuting_runs: 0,
             differing_runs: 0,
@@ -179,6 +191,7 @@ impl<'p> Search<'p> {
             self.test(scenario);
         }
 
+        self.excuse_independent_loops();
         // The remaining runs are needed only for the verdict "same", which the open goals rule out.
         if self.runner.is_spent() && self.least_tried_goal().is_some() {
             return;
@@ -194,6 +207,7 @@ impl<'p> Search<'p> {
         } else if let Some(scenario) = best.first().filter(|_| !self.is_settled()) {
             // The same statements compute the same values, but a longer loop may have a race.
             self.test_long_axes(scenario);
+            self.test_empty_columns(scenario);
         }
         self.confirm_forced_runs();
         self.test_unknowns();

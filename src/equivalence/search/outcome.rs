@@ -1,23 +1,23 @@
 //! Tests one scenario, and adds its outcome to the search: findings, objections, and evidence for the goals.
 
-use std::cell::LazyCell;
 use std::rc::Rc;
 
 use camfort_diagnostics::Finding;
 use camfort_interpreter::execution::Hazard;
 use camfort_interpreter::inputs::{Reals, Scenario};
 use camfort_interpreter::program::Site;
-use camfort_interpreter::{Execution, Halt, HaltKind, Label};
+use camfort_interpreter::{Execution, Halt, HaltKind};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::limits::Cutoff;
 use rustc_hash::FxHashSet;
 
 use super::Search;
+use super::set_up::Guesses;
 use crate::cause::Cause;
 use crate::coverage::effects::RunEffects;
 use crate::evidence::flaws::new_flaws;
 use crate::evidence::{Evidence, Report, explain, is_alike};
-use crate::obstacle::{Obstacle, guessed_bounds};
+use crate::obstacle::Obstacle;
 use crate::rules;
 use crate::runs::absorption::absorbed_rounding;
 use crate::runs::differences::{Difference, RunComparison, compare_runs, fault};
@@ -26,7 +26,7 @@ use crate::runs::digits::lost_digits;
 /// The number of unconfirmed scenarios beyond which only those for a further edit are kept.
 const MAX_UNCONFIRMED: Cutoff = Cutoff::new(4, "forced runs whose differences are reproduced");
 
-impl Search<'_> {
+impl<'p> Search<'p> {
     /// Runs both versions in a scenario, and records their differences and the evidence for the goals.
     pub(super) fn test(&mut self, mut scenario: Scenario) {
         if self.runner.has_given_up() || self.is_refuted() || self.is_confirmed() {
@@ -44,7 +44,8 @@ impl Search<'_> {
         }
 
         // The statements before an excerpt may have made an alias, as `p => a` does, or have filled a new cache.
-        if self.runner.excerpt.is_some() && runs.iter().any(|run| run.has_invented_target || run.has_own_state) {
+        let needs_state = |run: &Execution| run.has_invented_target && !self.runner.is_formula || run.has_own_state;
+        if self.runner.excerpt.is_some() && runs.iter().any(needs_state) {
             let reason = "the statements need a pointer or a new saved variable that earlier ones have set";
             self.runner.give_up(Obstacle::new(Cause::NotModelled, reason));
             return;
@@ -89,12 +90,12 @@ impl Search<'_> {
             (None, Some(Hazard { site, message })) => Some(Obstacle::new(Cause::Hazard, message).at(New, *site)),
             _ => None,
         };
-        let (flaws, doubtful_flaw) = new_flaws(&self.runner.variant, &runs);
+        let (flaws, doubtful_flaw) = new_flaws(&self.runner, &runs);
         let doubt = comparison.doubt;
-        let guessed_array = self.guessed_array(&runs);
+        let guesses = if reports.is_empty() { Guesses::default() } else { self.guesses(&runs) };
         // Weighing the reports may need further runs, and so the memory of these.
         drop(runs);
-        let objection = self.add_reports(reports, &pinned, guessed_array.as_ref());
+        let objection = self.add_reports(reports, &pinned, &guesses);
         self.add_flaws(flaws);
         if self.runner.obstacle.is_none() {
             self.runner.obstacle = hazard.or(objection).or(doubt).or(doubtful_flaw).or(narrowing);
@@ -108,12 +109,7 @@ impl Search<'_> {
     }
 
     /// Keeps the findings of the credible reports of a scenario. Returns the first objection to any other.
-    fn add_reports(
-        &mut self,
-        reports: Vec<Report>,
-        pinned: &Scenario,
-        guessed_array: Option<&Label>,
-    ) -> Option<Obstacle> {
+    fn add_reports(&mut self, reports: Vec<Report>, pinned: &Scenario, guesses: &Guesses<'p>) -> Option<Obstacle> {
         let mut first_objection = None;
         let mut size_objection = None;
         for Report { evidence, finding, objection, edit, is_forced } in reports {
@@ -130,7 +126,7 @@ impl Search<'_> {
                 }
                 // This check needs further runs, so it is made at most once for all reports.
                 None if !is_known && finding.rule != &rules::ROUNDING_DIFFERS => {
-                    size_objection.get_or_insert_with(|| self.objection_to_sizes(pinned, guessed_array)).clone()
+                    size_objection.get_or_insert_with(|| self.objection_to_sizes(pinned, guesses)).clone()
                 }
                 objection => objection,
             };
@@ -152,7 +148,7 @@ impl Search<'_> {
     }
 
     /// Keeps the findings for the certain flaws of a scenario.
-    fn add_flaws(&mut self, findings: Vec<Finding>) {
+    pub(super) fn add_flaws(&mut self, findings: Vec<Finding>) {
         self.refuting_runs += usize::from(findings.iter().any(|finding| finding.rule != &rules::ROUNDING_DIFFERS));
         for finding in findings {
             // A variable that lacks a clause breaks several rules.
@@ -172,47 +168,6 @@ impl Search<'_> {
         {
             self.unconfirmed.push((edit, scenario.clone()));
         }
-    }
-
-    /// Returns an array whose bounds some runs have guessed, preferring one that a changed statement names.
-    fn guessed_array(&self, runs: &[Execution; 2]) -> Option<Label> {
-        if self.differing_runs == 0 {
-            return None;
-        }
-        let words = LazyCell::new(|| self.runner.variant.changed_words());
-        let names = runs.iter().flat_map(|run| &run.guessed_bounds).map(|(name, _)| name);
-        names.min_by_key(|name| !words.iter().any(|words| words.contains(name.last_name()))).cloned()
-    }
-
-    /// Objects to the differences in a scenario if they vanish with other sizes that the program may have.
-    fn objection_to_sizes(&mut self, scenario: &Scenario, guessed_array: Option<&Label>) -> Option<Obstacle> {
-        let true_sizes = self.with_true_sizes(scenario);
-        let mut tight = Scenario { has_tight_bounds: true, ..scenario.clone() };
-        // Tight bounds do not shrink an array to fit an empty loop.
-        tight.pinned.retain(|&input, value| *value > 2 || !self.runner.inputs.is_size(input));
-        if let Some(array) = guessed_array {
-            let agrees = self.try_agreement(tight);
-            if agrees == Some(true) {
-                return Some(guessed_bounds(array));
-            }
-        }
-
-        for (size, with_true_size) in true_sizes {
-            let is_named = self.runner.environments[New].changes.one_sided_words.contains(&*self.constants[&size]);
-            let agrees = self.try_agreement(Scenario { reals: scenario.reals, ..with_true_size });
-            // If the true size is too large to run, the edit may still rely on the value of a constant that it names.
-            if agrees.unwrap_or(is_named) {
-                let reason = "the versions differ with reduced sizes, which no run with the true sizes confirmed";
-                return Some(Obstacle::new(Cause::Shortcut, reason));
-            }
-        }
-        None
-    }
-
-    /// Runs a scenario, and returns whether the versions agree up to rounding. Returns `None` if it has no valid run.
-    fn try_agreement(&mut self, mut scenario: Scenario) -> Option<bool> {
-        let runs = self.runner.optional_runs(&mut scenario)?;
-        Some(fault(&runs[New]).is_none() && !compare_runs(runs.each_ref()).has_exact_difference())
     }
 
     /// Records a fault of the new version that a relation between two sizes avoids, and lets later runs satisfy it.

@@ -1,11 +1,14 @@
 //! Repeats a run under unusual conditions.
 
 use camfort_interpreter::inputs::{InputId, Scenario, Stress};
+use camfort_interpreter::parallel::FlawKind;
 use camfort_project::workspace::Side::New;
+use camfort_source::join_with_and;
 use camfort_source::limits::Cutoff;
 
 use super::Search;
 use crate::cause::Cause;
+use crate::evidence::flaws::new_flaws;
 use crate::obstacle::Obstacle;
 use crate::runs::differences::{Difference, compare_runs, fault, have_other_scalars};
 
@@ -25,28 +28,54 @@ impl Search<'_> {
             stresses.extend(MAX_EMPTY_RUNS.take(inputs.empty_loops(-1)).chain([Stress::EqualSubscripts]));
         }
         for stress in stresses {
-            if self.is_settled() || self.is_confirmed() {
+            if self.is_confirmed() {
                 return;
             }
-            let mut scenario = Scenario { stress: Some(stress), ..self.in_mode(scenario, 0) };
-            let Some(runs) = self.runner.optional_runs(&mut scenario) else { continue };
-            let comparison = compare_runs(runs.each_ref());
-            let fails = fault(&runs[New]).is_some();
-            let has_other_results = fails || comparison.has_exact_difference();
-            let (differs, condition) = match stress {
-                // Code that peels off the first level assumes that there is one, as the programs that run it do.
-                Stress::EmptyLoop(..) => (!fails && have_other_scalars(runs.each_ref()), "a loop is empty"),
-                // `real(n)` equals `dble(n)` only below 2**24. A known difference in rounding needs no second report.
-                Stress::LargeValues => {
-                    let is_rounded_anew = self.findings.is_empty() && !comparison.differences.is_empty();
-                    (has_other_results || is_rounded_anew, "integers are very large or strings are long")
-                }
-                Stress::EqualSubscripts => (has_other_results, "two subscripts are equal"),
-            };
-            if differs {
-                self.runner.obstacle =
-                    Some(Obstacle::new(Cause::UnusualInputs, format!("the versions differ if {condition}")));
+            let scenario = self.in_mode(scenario, 0);
+            self.test_stress(scenario, stress);
+        }
+    }
+
+    pub(super) fn test_stress(&mut self, scenario: Scenario, stress: Stress) {
+        if self.is_settled() {
+            return;
+        }
+        let mut scenario = Scenario { stress: Some(stress), ..scenario };
+        let Some(runs) = self.runner.optional_runs(&mut scenario) else { return };
+        let comparison = compare_runs(runs.each_ref());
+        let fails = fault(&runs[New]).is_some();
+        let has_other_results = fails || comparison.has_exact_difference();
+        let at_limits = limits_clause(&scenario.limits);
+        let (differs, condition) = match stress {
+            // Code that peels off the first level assumes that there is one, as the programs that run it do.
+            Stress::EmptyLoop(..) => (!fails && have_other_scalars(runs.each_ref()), "a loop is empty"),
+            // `real(n)` equals `dble(n)` only below 2**24. A known difference in rounding needs no second report.
+            Stress::LargeValues => {
+                let is_rounded_anew = self.findings.is_empty() && !comparison.differences.is_empty();
+                (has_other_results || is_rounded_anew, "integers are very large or strings are long")
             }
+            Stress::EqualSubscripts => (has_other_results, "two subscripts are equal"),
+            Stress::AllAtLimits | Stress::SomeAtLimits => (has_other_results, &*at_limits),
+        };
+        if differs {
+            self.runner.obstacle =
+                Some(Obstacle::new(Cause::UnusualInputs, format!("the versions differ if {condition}")));
+        }
+    }
+
+    /// Repeats a run of changed directives with one inner loop empty whose bound comes from a field, as in a column
+    /// over land. That loop may then fail to set a private variable.
+    pub(super) fn test_empty_columns(&mut self, scenario: &Scenario) {
+        let inputs = &self.runner.inputs;
+        let is_column = |stress: &Stress| matches!(*stress, Stress::EmptyLoop(axis, _) if inputs.is_element(axis));
+        for stress in Vec::from_iter(MAX_EMPTY_RUNS.take(inputs.empty_loops(0).filter(is_column))) {
+            let mut scenario = Scenario { stress: Some(stress), ..self.in_mode(scenario, 0) };
+            let Some(mut runs) = self.runner.optional_runs(&mut scenario) else { continue };
+            let flaws = &mut runs[New].parallel.flaws;
+            flaws.retain(|flaw| flaw.kind == FlawKind::UnsetCopy);
+            flaws.iter_mut().for_each(|flaw| flaw.doubt = Some("only if an inner loop is empty"));
+            let (_, obstacle) = new_flaws(&self.runner, &runs);
+            self.runner.obstacle = self.runner.obstacle.take().or(obstacle);
         }
     }
 
@@ -87,4 +116,13 @@ impl Search<'_> {
             }
         }
     }
+}
+
+fn limits_clause(limits: &[(String, f64)]) -> String {
+    let clause = |(name, value): &(String, f64)| match value.abs() {
+        f64::MAX => format!("'{name}' is {}huge({name})", if *value < 0.0 { "-" } else { "" }),
+        f64::MIN_POSITIVE => format!("'{name}' is tiny({name})"),
+        _ => format!("'{name}' is {value:?}"),
+    };
+    join_with_and(limits.iter().map(clause).collect())
 }

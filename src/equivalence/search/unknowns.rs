@@ -192,7 +192,7 @@ impl Search<'_> {
         } else {
             !comparison.differences.is_empty() && self.findings.is_empty()
         };
-        let (flaws, doubtful_flaw) = new_flaws(&self.runner.variant, runs);
+        let (flaws, doubtful_flaw) = new_flaws(&self.runner, runs);
         let has_flaw = doubtful_flaw.is_some() || flaws.iter().any(|flaw| flaw.rule != &rules::ROUNDING_DIFFERS);
         comparison.has_exact_difference() || is_rounded_anew || has_flaw
     }

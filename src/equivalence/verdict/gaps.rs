@@ -47,13 +47,18 @@ pub(crate) fn gap_obstacle(runner: &Runner<'_>, (side, site): (Side, Site), gap:
             }
             Some(id) => {
                 let test = excerpt(file, id);
-                let reason = format!("no run got past `{test}` to a changed statement");
+                let variable = goal.and_then(|goal| goal.lead.as_ref()?.variable.as_ref());
+                let cause = variable.map_or_default(|name| format!(", as it depends on the invented '{name}'"));
+                let reason = format!("no run got past `{test}` to a changed statement{cause}");
                 let case = format!("`{test}` goes the other way, to the marked statement");
                 unreached(Cause::UnreachedStatement, reason, &case)
             }
             None => {
                 let reason = "no run reached a changed statement".to_owned();
-                unreached(Cause::UnreachedStatement, reason, "the marked statement runs")
+                Obstacle {
+                    is_unexplained: true,
+                    ..unreached(Cause::UnreachedStatement, reason, "the marked statement runs")
+                }
             }
         },
         Gap::Unexercised(Exercise::Directive(id)) => {

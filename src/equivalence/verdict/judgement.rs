@@ -80,7 +80,7 @@ fn search_configurations(
     for variant in variants {
         // A change that an earlier configuration has tested gets only a few runs, if other code is new here.
         let has_new_code = tally.add_code(variant);
-        if result.runs > 0 && !tally.has_open_change(variant) {
+        if (result.runs > 0 || !tally.tested.is_empty()) && !tally.has_open_change(variant) {
             if has_new_code {
                 let (searches, _) = Search::new(*variant, assumptions, budget).run_briefly();
                 for Search { runner, findings, .. } in searches {
@@ -237,7 +237,7 @@ impl<'p> Tally<'p> {
         let Search { runner, findings, needs_valid_sizes, .. } = search;
         self.needs_valid_sizes |= needs_valid_sizes;
         self.shortage = self.shortage.or(runner.shortage);
-        let rejection = (runner.run_count == 0).then(|| no_valid_inputs(runner.rejection));
+        let rejection = (!runner.has_evidence()).then(|| no_valid_inputs(runner.rejection));
         if let Some(obstacle) = runner.obstacle.or(rejection) {
             self.obstacle.get_or_insert((runner.variant, obstacle));
         }
@@ -272,16 +272,15 @@ impl<'p> Tally<'p> {
     fn main_obstacle(&self, procedure: &ChangedProcedure<'p>) -> Option<(Variant<'p>, Obstacle)> {
         let mut obstacle = self.obstacle.clone().or_else(|| self.first_gap());
 
-        // A lack of budget may explain any obstacle, except for a difference that a run has shown.
-        let shows_difference = obstacle.as_ref().is_some_and(|(_, known)| known.difference.is_some());
-        if let Some(resource) = self.shortage
-            && !shows_difference
-        {
-            let (variant, known) =
-                obstacle.unwrap_or_else(|| (procedure.variants[0], Obstacle::new(Cause::Budget, "")));
+        // The budget often runs out only because of another obstacle, such as an invented status. That comes first.
+        if let Some(resource) = self.shortage {
             let reason = format!("the runs were cut short, because the budget for {resource} ran out");
-            obstacle =
-                Some((variant, Obstacle { cause: Cause::Budget, reason, is_shortage: true, help: None, ..known }));
+            let (_, known) = obstacle.get_or_insert_with(|| (procedure.variants[0], Obstacle::new(Cause::Budget, "")));
+            if known.place.is_none() && known.difference.is_none() || known.is_unexplained {
+                *known = Obstacle { cause: Cause::Budget, reason, is_shortage: true, help: None, ..known.clone() };
+            } else if known.difference.is_none() && known.cause != Cause::Budget {
+                known.reason += &format!("; the budget for {resource} then ran out");
+            }
         }
 
         match obstacle {
@@ -303,6 +302,7 @@ fn no_valid_inputs(rejection: Option<Obstacle>) -> Obstacle {
 fn add_runs(result: &mut ProcedureResult, search: &mut Search<'_>) {
     let runner = &search.runner;
     result.runs += runner.run_count;
+    result.has_unrun_kernel |= search.has_unrun_kernel;
     result.differing_runs += search.differing_runs;
     result.quotations.append(&mut search.quotations);
     if !search.shortcuts.is_empty() {

@@ -86,6 +86,8 @@ pub struct ProcedureResult {
     differing_runs: usize,
     /// Whether the runs took a shortcut.
     has_shortcuts: bool,
+    /// Whether a kernel was cleared without a run.
+    has_unrun_kernel: bool,
     pub(crate) findings: Vec<Finding>,
     /// The notes of the findings that quote the old version of a marked statement.
     quotations: Vec<Note>,
@@ -176,6 +178,7 @@ impl ProcedureResult {
             runs: 0,
             differing_runs: 0,
             has_shortcuts: false,
+            has_unrun_kernel: false,
             findings: Vec::new(),
             quotations: Vec::new(),
             has_changed_directives: false,

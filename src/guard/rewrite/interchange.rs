@@ -211,9 +211,10 @@ impl<'w> FileWriter<'w> {
                         .all(|(left, right)| left == right)
             });
             let writes = others.clone().filter(|other| other.kind.may_change());
+            let outside = ids.iter().min().and_then(|&outer| unit.loops[outer].parent);
             // Each iteration has its own `b(i,j)`.
             if !write.subscripts.is_empty()
-                && others.clone().all(|other| unit.is_owned_by_iteration([write, other], &ids))
+                && others.clone().all(|other| unit.are_independent([write, other], &ids, outside))
             {
                 // Two branches may meet only in a build that is not tried. A write outside them is compared with both.
                 let name = self.recorder.resolved.symbol(symbol).name;

@@ -5,7 +5,7 @@ use rustc_hash::FxHashMap;
 use super::{Adjustments, InputId, Unknown, Varied};
 use crate::execution::{Element, Origin};
 use crate::hash::mix;
-use crate::value::Number;
+use crate::value::{Data, Integer, Number, Type};
 
 /// The kinds of real inputs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -48,6 +48,10 @@ pub enum Stress {
     LargeValues,
     /// The integers that are only subscripts are all equal, so that `a(i)` and `a(j)` are one element.
     EqualSubscripts,
+    /// The variables with [limits](Scenario::limits) have them in all their elements.
+    AllAtLimits,
+    /// The same, but arrays have them in only half of their elements.
+    SomeAtLimits,
 }
 
 /// The ways to decide a comparison of reals.
@@ -75,6 +79,9 @@ pub struct Scenario {
     pub comparisons: Comparisons,
     /// The unusual condition of this run.
     pub stress: Option<Stress>,
+    /// The values that replace invented numbers, each with the last name of its variable. The extremes of double
+    /// precision stand for those of any kind.
+    pub limits: Vec<(String, f64)>,
     /// The open facts that do not have their usual values.
     pub varied: Option<Varied>,
     /// The inputs whose values are chosen and not left to chance.
@@ -114,6 +121,27 @@ impl Scenario {
     /// Returns whether the scenario chooses the value of an input.
     pub(crate) fn is_pinned(&self, input: InputId) -> bool {
         self.pinned.contains_key(&input) || matches!(self.stress, Some(Stress::EmptyLoop(axis, _)) if axis == input)
+    }
+
+    /// Returns the limit that an element has in place of an invented value.
+    pub(crate) fn limit(&self, element: &Element, type_: Type) -> Option<Data> {
+        let &(_, value) = self.limits.iter().find(|(name, _)| name == element.variable.last_name())?;
+        let is_left_out = self.stress == Some(Stress::SomeAtLimits)
+            && !element.subscripts.is_empty()
+            && element.position.rem_euclid(2) as u64 == self.real_seed % 2;
+        match type_ {
+            _ if is_left_out => None,
+            Type::Real(4) if value != 0.0 => {
+                let magnitude = value.abs().clamp(f32::MIN_POSITIVE.into(), f32::MAX.into());
+                Some(Data::Real(Number::from_float(magnitude.copysign(value)).rounded(4), 4))
+            }
+            Type::Real(kind) => Some(Data::Real(Number::from_float(value), kind)),
+            Type::Integer(kind) => {
+                let greatest = i64::MAX >> (64 - 8 * u32::from(kind.min(8)));
+                Some(Data::Integer(Integer::constant((value as i64).clamp(-greatest, greatest)), kind))
+            }
+            Type::Complex(_) | Type::Logical | Type::Character(_) | Type::Derived(_) | Type::Unknown => None,
+        }
     }
 
     /// Invents a real. `variable` and `key` are hashes of the variable's name and of the element, and `constants`

@@ -34,10 +34,10 @@ fn may_have_submodules(file: &File) -> bool {
     tree.units.indices().any(|id| tree.units[id].kind == UnitKind::Submodule || tree.is_separate_procedure(id))
 }
 
-/// Returns whether all reads of a variable name it. Others could be through an alias, or in a defined assignment.
+/// Returns whether all reads of a variable name it. Others could be through an alias, in a defined assignment or in C.
 pub fn is_plain(variable: Entity<'_>) -> bool {
     let symbol = variable.symbol();
-    !symbol.may_have_aliases() && !symbol.is_volatile && symbol.has_intrinsic_type()
+    !symbol.may_have_aliases() && !symbol.is_volatile && symbol.has_intrinsic_type() && !variable.is_bound_to_c()
 }
 
 /// Returns the access of a statement to a variable, apart from the accesses in its callees.

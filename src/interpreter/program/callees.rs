@@ -3,21 +3,21 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_project::program::Termination;
 use camfort_project::program::effects::{CodeEffects, EffectSummary, summarise};
-use camfort_project::program::{Termination, is_named_like_abort};
 use camfort_semantics::flow::{ends_program, may_jump};
 use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{ProcedureInterface, ScopeId, Storage, SymbolKind};
 use camfort_source::contains_word;
 use camfort_source::limits::{self, Threshold};
-use camfort_syntax::{Intent, Reference, StatementId, StatementKind};
+use camfort_syntax::{Intent, Reference, StatementId, StatementKind, statement_ids};
 
 use super::{Entity, File, Program, ProgramUnit};
 use crate::hash::{hash_entity, hash_text};
 
 /// The maximum number of calls between a procedure and the statement with which it ends the program, if it counts as
 /// an error handler. Any other procedure is an ordinary callee, whose calls are compared.
-const MAX_STOP_DEPTH: Threshold = 2;
+const MAX_STOP_DEPTH: Threshold = 3;
 
 impl Entity<'_> {
     /// Returns whether the entity belongs to a module or a COMMON block.
@@ -172,6 +172,18 @@ impl Program<'_> {
         dummies.any(|dummy| !dummy.symbol().is_input() && self.may_change(procedure, dummy))
     }
 
+    /// Returns whether the branch of a statement goes on to end the program, so that the statement runs at most once.
+    pub fn leads_to_end(&self, file: &File, id: StatementId) -> bool {
+        let tree = &*file.tree;
+        let innermost = |id| tree.construct_ids_around(id).next();
+        let branch = tree.constructs_around(id).next().and_then(|one| Some(one.branch_end(one.branch_header(id)?)));
+        let later = statement_ids(&(id + 1..branch.unwrap_or(id))).take_while(|&later| !may_jump(tree, later));
+        let mut kinds =
+            later.filter(|&later| innermost(later) == innermost(id)).map(|later| (later, &tree.statements[later].kind));
+        self.is_end(file, id, tree.statements[id].kind.executed_statement(), 0)
+            || kinds.any(|(later, kind)| self.is_end(file, later, kind, 0))
+    }
+
     /// Returns whether a procedure ends the program on every path.
     pub fn never_returns(&self, procedure: ProgramUnit<'_>) -> bool {
         self.stops.get_or_compute(&procedure.key(), || limits::ignore(|| self.ends_program(procedure, 0)))
@@ -184,29 +196,22 @@ impl Program<'_> {
             may_jump(tree, id) || matches!(tree.statements[id].kind.executed_statement(), StatementKind::Return(_))
         };
         let reached = procedure.statements().iter().copied().take_while(|&id| !may_leave(id));
-        reached.filter(|&id| tree.constructs_around(id).next().is_none()).any(|id| match &tree.statements[id].kind {
-            kind if ends_program(tree, &file.names, id, kind) => true,
-            StatementKind::Call { procedure: Reference { parts, .. }, .. }
-                if parts.len() == 1 && depth < MAX_STOP_DEPTH =>
-            {
-                let name = file.text(parts[0].name.name);
-                let callee = self.procedure(file, file.names.scope_of(id), name);
-                callee.map_or_else(|| always_aborts(name), |callee| self.ends_program(callee, depth + 1))
-            }
-            _ => false,
-        })
+        let mut certain = reached.filter(|&id| tree.constructs_around(id).next().is_none());
+        certain.any(|id| self.is_end(file, id, &tree.statements[id].kind, depth))
     }
-}
 
-impl ProgramUnit<'_> {
-    /// Returns whether a procedure is named like one that reports a failure, and can end the program.
-    pub(crate) fn reports_failure(self) -> bool {
-        let (tree, names) = (&*self.file.tree, &self.file.names);
-        let ends = |&id: &StatementId| {
-            ends_program(tree, names, id, tree.statements[id].kind.executed_statement())
-                || Termination::from_call(tree, names, id).is_some()
-        };
-        is_named_like_abort(self.name()) && self.statements().iter().any(ends)
+    /// Returns whether a statement, or its action of this `kind`, ends the program.
+    fn is_end(&self, file: &File, id: StatementId, kind: &StatementKind, depth: usize) -> bool {
+        if ends_program(&file.tree, &file.names, id, kind) {
+            return true;
+        }
+        let StatementKind::Call { procedure: Reference { parts, .. }, .. } = kind else { return false };
+        if parts.len() > 1 || depth >= MAX_STOP_DEPTH {
+            return false;
+        }
+        let name = file.text(parts[0].name.name);
+        let callee = self.procedure(file, file.names.scope_of(id), name);
+        callee.map_or_else(|| always_aborts(name), |callee| self.ends_program(callee, depth + 1))
     }
 }
 

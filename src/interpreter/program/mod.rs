@@ -22,7 +22,8 @@ use camfort_semantics::identity::{EntityId, UnitPath};
 use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, SymbolKind, nearest_files};
 use camfort_semantics::values::accesses::{FileAccesses, Liveness, OuterConstants};
 use camfort_source::{Configuration, MacroOverride, limits};
-use camfort_syntax::directives::{DirectiveId, ParsedDirective};
+use camfort_source::{Span, contains_word};
+use camfort_syntax::directives::{DirectiveApi, DirectiveId, ParsedDirective};
 use camfort_syntax::visit::{Access, any_reference_in, walk_references};
 use camfort_syntax::*;
 use oxc_index::IndexVec;
@@ -107,6 +108,17 @@ impl<'p> ProgramUnit<'p> {
             .iter()
             .filter(move |span| range.contains(&span.start))
             .map(|&span| source.texts.bytes(span))
+    }
+
+    /// Returns whether a conditional in the unit has directives of a standard, of which this configuration has none.
+    pub fn lacks_directives(self, standard: DirectiveApi) -> bool {
+        let Tree { source, statements, units, .. } = &*self.file.tree;
+        let range = statements[units[self.id].first].span.start..statements[self.end()].span.start;
+        let has_directive =
+            |span: Span| self.directives().any(|(_, one)| one.api == standard && span.encloses(one.span));
+        source.conditionals.iter().filter(|span| range.contains(&span.start)).any(|&span| {
+            contains_word(source.texts.bytes(span), &standard.sentinel().as_bytes()[1..]) && !has_directive(span)
+        })
     }
 
     /// Analyses the liveness of the unit's variables.
@@ -238,6 +250,14 @@ impl<'p> Entity<'p> {
             });
         }
         uses_variable
+    }
+
+    /// Returns whether the entity has BIND(C), so that code in C may use it.
+    pub fn is_bound_to_c(self) -> bool {
+        let statements = self.declaring_statements().iter().map(|&id| &self.file.tree.statements[id].kind);
+        statements
+            .flat_map(|kind| declared_entities(kind).0)
+            .any(|attribute| matches!(attribute, camfort_syntax::Attribute::Bind(_)))
     }
 
     /// Returns the unit that owns the symbol.
@@ -398,6 +418,21 @@ impl<'p> Program<'p> {
         let ids =
             BTreeSet::from_iter(self.project.files_with_text(test).into_iter().filter_map(|path| self.ids.get(path)));
         ids.into_iter().filter_map(|&id| self.file(id))
+    }
+
+    /// Returns the statements of this configuration that may change a shared variable or a component.
+    pub fn changes_of(&self, variable: &EntityId) -> Vec<(&File, StatementId)> {
+        self.definitions.changes(self.project, variable).iter().filter_map(|place| self.locate(place)).collect()
+    }
+
+    /// Returns whether `operand` cannot change without the statements that set a shared variable being executed again.
+    pub fn keeps_up_with(&self, variable: &EntityId, operand: &EntityId) -> bool {
+        self.definitions.keeps_up_with(self.project, variable, operand)
+    }
+
+    /// Returns whether the project has a main program. Otherwise its users may set and read any public variable.
+    pub fn has_main_program(&self) -> bool {
+        self.definitions.has_main_program(self.project)
     }
 
     /// Returns a statement that the index of definitions has found, if this configuration has it.

@@ -4,6 +4,7 @@
 //! variables of a module.
 
 use camfort_semantics::names::SymbolKind;
+use camfort_syntax::{DoControl, Expression, StatementId, StatementKind};
 
 use super::observe::Observation;
 use super::setting::Excerpt;
@@ -14,8 +15,22 @@ use crate::hash::{hash_entity, hash_text, mix};
 use crate::inputs::Unknown;
 use crate::machine::flow::Flow;
 use crate::machine::memory::SlotId;
-use crate::program::{Declaration, Entity, ProgramUnit};
+use crate::program::{Declaration, Entity, File, ProgramUnit};
 use crate::value::Data;
+
+impl Excerpt {
+    /// Returns the condition, if the excerpt is one header of an IF construct or of a DO WHILE loop.
+    pub fn only_condition<'f>(&self, file: &'f File) -> Option<&'f Expression> {
+        let (StatementKind::IfThen(condition)
+        | StatementKind::ElseIf(condition, _)
+        | StatementKind::Do { control: DoControl::While(condition), .. }) =
+            &file.tree.statements[self.statements.start].kind
+        else {
+            return None;
+        };
+        (self.statements.start + 1 == self.statements.end).then_some(condition)
+    }
+}
 
 impl<'p> Machine<'p> {
     pub(super) fn run_excerpt(&mut self, excerpt: &Excerpt, call: u64) -> Result<()> {
@@ -25,12 +40,24 @@ impl<'p> Machine<'p> {
             if unit.host_procedure().is_some() {
                 machine.enter_procedure(unit, Some(machine.frame), Arguments::Midway)?;
             }
+            if let Some(condition) = excerpt.only_condition(unit.file) {
+                return machine.run_condition(excerpt.statements.start, condition, call);
+            }
             let exit = machine.run_range(unit, excerpt.statements.clone())?;
             // A RETURN in the last statements does the same as reaching their end.
             let is_at_end = exit == Some(Flow::Return) && excerpt.statements.end == unit.body().end;
             machine.observe_exit(if is_at_end { None } else { exit }, call);
             machine.observe_roots(call)
         })
+    }
+
+    /// Evaluates the condition of a header, and records its outcome as an output.
+    fn run_condition(&mut self, header: StatementId, condition: &'p Expression, call: u64) -> Result<()> {
+        self.begin_statement(header)?;
+        let (holds, trace) = self.condition(condition)?;
+        self.control = self.decide(holds, trace);
+        self.observe_control("the condition", Data::Logical(holds), call);
+        self.observe_roots(call)
     }
 
     /// Records the way in which control has left the excerpt as an output.
@@ -45,9 +72,12 @@ impl<'p> Machine<'p> {
                 format!("{keyword} at depth {}", tree.constructs_around(header).count())
             }
         };
-        let source = Source::new("the jump", mix(hash_text("the jump"), call));
+        self.observe_control("the jump", Data::Text(text.as_bytes().into()), call);
+    }
+
+    fn observe_control(&mut self, name: &str, data: Data, call: u64) {
         let mut observation = Observation::default();
-        observation.add(&source, Data::Text(text.as_bytes().into()), self.control);
+        observation.add(&Source::new(name, mix(hash_text(name), call)), data, self.control);
         self.world.execution.outputs.append(&mut observation.outputs);
     }
 
@@ -72,8 +102,9 @@ impl<'p> Machine<'p> {
         } else {
             self.invent_procedure(&source)
         };
-        // The host may pass one of its own targets, which then has two names.
-        self.world.execution.has_invented_target |= entity.symbol().is_dummy && entity.symbol().is_target;
+        // The host may pass one of its own targets, which then has two names. So has a variable under EQUIVALENCE.
+        let symbol = entity.symbol();
+        self.world.execution.has_invented_target |= symbol.is_dummy && symbol.is_target || symbol.is_equivalenced;
         if entity.symbol().is_optional {
             slot.presence = self.invent_status(&source.property("present", None), Unknown::Presence);
         }

@@ -246,6 +246,8 @@ impl<'p> Machine<'p> {
             Aim::Shown(pointer) => return Ok(pointer),
             Aim::Invented(aliasing) => aliasing.or(is_target.then_some(Aliasing::Target)),
         };
+        let identity = shared.iter().map(|shared| (source.name.clone(), shared.variable.clone()));
+        self.world.execution.shared_variables.extend(identity);
         let mut bounds = self.declared_bounds(declaration)?;
         // The declaration `a(:)` has no bounds, so they come from the program's ALLOCATE statement.
         if let Some(shared) = &shared
@@ -287,6 +289,9 @@ impl<'p> Machine<'p> {
                 None if slot.storage != Storage::Fixed => {
                     let shared =
                         self.invent_integer(&source.property("lbound", Some(dimension)), InputKind::LowerBound);
+                    let guesses =
+                        self.forms.terms(shared.form).iter().map(|term| (source.name.clone(), dimension, term.0));
+                    self.world.execution.guessed_lower_bounds.extend(guesses);
                     shared.plus(-margins.widths(shared.value)[0])
                 }
                 _ => lower.unwrap_or(Integer::constant(1)),
@@ -448,6 +453,9 @@ impl<'p> Machine<'p> {
 
     /// Returns the value of an input that is not a record, and its id unless it is a real.
     pub(super) fn invent_data(&mut self, source: &Source, element: &Element, type_: Type) -> (Data, Option<InputId>) {
+        if let Some(limit) = self.world.inputs.scenario.limit(element, type_) {
+            return (limit, None);
+        }
         let salt = source.salt.map(|(salt, _)| salt);
         let real = |part, kind| self.invent_real(source, element, part, kind);
         let kind = match type_ {

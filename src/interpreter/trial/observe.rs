@@ -40,6 +40,10 @@ impl Observation {
         if let Some(callee) = &slot.procedure {
             self.add(source, Data::Text(callee.name.as_bytes().into()), trace);
         }
+        // Strings are compared without their trailing blanks.
+        if let Some(Type::Character(length)) = slot.allocated_view().map(|view| view.type_) {
+            self.add(&source.property("len", None), Data::integer(length.into()), trace);
+        }
         let dimensions = slot.allocated_view().into_iter().flat_map(|view| &view.dimensions);
         for (position, dimension) in dimensions.enumerate().filter(|&(position, _)| !source.is_added(position)) {
             let [below, above] = source.margins(position).widths(dimension.lower.value);

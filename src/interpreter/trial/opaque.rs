@@ -87,9 +87,7 @@ impl<'p> Machine<'p> {
         let call = self.record_call((&name, kind), observation.outputs, context, side_effects);
         // The call is recorded first, so that the message of `call fatal(text)` is compared too.
         if callee.body.map_or_else(|| always_aborts(&callee.name), |body| self.program.never_returns(body)) {
-            if callee.body.is_none_or(|body| body.reports_failure()) {
-                self.watch_failure();
-            }
+            self.watch_failure();
             return Err(self.halt(HaltKind::Stop(1)));
         }
 
@@ -258,7 +256,10 @@ impl<'p> Machine<'p> {
         observation: &mut Observation,
     ) -> Result<Context> {
         let is_known = is_known && !effects.is_some_and(|effects| effects.may_read_others);
-        let mentioned = self.shared_storages(effects.map(|effects| &effects.mentioned));
+        // The readers of a variable that the new version lacks have changed, and their own runs test them.
+        let is_kept = |storage: &&names::Storage| !matches!(storage, names::Storage::Module(variable) if self.world.environment.is_removed(variable));
+        let kept = FxHashSet::from_iter(effects.iter().flat_map(|effects| &effects.mentioned).filter(is_kept).cloned());
+        let mentioned = self.shared_storages(Some(&kept));
         let mut others = Observation::default();
         let is_mentioned = |storage: u64| mentioned.contains(&storage);
         for index in 0..self.world.roots.len() {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use camfort_project::program::definitions::{
     AllocatingCall, AllocationSite, Answer, Definitions, Place, Relation, RelationKind, shared_variable,
 };
-use camfort_semantics::names::SymbolId;
+use camfort_semantics::names::{BaseType, SymbolId};
 use camfort_syntax::forms::as_name;
 use camfort_syntax::*;
 
@@ -29,10 +29,29 @@ impl<'p> Machine<'p> {
     /// Returns whether a variable always has the initial value in its declaration, and a run should use that.
     pub(super) fn keeps_initial_value(&mut self, entity: Entity<'p>) -> bool {
         let Some(shared) = self.shared(entity) else { return false };
+        if self.program.home(entity).is_bound_to_c() {
+            return false;
+        }
+        let is_switch =
+            entity.rank().is_none() && entity.symbol().type_.is_some_and(|type_| type_.base == BaseType::Logical);
+        if is_switch && (shared.is_in_both_versions || self.world.environment.is_removed(&shared.variable)) {
+            return self.is_never_set(&shared);
+        }
         if shared.is_in_both_versions && !self.is_one_sided(&shared) {
             return false;
         }
         self.relation(&shared, &[]).is_some_and(|relation| relation.kind == RelationKind::Initial)
+    }
+
+    /// Returns whether nothing sets a variable in the versions that have it, and no user of a library can.
+    fn is_never_set(&self, shared: &Shared) -> bool {
+        let is_never_set = |program: &Program<'_>| {
+            let relation = program.definitions.value(program.project, &shared.variable, &[], &self.world.entry.path());
+            relation
+                .is_ok_and(|one| one.kind == RelationKind::Initial && (one.is_protected || program.has_main_program()))
+        };
+        is_never_set(self.program)
+            && (!shared.is_in_both_versions || is_never_set(self.world.environment.other_program()))
     }
 
     /// Returns whether some element of a variable may have a relation.

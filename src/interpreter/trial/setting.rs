@@ -20,6 +20,8 @@ pub trait Environment {
     fn inlines(&self, callee: ProgramUnit<'_>) -> bool;
     /// Returns whether the other version has this module or saved variable too.
     fn shares_variable(&self, variable: Entity<'_>) -> bool;
+    /// Returns whether this is the old version, and the new one has nothing in place of a module's variable.
+    fn is_removed(&self, variable: &EntityId) -> bool;
     /// Returns whether a later statement may read the value that a call leaves in a module or saved variable.
     fn is_result(&self, variable: Entity<'_>) -> bool;
     /// Returns whether no callee can change a module variable, even if its source is missing.
@@ -77,7 +79,7 @@ pub struct Trial<'r> {
     pub budget: Budget,
 }
 
-/// Consecutive statements and whole constructs, which control enters only at the start.
+/// Consecutive statements and whole constructs, which control enters only at the start, or one header with a condition.
 #[derive(Clone, Debug)]
 pub struct Excerpt {
     /// The tested procedure, or one of its internal procedures.

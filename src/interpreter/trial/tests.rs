@@ -24,6 +24,10 @@ struct Unchanged<'p> {
 }
 
 impl Environment for Unchanged<'_> {
+    fn is_removed(&self, _: &EntityId) -> bool {
+        false
+    }
+
     fn is_near_edit(&self, _: &str) -> bool {
         false
     }

@@ -1,9 +1,12 @@
 //! The dependence test: whether two executions certainly access one element, and in which iterations.
 //!
-//! It is not enough that the subscripts can be equal: `a(i+m) = a(i)` is correct if `m` is large. So each counter is
-//! written as its first value plus a number of steps. If all other values then cancel from the difference of the two
-//! subscripts, any step counts that make the difference 0 give a conflict for all sufficiently large loop bounds. A
-//! parallel loop is also counted from its end, which handles subscripts such as `a(n)` and `a(n+1-i)`.
+//! There are three answers. The executions are [independent](UnitAccesses::are_independent), on which
+//! `guard --same-results` relies too; they conflict; or neither is known.
+//!
+//! For a conflict, it is not enough that the subscripts can be equal: `a(i+m) = a(i)` is correct if `m` is large. So
+//! each counter is written as its first value plus a number of steps. If all other values then cancel from the
+//! difference of the two subscripts, any step counts that make the difference 0 give a conflict for all sufficiently
+//! large loop bounds. A parallel loop is also counted from its end, which handles `a(n)` and `a(n+1-i)`.
 
 use camfort_math::symbolic::{
     Atom, Condition, Relation, SymbolicVariable, Term, any_variable, collect_variables, constant, difference,
@@ -77,9 +80,11 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
         concurrency: Concurrency,
     ) -> Option<ElementConflict> {
         let [first, second] = accesses;
+        let unit = self.invariance.nest.unit;
+        let outside = unit.loop_and_ancestors(first.access.innermost_loop).find(|&id| unit.loops[id].header < start);
         if concurrency != Concurrency::Any
             && first.loops == second.loops
-            && self.invariance.nest.unit.is_owned_by_iteration([first.access, second.access], first.loops)
+            && unit.are_independent([first.access, second.access], first.loops, outside)
         {
             return None;
         }

@@ -2,7 +2,7 @@
 
 use camfort_semantics::names::{ExpressionContext, PartClass, TypeCategory};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess};
-use camfort_syntax::reductions::{self, reduction_identifier};
+use camfort_syntax::reductions;
 use camfort_syntax::{Expression, ExpressionKind, StatementId, StatementKind};
 
 use super::file::ParallelFile;
@@ -36,8 +36,7 @@ pub(super) fn is_exact_reduction(nest: &ConstructNest<'_, '_>, access: &DataAcce
     let is_intrinsic_operation = if let ExpressionKind::Reference(function) = &value.kind {
         file.resolved.classify(file.tree, id, function).last() == Some(&PartClass::Intrinsic)
     } else {
-        matches!(&value.kind, ExpressionKind::Binary(operations)
-            if operations.rest.iter().all(|(binary_operator, _)| reduction_identifier(binary_operator).is_some()))
+        matches!(&value.kind, ExpressionKind::Binary(_)) && reductions::has_one_operator(value)
     };
     let type_ = file.resolved.symbol(access.variable.symbol).type_;
     reduction_operator(nest, access) == Some(operator)

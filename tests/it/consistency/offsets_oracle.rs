@@ -34,11 +34,6 @@ const WAYS: [(&str, &str, &str); 25] = [
     ("associate name", "", "named"),
 ];
 
-/// The ways in which the offset is an input of the procedure, with no formula that the gate could rely on. The gate
-/// compares the procedure for all inputs, so to read one in place of a number is a difference. It takes the value of a
-/// module variable from the set-up only if a subscript names that variable, which no changed index does.
-const INPUTS: [&str; 5] = ["component", "COMMON", "dummy argument", "protected variable,", "set-up routine,"];
-
 /// A way to add 1 to an index: its name, the index, and the statements.
 const CHANGES: [(&str, &str, &str); 12] = [
     ("module procedure", "k", "call raise(k, 1)"),
@@ -192,9 +187,7 @@ impl Offset {
             judge("guard", compare(&old, &new, &[]));
 
             let old = kernel("40", &self.preparation, [&format!("j + {assumed}"), "1"]);
-            if !INPUTS.iter().any(|way| self.name.starts_with(way)) {
-                judge("the gate", compare(&old, &self.kernel("40", "1"), &["--same-results"]));
-            }
+            judge("the gate", compare(&old, &self.kernel("40", "1"), &["--same-results"]));
 
             if let Some(status) = check(&self.kernel("40", ["j", "j + 1"][assumed as usize - 1]), assumed) {
                 judge("check", status);

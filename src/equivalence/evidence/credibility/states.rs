@@ -10,6 +10,7 @@ use rustc_hash::FxHashSet;
 use super::Critic;
 use super::sources::Sources;
 use crate::cause::Cause;
+use crate::changes::origins::{Origins, Reach, Variable};
 use crate::changes::variant::Variant;
 use crate::obstacle::Obstacle;
 use crate::runs::differences::Difference;
@@ -49,7 +50,7 @@ fn passed_constants(variant: &Variant<'_>, dummy: &str) -> Option<Vec<i64>> {
     (!values.is_empty()).then_some(values)
 }
 
-impl Critic<'_> {
+impl<'c> Critic<'c> {
     /// Objects to a switch that no caller passes. If the only call is `call work(r, 1)`, the edit may rely on that.
     pub(super) fn unpassed_argument(&self, sources: &Sources<'_>) -> Option<Obstacle> {
         if self.is_general() {
@@ -66,6 +67,38 @@ impl Critic<'_> {
             let reason = format!("the difference needs {name} = {}, which no call passes", integer.value);
             Some(Obstacle::new(Cause::UnusualInputs, reason))
         })
+    }
+
+    /// Objects if one version reads a variable in place of the one from which the set-up has filled it.
+    pub(super) fn filled_input(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let sources = self.direct_sources(difference);
+        let [old, new] =
+            [Old, New].map(|side| {
+                let others = FxHashSet::from_iter(sources[side.other()].inputs.iter().map(|input| input.element.key));
+                let mut seen = FxHashSet::default();
+                let own = sources[side]
+                    .inputs
+                    .iter()
+                    .filter(|input| !others.contains(&input.element.key) && seen.insert(&input.element.variable));
+                Vec::from_iter(own.filter_map(|input| {
+                    Some((&input.element.variable, self.runner.variable_of(&self.runs[side], input)?))
+                }))
+            });
+        let origins = Origins::new(self.runner.variant, Reach::Program);
+        let is_filled = |copy: &Variable<'c>, original: &Variable<'c>| {
+            origins.is_filled_from(copy, original) && self.runner.program(New).keeps_up_with(&copy.id, &original.id)
+        };
+        for ((old_name, old), (new_name, new)) in old.iter().flat_map(|old| new.iter().map(move |new| (old, new))) {
+            let is_exchange = old.id != new.id && (self.is_one_sided(old_name) || self.is_one_sided(new_name));
+            if is_exchange && (is_filled(new, old) || is_filled(old, new)) {
+                let reason = format!(
+                    "the new version reads '{new_name}' in place of '{old_name}', and the set-up copies one to the other"
+                );
+                let help = "check that the two stay equal, and then accept this with --write-baseline";
+                return Some(Obstacle::new(Cause::InventedValue, reason).with_help(help));
+            }
+        }
+        None
     }
 
     /// Objects to the status of an array that only the new version allocates. It matters only if a use comes too early,
@@ -137,9 +170,7 @@ impl Critic<'_> {
             }
             Difference::Assigned(..) | Difference::Call(..) | Difference::Order(_) | Difference::Fault(..) => false,
         };
-        let reason = "no run of the whole procedure tested the edit, and the statements around it differ for values \
-                      that the earlier statements may never produce";
-        (!is_credible).then(|| Obstacle::new(Cause::UnusualInputs, reason))
+        (!is_credible).then(Obstacle::of_invented_state)
     }
 
     /// Objects to a fault after a SELECT TYPE in which no guard matched. An invented object has its declared type, so

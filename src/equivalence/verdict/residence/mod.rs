@@ -16,6 +16,7 @@ use self::edits::{Edit, Subject};
 use self::faults::{Comparison, compare};
 use super::{OtherChange, ProcedureResult, Verdict};
 use crate::cause::Cause;
+use crate::changes::directives::lacks_directives;
 use crate::changes::versions::ProgramPair;
 use crate::evidence::is_alike;
 use crate::rules;
@@ -41,6 +42,8 @@ pub(crate) fn add_faults<'p>(
         if let Some(&fault) = faults.iter().find(is_open) {
             let index = subject.edit_for(&fault, &edits);
             let is_unsure = fault.need == Need::Presence && (lacked_data || edits[index].has_other_programs(&fault));
+            let is_unsure =
+                is_unsure || edits[index].units[New].is_some_and(|unit| lacks_directives(unit, edits[index].standard));
             let doubt = fault.doubt.or(is_unsure.then_some(Doubt::OtherBuild));
             let culprit = edits::culprit(&edits, index, &fault);
             problems[culprit].extend(report::fault(&edits[index], subject, Fault { doubt, ..fault }));
@@ -75,7 +78,10 @@ fn is_decided(
     let Some(index) = edit.procedure.filter(|_| edit.contains(fault.place.unit)) else { return false };
     let tests_directives = procedures[index].variants.iter().any(|variant| variant.tests_directives);
     let history = subject.variables[New].as_ref().map(|variable| edit.residences[New].history(variable));
-    tests_directives && results[index].runs > 0 && history.is_some_and(|history| history.is_decided_by_run(fault))
+    tests_directives
+        && results[index].runs > 0
+        && !results[index].has_unrun_kernel
+        && history.is_some_and(|history| history.is_decided_by_run(fault))
 }
 
 /// Adds a finding to the result of a procedure, unless its runs have already reported as much.

@@ -5,13 +5,14 @@
 //! - *divided loop*: a loop whose iterations may run at once.
 //!
 //! `code` lists the directives and clauses that are modelled, and `plan` defines the plans. This file decides who runs
-//! the statements. `sharing` finds the private variables, `data` the transfers, and `independence` the statements that
-//! a test need not run.
+//! the statements. `sharing` finds the private variables, `data` the transfers, `independence` the statements that
+//! a test need not run, and `proof` the loops that need no run at all.
 
 mod code;
 mod data;
 mod independence;
 pub mod plan;
+mod proof;
 pub(crate) mod sharing;
 
 use std::hash::BuildHasher;
@@ -28,6 +29,7 @@ use rustc_hash::FxBuildHasher;
 use self::code::DATA_DIRECTIVES;
 pub use self::code::{ParallelCode, Treatment};
 use self::plan::{Division, Operand, Plan, QueueName, Soloist};
+pub use self::proof::RoundedReduction;
 use super::{File, Program};
 use crate::hash::hash_text;
 

@@ -99,7 +99,7 @@ impl<'f> Planner<'f> {
     }
 
     /// Returns the clauses that name a variable or its COMMON block.
-    fn clauses_with(self, entity: Entity<'f>) -> impl Iterator<Item = &'f Clause> {
+    pub(super) fn clauses_with(self, entity: Entity<'f>) -> impl Iterator<Item = &'f Clause> {
         self.directive().clauses.iter().filter(move |clause| {
             let mut blocks = clause.common_blocks.iter().map(|block| self.code.directives.names.text(block.name));
             clause.lists_variables && clause.references().any(|item| item.parts[0].name.name == entity.symbol().name)

@@ -84,7 +84,7 @@ impl<'p> Machine<'p> {
         let Some(worker) = worker.filter(|_| !monitor.is_suspended) else { return };
         let has_effects = || match kind {
             CallKind::Known(key) => {
-                let body = self.program.unit(key).filter(|body| !body.reports_failure());
+                let body = self.program.unit(key);
                 body.is_some_and(|body| self.program.effects(body).changes_globals())
             }
             CallKind::Missing => [MPI_PREFIXES, NETCDF_PREFIXES].concat().iter().any(|prefix| name.starts_with(prefix)),

@@ -221,6 +221,23 @@ impl Definitions {
             .is_none_or(|callers| callers.may_run_within(procedure))
     }
 
+    /// Returns the statements that may change a variable while the program runs.
+    pub fn changes(&self, project: &Project, variable: &EntityId) -> Vec<Place> {
+        Search::new(self, project).value_changes(variable).into_iter().map(|change| change.place.clone()).collect()
+    }
+
+    /// Returns whether `operand` cannot change without the statements that set a variable being executed again.
+    pub fn keeps_up_with(&self, project: &Project, variable: &EntityId, operand: &EntityId) -> bool {
+        let search = Search::new(self, project);
+        let changes = search.value_changes(variable);
+        search.check_operand(variable, operand, &Vec::from_iter(&changes), None).is_ok()
+    }
+
+    /// Returns whether the project has a main program. Otherwise its users may set and read any public variable.
+    pub fn has_main_program(&self, project: &Project) -> bool {
+        Search::new(self, project).files.has_main_program()
+    }
+
     /// Returns the effect of a call on a shared variable, other than through its arguments.
     pub(super) fn change_by(&self, project: &Project, callee: &CalleeName, variable: &EntityId) -> CallChange {
         let find = || Arc::new(Search::new(self, project).changes_by(callee));

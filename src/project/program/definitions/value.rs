@@ -237,6 +237,12 @@ impl Search<'_> {
         self.index.operand_changes.get_or_trace(&self.key(operand), find)
     }
 
+    /// Like [`Search::operand_changes`], without the statements that only allocate.
+    pub(super) fn value_changes(self, variable: &EntityId) -> Vec<Found> {
+        let changes = self.operand_changes(variable);
+        changes.iter().filter(|change| !matches!(change.bounds, BoundsChange::Allocated(..))).cloned().collect()
+    }
+
     /// Returns whether none of some `releases` of an array can be executed before a statement.
     pub(super) fn precedes_releases(self, statement: &Found, releases: &[&Found]) -> bool {
         let procedures = releases.iter().chain([&statement]).map(|change| change.node()).collect::<Option<Vec<_>>>();

@@ -11,7 +11,7 @@ use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::FileAccesses;
-use super::model::{AccessKind, DataAccess};
+use super::model::{AccessKind, DataAccess, UnitAccesses};
 use crate::flow::{
     ControlFlow, FirstAccess, FlowPosition, ends_program, first_access, is_executable, live_variables,
     loops_and_control,
@@ -46,8 +46,28 @@ impl<'t> Liveness<'t> {
         Liveness { tree, resolved, unit, file, statements, control, locals }
     }
 
+    /// Returns the accesses of the unit.
+    pub fn accesses(&self) -> &UnitAccesses {
+        self.file.unit(self.unit)
+    }
+
+    /// Returns whether some statements may use a variable without one of these accesses.
+    pub fn has_unlisted_use(&self, symbol: SymbolId, statements: &Range<StatementId>) -> bool {
+        self.file.has_unlisted_use(self.unit, symbol, [statements.start, statements.end - 1])
+    }
+
     /// Returns whether anything may use the value that a variable has when control leaves some statements.
     pub fn is_live_after(&self, statements: &Range<StatementId>, symbol: SymbolId) -> bool {
+        self.is_live_after_except(statements, symbol, |_| false)
+    }
+
+    /// Like [`Liveness::is_live_after`], but passes over the statements in which the name denotes a copy.
+    pub fn is_live_after_except(
+        &self,
+        statements: &Range<StatementId>,
+        symbol: SymbolId,
+        has_copy: impl Fn(StatementId) -> bool,
+    ) -> bool {
         if !self.locals.contains_key(&symbol) || self.resolved.symbol(symbol).is_allocatable {
             return true;
         }
@@ -55,7 +75,13 @@ impl<'t> Liveness<'t> {
         let inside = self.statements.indices().filter(is_inside);
         let exits = inside.flat_map(|position| self.control.next_positions(position)).filter(|next| !is_inside(next));
         let access = |position| {
-            if self.accesses_at(position).iter().any(|access| access.variable.symbol == symbol && self.is_use(access)) {
+            if has_copy(self.statements[position]) {
+                FirstAccess::None
+            } else if self
+                .accesses_at(position)
+                .iter()
+                .any(|access| access.variable.symbol == symbol && self.is_use(access))
+            {
                 FirstAccess::Read
             } else if self.overwritten_variable(position) == Some(symbol) {
                 FirstAccess::Overwrite
@@ -70,7 +96,7 @@ impl<'t> Liveness<'t> {
     pub fn may_stay_unassigned(&self, symbol: SymbolId) -> bool {
         let assigns = |access: &DataAccess| access.variable.symbol == symbol && access.kind.may_write();
         let first = self.first_access_from_entry(|id| {
-            let is_assigned = self.file.unit(self.unit).accesses_in(id..=id).iter().any(assigns);
+            let is_assigned = self.accesses().accesses_in(id..=id).iter().any(assigns);
             if is_assigned { FirstAccess::Overwrite } else { FirstAccess::None }
         });
         first == FirstAccess::None
@@ -126,7 +152,7 @@ impl<'t> Liveness<'t> {
             other_block => earlier_blocks.contains(other_block.index()),
         };
 
-        let writes = self.file.unit(self.unit).accesses_to(symbol).filter(|access| access.kind.may_write());
+        let writes = self.accesses().accesses_to(symbol).filter(|access| access.kind.may_write());
         self.locals.contains_key(&symbol) && !writes.filter_map(|write| self.position(write.statement)).any(may_precede)
     }
 
@@ -263,7 +289,7 @@ impl<'t> Liveness<'t> {
 
     fn accesses_at(&self, position: FlowPosition) -> &[DataAccess] {
         let id = self.statements[position];
-        self.file.unit(self.unit).accesses_in(id..=id)
+        self.accesses().accesses_in(id..=id)
     }
 
     fn position(&self, id: StatementId) -> Option<FlowPosition> {

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use camfort_math::symbolic::{
-    Atom, Condition, Operation, SymbolicVariable, Term, constant, difference, remainder, variable_term,
+    Atom, Condition, Operation, SymbolicVariable, Term, any_variable, constant, difference, remainder, variable_term,
 };
 use camfort_source::Span;
 use camfort_syntax::StatementId;
@@ -285,16 +285,45 @@ impl UnitAccesses {
         self.loop_and_ancestors(left).find(|&id| self.is_inside(right, Some(id)))
     }
 
-    /// Tests whether two accesses to an array can meet only within one iteration of some loops. That holds if both use
-    /// the variable of each loop in the same subscript, as in `a(i) = a(i) + 1`.
-    pub fn is_owned_by_iteration(&self, [first, second]: [&DataAccess; 2], loops: &[AccessLoopId]) -> bool {
-        loops.iter().all(|&id| {
-            let counter = self.loops[id].counter.as_ref().map(|counter| variable_term(counter.variable));
-            first.subscripts.iter().zip(&second.subscripts).any(|(left, right)| {
-                matches!((left, &counter), (AccessSubscript::Index(index), Some(counter)) if index.has_same_terms(counter))
-                    && left == right
-            })
-        })
+    /// Tests whether two accesses to an array never meet in different iterations of some nested loops, within one
+    /// iteration of the loop `outside` them. This is the test of single subscripts (Goff, Kennedy and Tseng, 1991).
+    pub fn are_independent(
+        &self,
+        [first, second]: [&DataAccess; 2],
+        loops: &[AccessLoopId],
+        outside: Option<AccessLoopId>,
+    ) -> bool {
+        let is_in_cycle = self.cycle_around(first.statement).is_some();
+        let is_fixed = |term: &Term| !any_variable(term, &mut |one| is_in_cycle || !self.is_fixed_in(one, outside));
+        // The subscripts that differ only by a constant, each with that constant.
+        let pairs = first.subscripts.iter().zip(&second.subscripts).filter_map(|pair| match pair {
+            (AccessSubscript::Index(left), AccessSubscript::Index(right)) => Some((left, left.distance_from(right)?)),
+            _ => None,
+        });
+        // For a subscript that varies with only one counter, the factor of that counter.
+        let factor = |subscript: &Term, counter: &LoopCounter| {
+            let factor = subscript.coefficient(&Atom::SymbolicVariable(counter.variable));
+            let rest =
+                subscript.clone().checked_add_multiple(&variable_term(counter.variable), factor.checked_neg()?)?;
+            (factor != 0 && is_fixed(&rest)).then_some(factor)
+        };
+        let counters = || loops.iter().map(|&id| self.loops[id].counter.as_ref());
+
+        // `a(i, k)` never meets `a(i-1, k-1)` for one `k`, nor does `a(i)` meet `a(i-1)` if `i` has the step 2.
+        let are_apart = pairs.clone().any(|(subscript, distance)| {
+            let is_off_grid = |counter: &LoopCounter| {
+                let stride =
+                    factor(subscript, counter).zip(counter.step).and_then(|(factor, step)| factor.checked_mul(step));
+                is_fixed(&counter.first)
+                    && stride.and_then(|stride| distance.checked_rem(stride)).is_some_and(|rest| rest != 0)
+            };
+            distance != 0 && (is_fixed(subscript) || counters().flatten().any(is_off_grid))
+        });
+        // In `a(i) = a(i) + 1`, the element decides the iteration.
+        let is_decided = |counter: &LoopCounter| {
+            pairs.clone().any(|(subscript, distance)| distance == 0 && factor(subscript, counter).is_some())
+        };
+        are_apart || counters().all(|counter| counter.is_some_and(is_decided))
     }
 
     /// Returns the range of statements around `statement` that a backward jump may repeat, if there is one.

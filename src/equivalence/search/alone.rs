@@ -1,0 +1,126 @@
+//! Clears the edits that the runs of a procedure have left untested, each by itself.
+//!
+//! A statement that computes the same from all operands may stand for its old version anywhere, and so may a loop whose
+//! iterations are independent. The converse does not hold, because an operand may be impossible. So a difference here
+//! is never an error.
+
+use std::collections::BTreeSet;
+
+use camfort_interpreter::program::Site;
+use camfort_project::workspace::Side::{self, New, Old};
+
+use super::Search;
+use super::limits::LazyOrigins;
+use crate::cause::Cause;
+use crate::evidence::flaws::rounded_reduction;
+use crate::obstacle::Obstacle;
+use crate::runs::excerpts::statement_excerpt;
+use crate::{BUDGET, rules};
+
+impl<'p> Search<'p> {
+    /// Drops the open exercises of the loops that are independent.
+    pub(super) fn excuse_independent_loops(&mut self) {
+        if self.runner.goals().all(|goal| goal.exercises.is_empty()) {
+            return;
+        }
+        let needed = self.runner.needed_exercises();
+        let mut excused = Vec::new();
+        for (&site, goal) in self.runner.coverage[New].goals.iter_mut().filter(|(_, goal)| !goal.is_disabled()) {
+            let count = goal.exercises.len();
+            goal.exercises.retain(|&exercise| needed.contains(&(site, exercise)));
+            excused.extend((goal.exercises.len() < count).then_some(site));
+        }
+
+        let variant = &self.runner.variant;
+        let mut findings = Vec::new();
+        for nest in self.runner.independent_nests() {
+            if excused.iter().any(|&site| nest.contains(site)) {
+                self.has_unrun_kernel |= nest.uses_device;
+                findings.extend(nest.reductions.iter().map(|reduction| rounded_reduction(variant, reduction)));
+            }
+        }
+        self.add_flaws(findings);
+        if !excused.is_empty() {
+            self.shortcuts.push("a parallel loop was cleared by its subscripts".to_owned());
+        }
+    }
+
+    /// Clears a finished search, if each edit that it lacks is right by itself.
+    pub(super) fn test_alone(&mut self, origins: &LazyOrigins<'p>) {
+        if self.is_cleared() || !self.lacks_only_runs() {
+            return;
+        }
+        let Some(edits) = self.untested_edits() else { return };
+        let variant = self.runner.variant;
+        let excerpts = edits.iter().map(|&sites| statement_excerpt(&variant, sites));
+        let Some(excerpts) = excerpts.collect::<Option<Vec<_>>>() else { return };
+
+        // The runs of the whole procedure may have used up their budget, so these have their own.
+        let mut budget = BUDGET;
+        let mut searches = Vec::new();
+        for excerpt in excerpts {
+            let mut search = Search::with_runner(self.runner.for_statement(excerpt, budget));
+            search.accepts_rounding = self.accepts_rounding;
+            search.search_excerpt(origins);
+            if !search.is_cleared() {
+                return self.adopt_difference(search);
+            }
+            budget.steps = budget.steps.saturating_sub(search.runner.steps);
+            searches.push((search.findings, search.runner.run_count, search.runner.coverage));
+        }
+
+        for (findings, run_count, [_, coverage]) in searches {
+            self.add_flaws(findings.into_iter().map(|(_, finding)| finding).collect());
+            self.runner.run_count += run_count;
+            self.runner.coverage[New].effective_statements.extend(coverage.effective_statements);
+        }
+        for (side, site) in edits.iter().flat_map(Side::enumerate) {
+            self.runner.coverage[side].goals.entry(*site).and_modify(|goal| goal.is_cleared_alone = true);
+        }
+        self.shortcuts.extend((!edits.is_empty()).then(|| "an edit was compared by itself".to_owned()));
+        self.runner.obstacle = None;
+        self.runner.shortage = None;
+        self.runner.needs_no_runs = true;
+    }
+
+    /// Returns both versions of the statements that still need a test, if these are all that is open. A search that was
+    /// cut short has not tried all kinds of inputs on any statement.
+    fn untested_edits(&self) -> Option<BTreeSet<[Site; 2]>> {
+        let runner = &self.runner;
+        let is_complete =
+            runner.run_count > 0 && runner.obstacle.is_none() && runner.shortage.is_none() && !runner.is_spent();
+        if !is_complete {
+            let goals = &runner.coverage[New].goals;
+            if goals.is_empty() || runner.needed_exercises().iter().any(|(site, _)| goals.contains_key(site)) {
+                return None;
+            }
+        }
+
+        let mut edits = BTreeSet::new();
+        for (side, coverage) in Side::enumerate(&runner.coverage) {
+            let gaps = BTreeSet::from_iter(self.gaps(side).into_iter().map(|(site, _)| site));
+            for (&site, goal) in coverage.goals.iter().filter(|(_, goal)| !goal.is_disabled()) {
+                if !gaps.contains(&site) && (is_complete || goal.is_only_directed) {
+                    continue;
+                }
+                let other = goal.counterpart.filter(|other| runner.coverage[side.other()].goals.contains_key(other))?;
+                if !goal.is_in_step() || !goal.exercises.is_empty() {
+                    return None;
+                }
+                edits.insert(if side == Old { [site, other] } else { [other, site] });
+            }
+        }
+        Some(edits)
+    }
+
+    /// Gives the review the difference that a statement has shown by itself, if it has shown one.
+    fn adopt_difference(&mut self, statement: Search<'_>) {
+        let finding = statement.findings.into_iter().find(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
+        let obstacle = match (finding, statement.runner.obstacle) {
+            (Some((_, finding)), _) => Obstacle::of_invented_state().against(finding, None),
+            (None, Some(obstacle)) if obstacle.cause == Cause::UnusualInputs => obstacle,
+            (None, _) => return,
+        };
+        self.runner.obstacle = Some(obstacle);
+    }
+}

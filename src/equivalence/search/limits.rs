@@ -1,0 +1,62 @@
+//! Repeats a run of an excerpt with the constants that earlier statements may have left in its variables, such as
+//! `huge(x)` or the zero of `max(x, 0.)`.
+
+use std::cell::OnceCell;
+
+use camfort_interpreter::inputs::{Scenario, Stress};
+use camfort_project::workspace::Side::New;
+use camfort_source::limits::Cutoff;
+
+use super::Search;
+use crate::cause::Cause;
+use crate::changes::origins::{Origins, Reach};
+use crate::changes::structure::running_units;
+use crate::obstacle::Obstacle;
+use crate::runs::reached_callees;
+
+const MAX_LIMITS: Cutoff = Cutoff::new(40, "constants that may reach an excerpt");
+const MAX_PAIRED_LIMITS: Cutoff = Cutoff::new(6, "constants that are tried in pairs");
+
+/// The origins of the variables in a procedure and its callees, which all its excerpts share.
+pub(super) type LazyOrigins<'p> = OnceCell<Origins<'p>>;
+
+impl<'p> Search<'p> {
+    /// Tries each limit, each pair of the most extreme ones, and all at once.
+    pub(super) fn test_limits(&mut self, origins: &LazyOrigins<'p>) {
+        let Some([_, excerpt]) = &self.runner.excerpt else { return };
+        if self.runner.variant.changes_only_directives() {
+            return;
+        }
+        let Some(limits) = origins.get_or_init(|| self.origins()).limits(&excerpt.statements) else {
+            let reason = "an operand may be NaN or infinite, which no run tries";
+            self.runner.obstacle = Some(Obstacle::new(Cause::UnusualInputs, reason));
+            return;
+        };
+
+        let mut choices = Vec::from_iter(MAX_LIMITS.take(&limits).map(|limit| vec![limit.clone()]));
+        for (index, first) in MAX_PAIRED_LIMITS.take(&limits).enumerate() {
+            let others = limits[..index].iter().filter(|second| second.0 != first.0);
+            choices.extend(others.map(|second| vec![second.clone(), first.clone()]));
+        }
+        choices.extend((limits.len() > 2).then_some(limits));
+
+        let Some((_, best)) = self.scenarios.first().cloned() else { return };
+        for limits in choices {
+            // The other operands are positive, and then of either sign.
+            for (mode, stress) in [(0, Stress::AllAtLimits), (1, Stress::SomeAtLimits)] {
+                if !self.runner.is_spent() {
+                    let scenario = Scenario { limits: limits.clone(), ..self.in_mode(&best, mode) };
+                    self.test_stress(scenario, stress);
+                }
+            }
+        }
+    }
+
+    fn origins(&self) -> Origins<'p> {
+        let mut units = running_units(self.runner.variant.units[New]);
+        let statements = units.iter().flat_map(|unit| unit.statements().iter().map(|&id| (unit.file, id)));
+        let callees = Vec::from_iter(reached_callees(self.runner.program(New), statements.collect()));
+        units.extend(callees);
+        Origins::new(self.runner.variant, Reach::Units(units))
+    }
+}
