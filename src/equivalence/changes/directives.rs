@@ -82,6 +82,12 @@ pub(crate) fn nests_not_in(unit: ProgramUnit<'_>, other: Option<ProgramUnit<'_>>
 }
 
 impl Nest {
+    /// Returns the text of the statement after the first directive.
+    pub(crate) fn first_statement_text(&self) -> Vec<u8> {
+        let [_, statement] = &self.texts[0];
+        statement.clone()
+    }
+
     /// Returns whether the nest runs on the device, or moves data.
     pub(crate) fn uses_device(&self, file: &File) -> bool {
         let mut directives = self.directives.iter().map(|&id| &file.parallel_code().directives.all[id]);
@@ -145,9 +151,10 @@ pub(crate) fn exercises(program: &Program<'_>, unit: ProgramUnit<'_>, nests: &[N
         }
         let independent = file.independent_statements(&nest.directives);
         let may_conflict = |id| !independent.contains(&id) || !callees_at(file, id).is_empty();
-        let writers = nest
-            .statement_ids()
-            .filter(|&id| may_write(file, id) && may_conflict(id) && !program.leads_to_end(file, id));
+        let writers = nest.statement_ids().filter(|&id| {
+            may_write(file, id) && may_conflict(id) && !program.leads_to_end(file, id)
+                || has_function_with_state(program, file, id)
+        });
         exercises.extend(writers.map(|id| (id, Exercise::Iterations)));
         for id in nest.statement_ids().filter(|_| nest.uses_device(file)) {
             file.walk_entities(id, |entity, reference, access| {
@@ -168,6 +175,13 @@ pub(crate) fn exercises(program: &Program<'_>, unit: ProgramUnit<'_>, nests: &[N
         exercises.extend((is_shared && file.is_executable(id)).then_some((id, Exercise::HostUse)));
     }
     exercises
+}
+
+/// Returns whether a statement uses a function that may change a module or COMMON variable.
+fn has_function_with_state(program: &Program<'_>, file: &File, id: StatementId) -> bool {
+    let callees =
+        callees_at(file, id).into_iter().filter_map(|name| program.procedure(file, file.names.scope_of(id), name));
+    callees.filter(|callee| callee.result().is_some()).any(|function| program.may_change_globals(function))
 }
 
 /// Returns whether a statement may assign a variable other than that of a loop.

@@ -1,9 +1,11 @@
 //! Finds the *scratch variables*: the saved local variables and module variables that are always set before they are
 //! read, such as a loop counter under a blanket SAVE. The value that a call leaves in one is not a result.
 
-use camfort_interpreter::program::accesses::{direct_access, is_plain, is_private, may_hide_a_read, users};
+use camfort_interpreter::program::accesses::{
+    direct_access, is_plain, is_private, may_hide_a_read, reads_without_statement, users,
+};
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
-use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::Side::{self, New};
 use camfort_semantics::flow::FirstAccess;
 use camfort_source::contains_word;
 use camfort_syntax::StatementId;
@@ -13,42 +15,65 @@ use super::variant::Variant;
 
 /// Returns whether a variable is a scratch variable, given the entity of its declaration in each version.
 pub(crate) fn is_scratch(variant: &Variant<'_>, versions: [Entity<'_>; 2]) -> bool {
-    let programs = variant.pair.programs;
-    let is_set_first = |side: Side, unit| {
-        !is_read_in(unit, versions[side]) || reads_only_own_values(&programs[side], unit, versions[side])
-    };
     if versions.into_iter().all(is_private) {
-        // If a work array has been fused away, all its old readers have changed, and their own runs test them.
-        let is_unused = |variable| users(variable).all(|unit| !is_read_in(unit, variable));
-        return versions.into_iter().any(is_unused)
-            || Side::enumerate(versions).all(|(side, variable)| users(variable).all(|unit| is_set_first(side, unit)));
+        return is_private_scratch(variant.pair.programs, versions);
     }
+    let has_no_hidden_reader = |(side, variable): (Side, Entity<'_>)| {
+        files_naming(&variant.pair.programs[side], variable).all(|file| {
+            file.tree.source.missing_includes.is_empty()
+                && file.units().all(|unit| !may_hide_a_read(unit, variable.name()))
+        })
+    };
+    let decide = || seems_scratch(variant, versions) && Side::enumerate(versions).all(has_no_hidden_reader);
+    versions.iter().all(|variable| !variable.symbol().in_common)
+        && is_scratch_of_procedure(variant, versions)
+        && variant.pair.public_scratch.get_or_compute(&versions[New].identity(), decide)
+}
 
-    // The search reads many files, so the compared procedure is examined first.
-    let is_candidate = |side: Side| {
-        let variable = versions[side];
-        variable.symbol().use_associated
-            && !variable.symbol().in_common
-            && is_plain(variable)
-            && running_units(variant.units[side]).into_iter().all(|unit| is_set_first(side, unit))
+fn is_private_scratch(programs: &[Program<'_>; 2], versions: [Entity<'_>; 2]) -> bool {
+    // If a work array has been fused away, all its old readers have changed, and their own runs test them.
+    let is_unused = |variable| users(variable).all(|unit| !is_read_in(unit, variable));
+    versions.into_iter().any(is_unused)
+        || Side::enumerate(versions)
+            .all(|(side, variable)| users(variable).all(|unit| is_set_first(&programs[side], unit, variable)))
+}
+
+/// Returns whether the compared procedure sets a public or COMMON variable, and reads no earlier value of it. This
+/// reads no further files.
+pub(crate) fn is_scratch_of_procedure(variant: &Variant<'_>, versions: [Entity<'_>; 2]) -> bool {
+    let programs = variant.pair.programs;
+    let is_candidate = |(side, variable): (Side, Entity<'_>)| {
+        let mut units = running_units(variant.units[side]).into_iter();
+        variable.is_global() && is_plain(variable) && units.all(|unit| is_set_first(&programs[side], unit, variable))
     };
-    let is_written = |side: Side| programs[side].may_change(variant.units[side], versions[side]);
-    let is_always_set_first = |side: Side| {
-        let name = versions[side].name();
-        let is_sound = |file: &File| {
-            file.tree.source.missing_includes.is_empty() && file.units().all(|unit| !may_hide_a_read(unit, name))
-        };
-        let mut files = programs[side].files_with_text(|text| contains_word(text, name.as_bytes()));
-        programs[side].has_main_program()
-            && files.all(|file| is_sound(file) && file.units().all(|unit| is_set_first(side, unit)))
-    };
-    is_candidate(Old)
-        && is_candidate(New)
-        && (is_written(Old) || is_written(New))
-        && variant
-            .pair
-            .public_scratch
-            .get_or_compute(&versions[New].identity(), || is_always_set_first(Old) && is_always_set_first(New))
+    Side::enumerate(versions).all(is_candidate)
+        && Side::enumerate(versions).any(|(side, variable)| programs[side].may_change(variant.units[side], variable))
+}
+
+/// Returns whether the project has a main program, and each statement that is seen to read a variable follows one that
+/// sets it. Another build, or another name in COMMON, may still read it.
+pub(crate) fn seems_scratch(variant: &Variant<'_>, versions: [Entity<'_>; 2]) -> bool {
+    Side::enumerate(versions).all(|(side, variable)| {
+        let program = &variant.pair.programs[side];
+        let mut units = files_naming(program, variable).flat_map(File::units);
+        program.has_main_program()
+            && units
+                .all(|unit| is_set_first(program, unit, variable) && !reads_without_statement(unit, variable.name()))
+    })
+}
+
+/// Returns the files that may name a variable. A continuation line may split the name, so the users of its module are
+/// parsed too.
+fn files_naming<'p>(program: &'p Program<'p>, variable: Entity<'p>) -> impl Iterator<Item = &'p File> {
+    let name = variable.name();
+    let module = variable.owner().filter(|owner| owner.is_module());
+    let importers = module.into_iter().flat_map(|module| program.files_with_word(module.name()));
+    let files = program.files_with_text(move |text| contains_word(text, name.as_bytes()));
+    files.chain(importers.filter(move |file| file.tree.names.get(name).is_some()))
+}
+
+fn is_set_first(program: &Program<'_>, unit: ProgramUnit<'_>, variable: Entity<'_>) -> bool {
+    !is_read_in(unit, variable) || reads_only_own_values(program, unit, variable)
 }
 
 pub(super) fn is_read_in(unit: ProgramUnit<'_>, variable: Entity<'_>) -> bool {

@@ -52,7 +52,7 @@ impl Runner<'_> {
         let prove = |nest: Nest| {
             let mut reductions = unit.independent_loops(self.program(New), &liveness, &nest.directives)?;
             reductions
-                .retain(|reduction| !old_reductions.contains(&(reduction.name.clone(), nest.texts[0][1].clone())));
+                .retain(|reduction| !old_reductions.contains(&(reduction.name.clone(), nest.first_statement_text())));
             Some(IndependentNest {
                 first: file.site(nest.statements.start),
                 directives: nest.directives.iter().map(|&id| file.parallel_code().directives.all[id].span).collect(),
@@ -76,7 +76,7 @@ impl Runner<'_> {
             let clauses = nest.directives.iter().flat_map(|&id| &directives.all[id].clauses);
             let variables = clauses.filter(|clause| clause.name == "reduction").flat_map(|clause| clause.references());
             let names = variables.map(|variable| directives.names.text(variable.parts[0].name.name).to_owned());
-            reductions.extend(names.map(|name| (name, nest.texts[0][1].clone())));
+            reductions.extend(names.map(|name| (name, nest.first_statement_text())));
         }
         reductions
     }

@@ -6,11 +6,12 @@
 
 use std::collections::BTreeSet;
 
+use camfort_interpreter::execution::Budget;
 use camfort_interpreter::program::Site;
 use camfort_project::workspace::Side::{self, New, Old};
 
 use super::Search;
-use super::limits::LazyOrigins;
+use super::limits::SharedWork;
 use crate::cause::Cause;
 use crate::evidence::flaws::rounded_reduction;
 use crate::obstacle::Obstacle;
@@ -46,7 +47,7 @@ impl<'p> Search<'p> {
     }
 
     /// Clears a finished search, if each edit that it lacks is right by itself.
-    pub(super) fn test_alone(&mut self, origins: &LazyOrigins<'p>) {
+    pub(super) fn test_alone(&mut self, shared: &SharedWork<'p>) {
         if self.is_cleared() || !self.lacks_only_runs() {
             return;
         }
@@ -56,16 +57,16 @@ impl<'p> Search<'p> {
         let Some(excerpts) = excerpts.collect::<Option<Vec<_>>>() else { return };
 
         // The runs of the whole procedure may have used up their budget, so these have their own.
-        let mut budget = BUDGET;
         let mut searches = Vec::new();
         for excerpt in excerpts {
+            let budget = Budget { steps: BUDGET.steps.saturating_sub(shared.steps_alone.get()), ..BUDGET };
             let mut search = Search::with_runner(self.runner.for_statement(excerpt, budget));
             search.accepts_rounding = self.accepts_rounding;
-            search.search_excerpt(origins);
-            if !search.is_cleared() {
+            search.search_excerpt(shared);
+            shared.steps_alone.update(|steps| steps + search.runner.steps);
+            if !search.is_cleared() || search.runner.is_spent() {
                 return self.adopt_difference(search);
             }
-            budget.steps = budget.steps.saturating_sub(search.runner.steps);
             searches.push((search.findings, search.runner.run_count, search.runner.coverage));
         }
 
@@ -113,10 +114,10 @@ impl<'p> Search<'p> {
         Some(edits)
     }
 
-    /// Gives the review the difference that a statement has shown by itself, if it has shown one.
-    fn adopt_difference(&mut self, statement: Search<'_>) {
-        let finding = statement.findings.into_iter().find(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
-        let obstacle = match (finding, statement.runner.obstacle) {
+    /// Gives the review the difference that an excerpt has shown, if it has shown one.
+    pub(super) fn adopt_difference(&mut self, excerpt: Search<'_>) {
+        let finding = excerpt.findings.into_iter().find(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
+        let obstacle = match (finding, excerpt.runner.obstacle) {
             (Some((_, finding)), _) => Obstacle::of_invented_state().against(finding, None),
             (None, Some(obstacle)) if obstacle.cause == Cause::UnusualInputs => obstacle,
             (None, _) => return,

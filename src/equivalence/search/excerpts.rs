@@ -5,7 +5,7 @@
 use camfort_interpreter::execution::Budget;
 use camfort_project::workspace::Side::{self, New, Old};
 
-use super::limits::LazyOrigins;
+use super::limits::SharedWork;
 use super::{FIRST_RUNS, Search};
 use crate::cause::Cause;
 use crate::runs::excerpts::find_excerpts;
@@ -16,8 +16,8 @@ enum Outcome<'p> {
     Cleared(Vec<Search<'p>>),
     /// The search of the only excerpt. Of several edits, one may make up for another.
     Differs(Box<Search<'p>>),
-    /// Some excerpt has given a reason to suspect an edit.
-    Doubtful,
+    /// The search of an excerpt that has given another reason to suspect an edit.
+    Doubtful(Box<Search<'p>>),
     Undecided,
 }
 
@@ -25,10 +25,10 @@ impl<'p> Search<'p> {
     /// Makes all runs of a changed procedure. Returns the searches that decide its verdict, and the steps of all runs.
     pub(crate) fn run(mut self) -> (Vec<Search<'p>>, u64) {
         self.start(FIRST_RUNS);
-        let origins = &LazyOrigins::new();
+        let shared = &SharedWork::default();
         let mut outcome = None;
         if self.runner.has_long_runs() && self.lacks_only_runs() {
-            outcome = Some(self.search_excerpts(origins));
+            outcome = Some(self.search_excerpts(shared));
         }
         if !matches!(outcome, Some(Outcome::Cleared(_))) {
             self.finish();
@@ -37,7 +37,7 @@ impl<'p> Search<'p> {
             }
         }
 
-        let outcome = outcome.unwrap_or_else(|| self.search_excerpts(origins));
+        let outcome = outcome.unwrap_or_else(|| self.search_excerpts(shared));
         let steps = self.runner.steps;
         // If the edit has run with the rest of the procedure and made no difference, its values may be of no use.
         let has_run = self.runner.goals().any(|goal| goal.has_run && !goal.is_only_directed);
@@ -48,9 +48,13 @@ impl<'p> Search<'p> {
                 searches
             }
             Outcome::Differs(search) if !has_run => vec![*search],
-            Outcome::Differs(_) | Outcome::Doubtful => vec![self],
+            Outcome::Doubtful(search) if !has_run => {
+                self.adopt_difference(*search);
+                vec![self]
+            }
+            Outcome::Differs(_) | Outcome::Doubtful(_) => vec![self],
             Outcome::Undecided => {
-                self.test_alone(origins);
+                self.test_alone(shared);
                 vec![self]
             }
         };
@@ -78,7 +82,7 @@ impl<'p> Search<'p> {
     }
 
     /// Searches each excerpt, at the expense of this search's budget.
-    fn search_excerpts(&mut self, origins: &LazyOrigins<'p>) -> Outcome<'p> {
+    fn search_excerpts(&mut self, shared: &SharedWork<'p>) -> Outcome<'p> {
         let Some(excerpts) = find_excerpts(&self.runner.variant) else { return Outcome::Undecided };
         let is_single = excerpts.len() == 1 || self.runner.variant.changes_only_directives();
         let mut searches = Vec::new();
@@ -89,18 +93,18 @@ impl<'p> Search<'p> {
             let mut search = Search::new(self.runner.variant, &[], Budget { steps, ..self.runner.budget });
             (search.is_repeated, search.accepts_rounding) = (self.is_repeated, self.accepts_rounding);
             search.runner.restrict_to(excerpt);
-            search.search_excerpt(origins);
-            search.test_alone(origins);
+            search.search_excerpt(shared);
+            search.test_alone(shared);
             self.runner.steps += search.runner.steps;
 
             if !search.is_cleared() {
+                if search.lacks_only_runs() {
+                    return Outcome::Undecided;
+                }
                 let is_shown = search.has_difference()
                     || search.runner.obstacle.as_ref().is_some_and(|obstacle| obstacle.difference.is_some());
-                return match search.lacks_only_runs() {
-                    true => Outcome::Undecided,
-                    false if is_single && is_shown => Outcome::Differs(Box::new(search)),
-                    false => Outcome::Doubtful,
-                };
+                let outcome = if is_single && is_shown { Outcome::Differs } else { Outcome::Doubtful };
+                return outcome(Box::new(search));
             }
             searches.push(search);
         }
@@ -110,11 +114,11 @@ impl<'p> Search<'p> {
     }
 
     /// Makes all runs of an excerpt.
-    pub(super) fn search_excerpt(&mut self, origins: &LazyOrigins<'p>) {
+    pub(super) fn search_excerpt(&mut self, shared: &SharedWork<'p>) {
         self.start(FIRST_RUNS);
         self.finish();
         if self.is_cleared() {
-            self.test_limits(origins);
+            self.test_limits(shared);
         }
     }
 

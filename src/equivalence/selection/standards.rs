@@ -9,6 +9,7 @@ use camfort_syntax::directives::DirectiveApi;
 
 use crate::cause::Cause;
 use crate::changes::directives::nests;
+use crate::changes::mentions::{Mention, variable_mentions};
 use crate::changes::structure::running_units;
 use crate::changes::variant::Variant;
 use crate::obstacle::Obstacle;
@@ -75,7 +76,13 @@ pub(super) fn unmodelled_directive(variant: &Variant<'_>) -> Option<Obstacle> {
             });
             let first = nest.directives[0];
             let is_orphaned = is_outermost && file.needs_team(first);
-            unmodelled.or(is_orphaned.then(|| (first, "a directive for the threads of a caller".to_owned())))
+            // A run may skip a statement with such a variable, and then records none of its accesses.
+            let is_overlaid =
+                |mention: &Mention<'_>| mention.access.may_define() && mention.entity.symbol().is_equivalenced;
+            let has_overlay = variable_mentions(procedure, &nest.statements).iter().any(is_overlaid);
+            unmodelled
+                .or(is_orphaned.then(|| (first, "a directive for the threads of a caller".to_owned())))
+                .or(has_overlay.then(|| (first, "EQUIVALENCE in a parallel region".to_owned())))
         })?;
 
         let location = Location::from_span(&file.tree.source.texts, code.directives.all[id].lines[0]);

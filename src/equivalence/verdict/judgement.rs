@@ -276,7 +276,8 @@ impl<'p> Tally<'p> {
         if let Some(resource) = self.shortage {
             let reason = format!("the runs were cut short, because the budget for {resource} ran out");
             let (_, known) = obstacle.get_or_insert_with(|| (procedure.variants[0], Obstacle::new(Cause::Budget, "")));
-            if known.place.is_none() && known.difference.is_none() || known.is_unexplained {
+            let has_no_cause = known.is_unexplained || known.place.is_none() && known.difference.is_none();
+            if has_no_cause {
                 *known = Obstacle { cause: Cause::Budget, reason, is_shortage: true, help: None, ..known.clone() };
             } else if known.difference.is_none() && known.cause != Cause::Budget {
                 known.reason += &format!("; the budget for {resource} then ran out");

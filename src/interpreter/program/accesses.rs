@@ -61,8 +61,18 @@ pub fn direct_access(file: &File, id: StatementId, variable: &EntityId) -> First
     first
 }
 
-/// Returns whether a unit may read a variable under another name, after an ENTRY, or in another configuration.
+/// Returns whether a unit may read a variable where its statements do not show that.
 pub fn may_hide_a_read(unit: ProgramUnit<'_>, name: &str) -> bool {
+    let file = unit.file;
+    let is_named = |&id: &StatementId| contains_word(file.source_text(id), name.as_bytes());
+    let is_entry = |&id: &StatementId| matches!(file.tree.statements[id].kind, StatementKind::Entry { .. });
+    reads_without_statement(unit, name)
+        || unit.statements().iter().any(is_entry) && unit.statements().iter().any(is_named)
+        || conditional_texts(file).any(|text| contains_word(text, name.as_bytes()))
+}
+
+/// Returns whether a unit gives a variable another name, or has it in a namelist or in a clause that reads it.
+pub fn reads_without_statement(unit: ProgramUnit<'_>, name: &str) -> bool {
     let file = unit.file;
     let has_alias = unit.statements().iter().any(|&id| {
         let kind = &file.tree.statements[id].kind;
@@ -71,9 +81,9 @@ pub fn may_hide_a_read(unit: ProgramUnit<'_>, name: &str) -> bool {
         let is_group = matches!(kind, StatementKind::Namelist(_));
         (is_renaming || is_group) && contains_word(file.source_text(id), name.as_bytes())
     });
-    let has_entry =
-        unit.statements().iter().any(|&id| matches!(file.tree.statements[id].kind, StatementKind::Entry { .. }));
-    has_alias || has_entry || conditional_texts(file).any(|text| contains_word(text, name.as_bytes()))
+    let clauses = unit.directives().flat_map(|(_, directive)| &directive.clauses);
+    let mut reading = clauses.filter(|clause| !matches!(clause.name, "private" | "shared" | "threadprivate"));
+    has_alias || reading.any(|clause| contains_word(file.tree.source.texts.bytes(clause.span), name.as_bytes()))
 }
 
 /// Returns the texts that only some builds compile: those between `#if` and `#endif`, and those after `!$`.

@@ -198,7 +198,9 @@ impl<'p> Machine<'p> {
     }
 
     pub(super) fn shared_storages(&self, storages: Option<&FxHashSet<names::Storage>>) -> FxHashSet<u64> {
-        let globals = storages.into_iter().flatten().filter(|storage| storage.is_global());
+        // The readers of a variable that the new version lacks have changed, and their own runs test them.
+        let is_removed = |storage: &names::Storage| matches!(storage, names::Storage::Module(variable) if self.world.environment.is_removed(variable));
+        let globals = storages.into_iter().flatten().filter(|storage| storage.is_global() && !is_removed(storage));
         globals.map(|storage| self.world.changes.shared_storage(storage)).collect()
     }
 
@@ -256,10 +258,7 @@ impl<'p> Machine<'p> {
         observation: &mut Observation,
     ) -> Result<Context> {
         let is_known = is_known && !effects.is_some_and(|effects| effects.may_read_others);
-        // The readers of a variable that the new version lacks have changed, and their own runs test them.
-        let is_kept = |storage: &&names::Storage| !matches!(storage, names::Storage::Module(variable) if self.world.environment.is_removed(variable));
-        let kept = FxHashSet::from_iter(effects.iter().flat_map(|effects| &effects.mentioned).filter(is_kept).cloned());
-        let mentioned = self.shared_storages(Some(&kept));
+        let mentioned = self.shared_storages(effects.map(|effects| &effects.mentioned));
         let mut others = Observation::default();
         let is_mentioned = |storage: u64| mentioned.contains(&storage);
         for index in 0..self.world.roots.len() {

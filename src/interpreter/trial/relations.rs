@@ -6,7 +6,8 @@ use std::sync::Arc;
 use camfort_project::program::definitions::{
     AllocatingCall, AllocationSite, Answer, Definitions, Place, Relation, RelationKind, shared_variable,
 };
-use camfort_semantics::names::{BaseType, SymbolId};
+use camfort_semantics::names::{BaseType, SymbolId, SymbolType};
+use camfort_source::limits::Threshold;
 use camfort_syntax::forms::as_name;
 use camfort_syntax::*;
 
@@ -19,6 +20,17 @@ use crate::machine::variables::DeclaredBounds;
 use crate::program::{Entity, Program};
 use crate::value::{Data, Integer, Operand, Type, Value};
 
+/// The greatest initial value of an integer that may be a switch. A greater one is rather a size, and makes runs long.
+const MAX_SWITCH: Threshold<u64> = 16;
+
+fn is_switch(variable: Entity<'_>) -> bool {
+    let (symbol, declaration) = (variable.symbol(), variable.declaration());
+    let value = || variable.file.context(declaration.statement?).integer_constant(declaration.values.first()?);
+    let is_small =
+        |type_: SymbolType| type_.is_integer() && value().is_some_and(|value| value.unsigned_abs() <= MAX_SWITCH);
+    symbol.shape.is_none() && symbol.type_.is_some_and(|type_| type_.base == BaseType::Logical || is_small(type_))
+}
+
 impl<'p> Machine<'p> {
     pub(super) fn shared(&self, entity: Entity<'p>) -> Option<Shared> {
         let variable = shared_variable(&entity.file.tree, &entity.file.names, entity.id)?;
@@ -29,12 +41,11 @@ impl<'p> Machine<'p> {
     /// Returns whether a variable always has the initial value in its declaration, and a run should use that.
     pub(super) fn keeps_initial_value(&mut self, entity: Entity<'p>) -> bool {
         let Some(shared) = self.shared(entity) else { return false };
-        if self.program.home(entity).is_bound_to_c() {
+        let home = self.program.home(entity);
+        if home.is_bound_to_c() {
             return false;
         }
-        let is_switch =
-            entity.rank().is_none() && entity.symbol().type_.is_some_and(|type_| type_.base == BaseType::Logical);
-        if is_switch && (shared.is_in_both_versions || self.world.environment.is_removed(&shared.variable)) {
+        if is_switch(home) && (shared.is_in_both_versions || self.world.environment.is_removed(&shared.variable)) {
             return self.is_never_set(&shared);
         }
         if shared.is_in_both_versions && !self.is_one_sided(&shared) {

@@ -107,6 +107,7 @@ impl<'c> Critic<'c> {
             .or_else(|| self.unread_saved_local(difference))
             .or_else(|| self.invented_state(difference))
             .or_else(|| self.filled_input(difference))
+            .or_else(|| self.unread_scratch(difference))
     }
 
     /// Objects to a call or an input of one version on which a difference depends.

@@ -11,6 +11,7 @@ use super::Critic;
 use super::sources::Sources;
 use crate::cause::Cause;
 use crate::changes::origins::{Origins, Reach, Variable};
+use crate::changes::scratch::{is_scratch_of_procedure, seems_scratch};
 use crate::changes::variant::Variant;
 use crate::obstacle::Obstacle;
 use crate::runs::differences::Difference;
@@ -144,6 +145,21 @@ impl<'c> Critic<'c> {
             "check that each call sets '{name}' before it reads it, and then accept this with --write-baseline"
         );
         Some(Obstacle::new(Cause::UnusualInputs, reason).with_help(help))
+    }
+
+    /// Objects to a difference in a shared scalar whose last value nothing seems to read.
+    pub(super) fn unread_scratch(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let (Difference::Value(_, output) | Difference::Assigned(_, output)) = difference else { return None };
+        let (variant, name) = (&self.runner.variant, output.element.variable.as_name()?);
+        let [old, new] = [Old, New].map(|side| {
+            let (program, unit) = (self.runner.program(side), variant.units[side]);
+            program.entity_named(unit.file, unit.scope(), name).map(|entity| program.home(entity))
+        });
+        let versions = [old?, new?];
+        let reason =
+            format!("they differ in the last value of '{name}', although each procedure seems to set it first");
+        (is_scratch_of_procedure(variant, versions) && seems_scratch(variant, versions))
+            .then(|| Obstacle::new(Cause::UnusualInputs, reason))
     }
 
     /// Objects to a difference in an excerpt, unless it is one of plain arithmetic on the same inputs. An edit from

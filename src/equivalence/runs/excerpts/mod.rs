@@ -120,8 +120,12 @@ fn stands_alone(unit: ProgramUnit<'_>, excerpt: &Excerpt) -> bool {
             || entity.is_global()
             || matches!(file.names.scope_kind(entity.symbol().scope), ScopeKind::Unit(_));
     });
+    // Invented strings are too few to tell `len_trim(s)` from `index(s, ' ') - 1`.
+    let has_string = file.tree.any_reference(id, |reference, _| {
+        file.context(id).declared_type(reference).is_some_and(|type_| type_.is_character())
+    });
     let is_simple = file.headed_construct(id).is_none() || excerpt.only_condition(file).is_some();
-    is_simple && has_own_names && !file.tree.constructs_around(id).any(is_masking)
+    is_simple && has_own_names && !has_string && !file.tree.constructs_around(id).any(is_masking)
 }
 
 /// Returns whether equal names denote equal variables in both versions of a unit, and their declarations describe them.
@@ -179,9 +183,10 @@ fn may_rely_on_bounds(
                 }
             }
         }
+        // A formula may use one section more or less often, as `a(:)*a(:)` does for `a(:)**2`.
         for list in uses[side].values_mut() {
             list.sort_unstable();
-            if edits[side].len() == 1 {
+            if edits.iter().all(|edited| edited.len() == 1) {
                 list.dedup();
             }
         }

@@ -136,6 +136,7 @@ impl ParallelCode {
             return Treatment::NotModelled("the modifier ZERO".to_owned());
         }
         let is_unmodelled = |clause: &&Clause| match clause.name {
+            "bind" => clause.modifiers.trim() == "thread",
             "copyin" => directive.api == OpenMp,
             "defaultmap" => clause.modifiers.replace(' ', "") != "tofrom:scalar",
             "lastprivate" => clause.has_modifier("conditional"),

@@ -1,9 +1,11 @@
 //! The statements of a parallel loop whose text shows that they add nothing to a test of its directives.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_syntax::directives::DirectiveId;
+use camfort_syntax::visit::Access;
 use camfort_syntax::{Name, Reference, StatementId, forms};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -42,8 +44,21 @@ impl File {
             plans().any(|plan| plan.is_kernel || plan.variables.iter().any(|variable| variable.symbol == symbol))
         };
         let mut seen = FxHashSet::default();
+        let (unit, range) = (self.unit_of(planners[0].range().start), planners[0].range());
+        let liveness = LazyCell::new(|| unit.map(|unit| (unit, unit.liveness())));
         for id in outermost.statements() {
             self.walk_entities(id, |entity, reference, access| {
+                // An assignment to a private scalar is lost, which matters if a later statement needs it.
+                let is_lost = access == Access::Assigned
+                    && entity.is_temporary()
+                    && entity.symbol().is_scalar_variable()
+                    && entity.symbol().has_intrinsic_type()
+                    && liveness.as_ref().is_none_or(|(unit, liveness)| {
+                        unit.is_used_after(liveness, &range, entity.id, outermost.directive().api)
+                    });
+                if is_lost {
+                    independent.remove(&id);
+                }
                 let is_array = entity.rank().is_some() || reference.parts.len() > 1;
                 if is_array && has_copy(entity.id) && seen.insert((reference.names(), access.may_define())) {
                     independent.remove(&id);
@@ -73,8 +88,9 @@ impl Planner<'_> {
         let mut contested = Vec::new();
         for id in self.statements() {
             file.walk_entities(id, |entity, reference, access| match entity.symbol().kind {
-                // The data has another name too.
-                SymbolKind::AssociateName { .. } => contested.push(id),
+                // The data has another name too, or the statement does not show it.
+                SymbolKind::AssociateName { .. } | SymbolKind::StatementFunction { .. } => contested.push(id),
+                _ if entity.symbol().is_equivalenced => contested.push(id),
                 _ if is_private(entity.id) => {}
                 _ => {
                     let uses = variables.entry(reference.names()).or_default();

@@ -12,6 +12,7 @@ use camfort_source::Span;
 use camfort_syntax::directives::DirectiveApi::{OpenAcc, OpenMp};
 use camfort_syntax::directives::DirectiveLeaf::{Loop, Parallel, Teams};
 use camfort_syntax::directives::{DirectiveApi, DirectiveId};
+use camfort_syntax::intrinsics::IntrinsicClass;
 use camfort_syntax::reductions::has_one_operator;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{ConstructKind, DoControl, Reference, StatementId, StatementKind, statement_ids};
@@ -174,8 +175,8 @@ impl<'p> Proof<'_, 'p> {
             Kind::IfThen(_) | Kind::ElseIf(..) | Kind::Else(_) | Kind::SelectCase(_) | Kind::Case { .. } => true,
             Kind::WhereConstruct(_) | Kind::ElseWhere(..) => true,
             kind @ (Kind::Cycle(_) | Kind::Exit(_)) => file.left_construct(id).is_some_and(|left| {
-                let mut around = self.loops().filter(|divided| divided.range().contains(&id));
-                let innermost = around.by_ref().flat_map(|divided| divided.headers()).max();
+                let around = self.loops().filter(|divided| divided.range().contains(&id));
+                let innermost = around.flat_map(|divided| divided.headers()).max();
                 innermost.is_some_and(|&header| {
                     left.headers[0] > header || left.headers[0] == header && matches!(kind, Kind::Cycle(_))
                 })
@@ -194,7 +195,11 @@ impl<'p> Proof<'_, 'p> {
         let Some(entity) = file.entity_at(id, reference) else { return false };
         let classes = file.names.classify(&file.tree, id, reference);
         match (&entity.symbol().kind, &classes[..]) {
-            (SymbolKind::Parameter(_), _) | (_, [PartClass::Intrinsic]) => true,
+            (SymbolKind::Parameter(_), _) => true,
+            (_, [PartClass::Intrinsic]) => file
+                .context(id)
+                .intrinsic(reference)
+                .is_some_and(|(function, _)| function.class != IntrinsicClass::Impure),
             (_, [PartClass::Function]) => self.is_harmless_function(id, entity),
             (SymbolKind::Variable, _) => {
                 let symbol = entity.symbol();
@@ -379,7 +384,7 @@ impl<'p> Proof<'_, 'p> {
 }
 
 impl<'f> Planner<'f> {
-    fn range(self) -> Range<StatementId> {
+    pub(super) fn range(self) -> Range<StatementId> {
         let next = self.directive().next_statement;
         self.code.region(self.id).map_or(next..next, |region| region.statements.clone())
     }

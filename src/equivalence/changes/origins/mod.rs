@@ -1,39 +1,32 @@
 //! Follows copies back to the values that a variable may get, without regard to the order of statements.
 //!
-//! [`Origins::limits`] lists the constants that *may* reach an excerpt, which its runs must try.
 //! [`Origins::only_value`] finds the one value that the whole program seems to give a variable. That is a guess, so it
-//! may turn an error into a review, but never clears an edit.
+//! may turn an error into a review, but never clears an edit. `limits` lists the constants that may reach an excerpt.
+
+mod limits;
 
 use std::cell::RefCell;
-use std::ops::Range;
 use std::rc::Rc;
 
-use camfort_interpreter::program::{Entity, File, Program, ProgramUnit, UnitKey};
+use camfort_interpreter::program::{Declaration, Entity, File, Program, ProgramUnit, UnitKey};
+use camfort_project::program::calls::call_site;
 use camfort_project::program::definitions::shared_variable;
 use camfort_project::workspace::Side::New;
 use camfort_project::workspace::digest;
+use camfort_semantics::flow::{canonical_symbol, selector_of};
 use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::SymbolKind;
 use camfort_source::contains_word;
-use camfort_source::limits::{Hint, Threshold};
+use camfort_source::limits::Hint;
 use camfort_syntax::forms::{as_reference, form, unparenthesised};
 use camfort_syntax::visit::{Access, walk_expressions};
-use camfort_syntax::{
-    Argument, Expression, ExpressionKind, Reference, StatementId, StatementKind, UnaryOperator, statement_ids,
-};
-use rustc_hash::{FxHashMap, FxHashSet};
+use camfort_syntax::{Argument, Expression, Reference, StatementId, StatementKind};
+use rustc_hash::FxHashMap;
 
-use super::operands::is_constant;
+pub(crate) use self::limits::is_extreme;
 use super::structure::with_internal_procedures;
 use super::variant::Variant;
 
-/// The intrinsic functions whose result may be one of their arguments.
-const SELECTORS: [&str; 18] = [
-    "abs", "amax1", "amin1", "dabs", "dble", "dmax1", "dmin1", "int", "max", "max0", "maxval", "merge", "min", "min0",
-    "minval", "real", "sign", "spread",
-];
-/// The magnitude from which a constant is taken to stay special in arithmetic, as 0 does.
-const MIN_EXTREME: Threshold<f64> = 1e30;
 /// The number of copies through which the only value of a variable is sought.
 const MAX_COPIES: Hint = 6;
 
@@ -52,7 +45,12 @@ impl<'p> Variable<'p> {
     }
 
     fn designated(file: &'p File, id: StatementId, reference: &Reference) -> Option<Self> {
-        let entity = file.entity_at(id, reference)?;
+        let entity = Entity { file, id: canonical_symbol(&file.names, file.entity_at(id, reference)?.id) };
+        if let (Some((association, selector)), [_]) =
+            (selector_of(&file.tree, &file.names, entity.id), &reference.parts[..])
+        {
+            return Variable::designated(file, association, as_reference(selector)?);
+        }
         let Some(last) = reference.parts.len().checked_sub(2) else {
             let is_data = matches!(entity.symbol().kind, SymbolKind::Variable | SymbolKind::Parameter(_));
             return is_data.then(|| Variable::new(entity));
@@ -99,45 +97,17 @@ pub(crate) struct Origins<'p> {
     variant: Variant<'p>,
     reach: Reach<'p>,
     sources: RefCell<FxHashMap<EntityId, Rc<[Source<'p>]>>>,
+    /// For each unit, the statements that may change each variable.
+    changes: RefCell<FxHashMap<UnitKey, FxHashMap<EntityId, Vec<StatementId>>>>,
 }
 
 impl<'p> Origins<'p> {
     pub(crate) fn new(variant: Variant<'p>, reach: Reach<'p>) -> Self {
-        Origins { variant, reach, sources: RefCell::default() }
+        Origins { variant, reach, sources: RefCell::default(), changes: RefCell::default() }
     }
 
     fn program(&self) -> &'p Program<'p> {
         &self.variant.pair.programs[New]
-    }
-
-    /// Returns the constants that the variables of some statements may hold, the most extreme first. Each has the last
-    /// name of its variable. HUGE and TINY give the extremes of double precision. Returns `None` if a variable may hold
-    /// NaN or an infinity.
-    pub(crate) fn limits(&self, statements: &Range<StatementId>) -> Option<Vec<(String, f64)>> {
-        let file = self.variant.units[New].file;
-        let (mut variables, mut seen) = (Vec::new(), FxHashSet::default());
-        for id in statement_ids(statements) {
-            file.walk_entities(id, |entity, reference, access| {
-                let is_read = !matches!(access, Access::Assigned | Access::DoVariable);
-                if is_read && matches!(entity.symbol().kind, SymbolKind::Variable) {
-                    variables
-                        .extend(Variable::designated(file, id, reference).filter(|one| seen.insert(one.id.clone())));
-                }
-            });
-        }
-
-        let mut limits = Vec::new();
-        for variable in variables {
-            let mut search =
-                LimitSearch { origins: self, pending: Vec::new(), seen: FxHashSet::default(), values: Vec::new() };
-            search.add_variable(variable.clone(), true);
-            for value in search.run()? {
-                let limit = (variable.id.name().to_owned(), value);
-                limits.extend((!limits.contains(&limit)).then_some(limit));
-            }
-        }
-        limits.sort_by_key(|&(_, value)| (value == 0.0 || !is_extreme(value), value != 0.0));
-        Some(limits)
     }
 
     /// Returns the value that all statements which change a variable give it, or else the variable itself.
@@ -184,10 +154,17 @@ impl<'p> Origins<'p> {
         if let Some(known) = self.sources.borrow().get(&variable.id) {
             return Rc::clone(known);
         }
+        let path = variable.id.unit().or_else(|| variable.id.owning_type()?.unit.as_ref());
+        let owner = path.and_then(|path| self.program().unit_at(self.variant.units[New].file, path.names()));
         let mut sources = Vec::new();
         match (variable.procedure(), &self.reach) {
             (Some(procedure), _) => sources.extend(self.sources_in(with_internal_procedures(procedure), variable, 0)),
-            (None, Reach::Units(units)) => sources.extend(self.sources_in(units.iter().copied(), variable, 0)),
+            (None, Reach::Units(units)) => {
+                // The set-up is often in the variable's own module.
+                let own = owner.into_iter().flat_map(|owner| owner.file.units());
+                let others = own.filter(|unit| units.iter().all(|known| known.key() != unit.key()));
+                sources.extend(self.sources_in(units.iter().copied().chain(others), variable, 0));
+            }
             (None, Reach::Program) => {
                 for (file, statement) in self.program().changes_of(&variable.id) {
                     let found = self.sources_at(file, statement, variable, 0);
@@ -197,14 +174,22 @@ impl<'p> Origins<'p> {
                 }
             }
         }
-        let in_module = || {
-            self.program()
-                .unit_at(self.variant.units[New].file, variable.id.unit()?.names())?
-                .declared(variable.id.name())
-        };
-        if let Some(entity) = variable.entity.or_else(in_module) {
-            sources.extend(initial_values(self.program().home(entity)));
+        if let Some(entity) =
+            variable.entity.or_else(|| owner.filter(|_| !variable.id.is_component())?.declared(variable.id.name()))
+        {
+            let home = self.program().home(entity);
+            sources.extend(initial_values(home.file, home.declaration(), home.declaring_statements()));
             sources.extend(self.actual_arguments(entity));
+        }
+        let type_ = variable
+            .id
+            .owning_type()
+            .zip(owner)
+            .and_then(|(type_, owner)| self.program().derived_type(owner.file, owner.scope(), &type_.name));
+        for component in
+            type_.into_iter().flat_map(|type_| type_.own_components()).filter(|one| one.name == variable.id.name())
+        {
+            sources.extend(initial_values(component.owner.file, component.declaration, &[]));
         }
         let sources = Rc::from(sources);
         self.sources.borrow_mut().insert(variable.id.clone(), Rc::clone(&sources));
@@ -221,9 +206,16 @@ impl<'p> Origins<'p> {
         let name = variable.id.name();
         let mut sources = Vec::new();
         for unit in units.filter(|unit| unit.file.tree.names.get(name).is_some()) {
-            let naming =
-                unit.statements().iter().filter(|&&id| contains_word(unit.file.source_text(id), name.as_bytes()));
-            sources.extend(naming.flat_map(|&id| self.sources_at(unit.file, id, variable, depth)));
+            let statements = self
+                .changes
+                .borrow_mut()
+                .entry(unit.key())
+                .or_insert_with(|| changes_in(unit))
+                .get(&variable.id)
+                .cloned();
+            sources.extend(
+                statements.into_iter().flatten().flat_map(|id| self.sources_at(unit.file, id, variable, depth)),
+            );
         }
         sources
     }
@@ -251,11 +243,20 @@ impl<'p> Origins<'p> {
                     let bounds = kind.loop_controls().into_iter().flat_map(|(_, first, last, _)| [first, last]);
                     sources.extend(bounds.map(Some).chain([None]).map(source));
                 }
-                (Access::Argument, StatementKind::Call { procedure, .. }) => {
-                    sources.extend(self.sources_in_callee(source(None), procedure, reference, depth));
+                (Access::Allocated, StatementKind::Allocate { options, .. }) => {
+                    let values = options.iter().filter(|(keyword, _)| file.text(keyword.name) == "source");
+                    sources.extend(values.map(|(_, value)| source(Some(value))));
                 }
-                // A function hardly changes its arguments.
-                (Access::Argument, _) => {}
+                (Access::Argument, _) => file.walk_entities(statement, |_, call, access| {
+                    if call.arguments().any(|argument| is_actual(argument, reference)) {
+                        let callees = self.callees(file, statement, call);
+                        let is_unknown = depth >= MAX_COPIES || callees.is_empty() && access == Access::Called;
+                        sources.extend(is_unknown.then(|| source(None)));
+                        for callee in callees.into_iter().filter(|_| !is_unknown) {
+                            sources.extend(self.sources_in_callee(source(None), (call, callee), reference, depth));
+                        }
+                    }
+                }),
                 _ => sources.push(source(None)),
             }
         });
@@ -266,16 +267,14 @@ impl<'p> Origins<'p> {
     fn sources_in_callee(
         &self,
         unknown: Source<'p>,
-        call: &'p Reference,
+        (call, callee): (&'p Reference, ProgramUnit<'p>),
         actual: &Reference,
         depth: usize,
     ) -> Vec<Source<'p>> {
-        let Some(callee) = self.callee(unknown.file, unknown.statement, call).filter(|_| depth < MAX_COPIES) else {
-            return vec![unknown];
-        };
         let arguments = associations(unknown.file, call, callee);
-        let is_actual = |argument: &Argument| argument.reference().is_some_and(|other| std::ptr::eq(other, actual));
-        let Some(&(dummy, _)) = arguments.iter().find(|(_, argument)| is_actual(argument)) else { return Vec::new() };
+        let Some(&(dummy, _)) = arguments.iter().find(|(_, argument)| is_actual(argument, actual)) else {
+            return Vec::new();
+        };
 
         let in_caller = |source: Source<'p>| {
             let copied =
@@ -289,9 +288,11 @@ impl<'p> Origins<'p> {
         sources.into_iter().map(in_caller).collect()
     }
 
-    fn callee(&self, file: &'p File, id: StatementId, call: &Reference) -> Option<ProgramUnit<'p>> {
-        let [part] = &call.parts[..] else { return None };
-        self.program().procedure(file, file.names.scope_of(id), file.text(part.name.name))
+    /// Returns the bodies that a reference may call.
+    fn callees(&self, file: &'p File, id: StatementId, call: &'p Reference) -> Vec<ProgramUnit<'p>> {
+        let Some(site) = call_site(file.context(id), call) else { return Vec::new() };
+        let names = site.specifics().into_iter().map(|specific| specific.name.text(&file.tree, &file.names));
+        names.filter_map(|name| self.program().procedure(file, file.names.scope_of(id), name)).collect()
     }
 
     /// Returns what the calls of a procedure pass for a dummy argument.
@@ -321,6 +322,10 @@ impl<'p> Origins<'p> {
     }
 }
 
+fn is_actual(argument: &Argument, reference: &Reference) -> bool {
+    argument.reference().is_some_and(|actual| std::ptr::eq(actual, reference))
+}
+
 /// Pairs the dummy arguments of a callee with the actual ones of a call.
 fn associations<'p>(file: &File, call: &'p Reference, callee: ProgramUnit<'p>) -> Vec<(Entity<'p>, &'p Argument)> {
     let dummies = callee.dummies();
@@ -331,110 +336,31 @@ fn associations<'p>(file: &File, call: &'p Reference, callee: ProgramUnit<'p>) -
     call.arguments().enumerate().filter_map(pair).collect()
 }
 
-/// Returns the values in the declaration of an entity. All values of a DATA statement count for each of its objects.
-fn initial_values(entity: Entity<'_>) -> Vec<Source<'_>> {
-    let (file, declaration) = (entity.file, entity.declaration());
+/// Returns the statements of a unit that may change each variable.
+fn changes_in(unit: ProgramUnit<'_>) -> FxHashMap<EntityId, Vec<StatementId>> {
+    let mut changes: FxHashMap<EntityId, Vec<StatementId>> = FxHashMap::default();
+    for &id in unit.statements() {
+        unit.file.walk_entities(id, |_, reference, access| {
+            if let Some(variable) =
+                access.may_define().then(|| Variable::designated(unit.file, id, reference)).flatten()
+            {
+                let statements = changes.entry(variable.id).or_default();
+                statements.extend((statements.last() != Some(&id)).then_some(id));
+            }
+        });
+    }
+    changes
+}
+
+/// Returns the values in a declaration, and all values of the DATA statements among some declaring ones.
+fn initial_values<'p>(file: &'p File, declaration: Declaration<'p>, statements: &[StatementId]) -> Vec<Source<'p>> {
     let source = |statement, value| Source { file, statement, value: Some(value), is_in_callee: false };
-    let mut sources = Vec::new();
-    for &id in entity.declaring_statements() {
-        match &file.tree.statements[id].kind {
-            kind @ StatementKind::Data(_) => {
-                walk_expressions(&file.tree.names, kind, &mut |value| sources.push(source(id, value)))
-            }
-            _ if Some(id) == declaration.statement => {
-                sources.extend(declaration.values.iter().map(|value| source(id, value)))
-            }
-            _ => {}
+    let mut sources =
+        Vec::from_iter(declaration.values.iter().filter_map(|value| Some(source(declaration.statement?, value))));
+    for &id in statements {
+        if let kind @ StatementKind::Data(_) = &file.tree.statements[id].kind {
+            walk_expressions(&file.tree.names, kind, &mut |value| sources.push(source(id, value)));
         }
     }
     sources
-}
-
-fn is_extreme(value: f64) -> bool {
-    !(MIN_EXTREME.recip()..MIN_EXTREME).contains(&value.abs())
-}
-
-/// The search for the constants that one variable may hold.
-struct LimitSearch<'s, 'p> {
-    origins: &'s Origins<'p>,
-    /// The variables to follow, each with whether it is copied unchanged. Otherwise only its extremes matter.
-    pending: Vec<(Variable<'p>, bool)>,
-    seen: FxHashSet<(EntityId, bool)>,
-    values: Vec<f64>,
-}
-
-impl<'p> LimitSearch<'_, 'p> {
-    fn run(mut self) -> Option<Vec<f64>> {
-        while let Some((variable, is_copied)) = self.pending.pop() {
-            for source in self.origins.sources(&variable).iter() {
-                source.value.map_or(Some(()), |value| self.add_expression(source, value, is_copied))?;
-            }
-        }
-        Some(self.values)
-    }
-
-    fn add_variable(&mut self, variable: Variable<'p>, is_copied: bool) {
-        if self.seen.insert((variable.id.clone(), is_copied)) {
-            self.pending.push((variable, is_copied));
-        }
-    }
-
-    #[expect(clippy::wildcard_enum_match_arm, reason = "no other expression gives a number")]
-    fn add_expression(&mut self, source: &Source<'p>, expression: &'p Expression, is_copied: bool) -> Option<()> {
-        let Source { file, statement, .. } = *source;
-        if let Some(value) = file.names.real_constant(&file.tree, statement, expression) {
-            self.values.extend((is_copied || is_extreme(value)).then_some(value));
-            return Some(());
-        }
-        match &expression.kind {
-            ExpressionKind::Parenthesised(operand)
-            | ExpressionKind::Unary(UnaryOperator::Plus | UnaryOperator::Minus, operand) => {
-                self.add_expression(source, operand, is_copied)
-            }
-            ExpressionKind::Binary(operations) => {
-                operations.operands().try_for_each(|operand| self.add_expression(source, operand, false))
-            }
-            ExpressionKind::ArrayConstructor { values, .. } => {
-                values.iter().try_for_each(|value| self.add_expression(source, value, is_copied))
-            }
-            ExpressionKind::Conditional(branches, last) => {
-                let mut values = branches.iter().map(|(_, value)| value).chain([&**last]);
-                values.try_for_each(|value| self.add_expression(source, value, is_copied))
-            }
-            ExpressionKind::Reference(reference) => self.add_reference(source, reference, is_copied),
-            _ => Some(()),
-        }
-    }
-
-    fn add_reference(&mut self, source: &Source<'p>, reference: &'p Reference, is_copied: bool) -> Option<()> {
-        let Source { file, statement, .. } = *source;
-        if let Some(variable) = Variable::designated(file, statement, reference) {
-            self.add_variable(variable, is_copied);
-            return Some(());
-        }
-        if let Some(result) = self.origins.callee(file, statement, reference).and_then(ProgramUnit::result) {
-            self.add_variable(Variable::new(result), is_copied);
-            return Some(());
-        }
-        match file.text(reference.parts[0].name.name) {
-            "ieee_value" => return None,
-            "transfer"
-                if reference
-                    .arguments()
-                    .next()?
-                    .expression()
-                    .is_some_and(|bits| is_constant(file.context(statement), bits)) =>
-            {
-                return None;
-            }
-            "huge" => self.values.extend([f64::MAX, -f64::MAX]),
-            "tiny" => self.values.push(f64::MIN_POSITIVE),
-            name => {
-                let is_copied = is_copied && SELECTORS.contains(&name);
-                let mut arguments = reference.arguments().filter_map(Argument::expression);
-                arguments.try_for_each(|argument| self.add_expression(source, argument, is_copied))?;
-            }
-        }
-        Some(())
-    }
 }
