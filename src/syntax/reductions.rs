@@ -48,7 +48,7 @@ pub fn reduction_identifier(operator: &BinaryOperator) -> Option<&'static str> {
 }
 
 /// Returns whether each operator at the top of a reduction's value makes a reduction. The division in `s*x/y` does not.
-pub fn has_one_operator(value: &Expression) -> bool {
+pub fn has_only_reduction_operators(value: &Expression) -> bool {
     let ExpressionKind::Binary(operations) = &value.kind else { return true };
     operations.rest.iter().all(|(operator, _)| reduction_identifier(operator).is_some())
 }

@@ -27,6 +27,8 @@ pub(crate) fn is_scratch(variant: &Variant<'_>, versions: [Entity<'_>; 2]) -> bo
     let decide = || seems_scratch(variant, versions) && Side::enumerate(versions).all(has_no_hidden_reader);
     versions.iter().all(|variable| !variable.symbol().in_common)
         && is_scratch_of_procedure(variant, versions)
+        && Side::enumerate(variant.units)
+            .all(|(side, unit)| variant.pair.programs[side].is_called_by_main_program(unit))
         && variant.pair.public_scratch.get_or_compute(&versions[New].identity(), decide)
 }
 

@@ -58,8 +58,10 @@ impl<'p> Machine<'p> {
     fn is_never_set(&self, shared: &Shared) -> bool {
         let is_never_set = |program: &Program<'_>| {
             let relation = program.definitions.value(program.project, &shared.variable, &[], &self.world.entry.path());
-            relation
-                .is_ok_and(|one| one.kind == RelationKind::Initial && (one.is_protected || program.has_main_program()))
+            relation.is_ok_and(|relation| {
+                relation.kind == RelationKind::Initial
+                    && (relation.is_protected || program.is_called_by_main_program(self.world.entry))
+            })
         };
         is_never_set(self.program)
             && (!shared.is_in_both_versions || is_never_set(self.world.environment.other_program()))

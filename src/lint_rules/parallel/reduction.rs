@@ -36,7 +36,7 @@ pub(super) fn is_exact_reduction(nest: &ConstructNest<'_, '_>, access: &DataAcce
     let is_intrinsic_operation = if let ExpressionKind::Reference(function) = &value.kind {
         file.resolved.classify(file.tree, id, function).last() == Some(&PartClass::Intrinsic)
     } else {
-        matches!(&value.kind, ExpressionKind::Binary(_)) && reductions::has_one_operator(value)
+        matches!(&value.kind, ExpressionKind::Binary(_)) && reductions::has_only_reduction_operators(value)
     };
     let type_ = file.resolved.symbol(access.variable.symbol).type_;
     reduction_operator(nest, access) == Some(operator)

@@ -49,6 +49,14 @@ fn every_verdict_but_same_fails_in_every_format_until_it_is_accepted() {
 }
 
 #[test]
+fn a_review_names_the_invented_value_that_keeps_the_runs_from_an_edit() {
+    let body = "if (nf90_inq_varid(m, 'a', k) /= 7*k*k + 31415) return\nb = a + b";
+    let result = guard(&versions(&kernel(body), &kernel(&format!("{body}\nb = b + 0*a"))), &["--same-results"]);
+    assert_eq!(result.status, 3, "{}", result.output);
+    assert!(result.output.contains("depends on the invented 'nf90_inq_varid(…)'"), "{}", result.output);
+}
+
+#[test]
 fn a_value_that_is_no_longer_finite_is_not_rounding() {
     let folder = versions(&kernel("b = 0\nwhere (a /= 0) b = c/a"), &kernel("b = c/a"));
     let result = guard(&folder, &["--same-results=algebraic"]);

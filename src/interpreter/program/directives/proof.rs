@@ -13,7 +13,7 @@ use camfort_syntax::directives::DirectiveApi::{OpenAcc, OpenMp};
 use camfort_syntax::directives::DirectiveLeaf::{Loop, Parallel, Teams};
 use camfort_syntax::directives::{DirectiveApi, DirectiveId};
 use camfort_syntax::intrinsics::IntrinsicClass;
-use camfort_syntax::reductions::has_one_operator;
+use camfort_syntax::reductions::has_only_reduction_operators;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{ConstructKind, DoControl, Reference, StatementId, StatementKind, statement_ids};
 
@@ -269,7 +269,7 @@ impl<'p> Proof<'_, 'p> {
                 || file.context(id).type_of(value).is_some_and(|type_| type_.category == TypeCategory::Integer);
             target.as_name().is_some_and(|name| name.name == variable.symbol().name)
                 && Reduction::of_assignment(file, id) == Some(reduction)
-                && has_one_operator(value)
+                && has_only_reduction_operators(value)
                 && (!is_integer || has_integer_value())
         };
         let mut accesses = self.accesses(range).iter().filter(|access| access.variable.symbol == variable.id);
