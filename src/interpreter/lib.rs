@@ -21,8 +21,8 @@
 //!
 //! # Design
 //!
-//! - *The syntax tree is executed directly.* A run visits a small part of a large program, on a small grid, so lowering
-//!   the code first would cost more than it saves.
+//! - *Expressions are lowered on first use.* A run visits a small part of a large program, so lowering whole procedures
+//!   would cost more than it saves.
 //! - *Variables are created on first use.* The value of an input is a hash of its name and subscripts, so two versions
 //!   see the same inputs in whatever order they read them.
 //! - *Sizes are learnt, not deduced.* An integer carries its linear dependence on the integer inputs. A subscript that

@@ -11,16 +11,17 @@ use super::flow::Indices;
 use super::memory::{Referent, SlotId, Storage, View, bounds_from_one};
 use super::operators::is_numeric;
 use super::records::Copying;
+use super::references::Designated;
 use super::world::Event;
 use super::{Machine, Result, World};
 use crate::execution::HaltKind;
-use crate::program::Entity;
 use crate::value::{Data, Operand, Type, Value};
 
 impl<'p, W: World<'p>> Machine<'p, W> {
     /// Executes an assignment statement.
     pub(crate) fn assign(&mut self, target: &'p Reference, value: &'p Expression) -> Result<()> {
-        let symbol = self.file.entity_at(self.statement, target).map(Entity::symbol);
+        let target = self.designator(&target.parts, false);
+        let symbol = target.head.as_ref().map(|head| self.file.names.symbol(head.symbol));
         if let Some(symbol) = symbol
             && (symbol.is_doubtful
                 || symbol.type_.is_none() && !matches!(symbol.kind, SymbolKind::AssociateName { .. }))
@@ -29,8 +30,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return self.not_modelled(format!("an assignment to '{name}', whose declaration is missing,"));
         }
         let source = self.refer_expression(value)?;
-        let source = self.without_result_bounds(value, source);
-        let target = self.refer(&target.parts)?;
+        let (target, source) = match (self.designate(&target)?, source) {
+            (Designated::Element(array, position), Referent::Value(Operand::Scalar(value)))
+                if is_numeric(array.type_) && value.data.is_number() =>
+            {
+                return self.store_at(&array, 0, array.address_at(position), value);
+            }
+            (target, source) => (target.into(), self.without_result_bounds(value, source)),
+        };
         if matches!(target, Referent::Value(_) | Referent::Procedure(_)) {
             return self.not_modelled("an assignment to this target");
         }
@@ -273,7 +280,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     assignments.push((self.view_of(&target)?, value, self.context()));
                 }
                 for (view, value, context) in assignments {
-                    self.selectors = smallvec::SmallVec::from([context]);
+                    self.selectors.clear();
+                    self.note_selector(context);
                     self.store_all(&view, &value, None, Copying::Assignment)?;
                 }
                 return Ok(id);

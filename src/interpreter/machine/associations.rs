@@ -70,7 +70,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let Some(header) = chosen else { return Ok(Flow::Jump(construct.last)) };
         // Unlike any other associate name, this one keeps the attribute ALLOCATABLE or POINTER.
         let symbol = selector_name(selector).and_then(|name| self.file.names.symbol_at(header + 1, name));
-        self.frames[self.frame].slots.extend(symbol.map(|symbol| (symbol, slot)));
+        if let Some(symbol) = symbol {
+            self.rebind(symbol, Some(slot));
+        }
         self.begin_statement(header).map(|()| Flow::After(header))
     }
 

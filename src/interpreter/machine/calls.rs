@@ -9,6 +9,7 @@ use rustc_hash::FxHashMap;
 use super::actual::Actual;
 use super::callee::Callee;
 use super::keywords::dummy_names;
+use super::lowered::{Item, List, NodeKind};
 use super::memory::{Referent, Slot, SlotId, Storage, UNKNOWN_LENGTH, View};
 use super::{Arguments, Frame, Machine, Result, World};
 use crate::execution::Fault;
@@ -17,32 +18,29 @@ use crate::trace::Trace;
 use crate::value::{Operand, Type};
 
 impl<'p, W: World<'p>> Machine<'p, W> {
-    pub(crate) fn actuals(&mut self, list: Option<&'p ArgumentList>) -> Result<Vec<Actual<'p>>> {
+    pub(crate) fn actuals(&mut self, list: Option<&List<'p>>) -> Result<Vec<Actual<'p>>> {
         let mut actuals = Vec::new();
-        for argument in list.iter().flat_map(|list| &list.items) {
-            let Some(expression) = argument.expression() else {
-                return self.not_modelled(if matches!(argument.value, ArgumentValue::Section(_)) {
-                    "a section of an array whose declaration is missing"
-                } else {
-                    "an alternate return"
-                });
+        for (item, argument) in list.iter().flat_map(|list| list.items.iter().zip(&list.syntax.items)) {
+            let node = match item {
+                Item::Value(node, _) => node,
+                Item::Range(_) => return self.not_modelled("a section of an array whose declaration is missing"),
+                Item::NotModelled => return self.not_modelled("an alternate return"),
             };
 
-            let reference = argument.reference();
-            let entity = reference.and_then(|reference| self.file.entity_at(self.statement, reference));
+            let designator = if let NodeKind::Reference(designator) = &node.kind { Some(designator) } else { None };
+            let head = designator.and_then(|designator| designator.head.as_ref());
             // A named constant and an INTENT(IN) argument have cells too, but no callee may change them.
-            let is_variable = entity.map(Entity::symbol).is_some_and(|symbol| {
+            let is_variable = head.map(|head| self.file.names.symbol(head.symbol)).is_some_and(|symbol| {
                 matches!(symbol.kind, SymbolKind::Variable | SymbolKind::AssociateName { .. } | SymbolKind::Unknown)
                     && symbol.intent != Some(Intent::In)
             });
 
-            let (referent, selector) = self.with_selector(|machine| machine.refer_expression(expression))?;
-            let actual = Actual { selector, expression: Some(expression), ..Actual::positional(referent) };
+            let (referent, selector) = self.with_selector(|machine| machine.refer_node(node))?;
+            let actual = Actual { selector, expression: Some(node.syntax), ..Actual::positional(referent) };
             let keyword = argument.keyword.map(|keyword| self.file.text(keyword.name));
-            let name =
-                reference.and_then(|reference| reference.parts.last()).map(|part| self.file.text(part.name.name));
+            let name = designator.and_then(|designator| designator.parts.last()).map(|part| part.name);
             let is_undeclared = matches!(&actual.referent, Referent::Value(value) if value.type_() == Type::Unknown);
-            let undeclared_part = match reference {
+            let undeclared_part = match argument.reference() {
                 Some(reference) if is_variable && is_undeclared => Some(&reference.parts[..]),
                 _ => None,
             };
@@ -55,7 +53,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Ends the dependence of the present statement on the selector of an argument, whose uses take that over.
     pub(crate) fn take_selector(&mut self, selector: Trace) -> Trace {
-        self.selectors.retain(|other| *other != selector);
+        self.selectors.remove(selector);
         selector
     }
 
@@ -92,7 +90,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Callee { body, host, ..Callee::unknown(body.map_or(name, ProgramUnit::name)) }
     }
 
-    pub(crate) fn call_function(&mut self, entity: Entity<'p>, list: &'p ArgumentList) -> Result<Referent<'p>> {
+    pub(crate) fn call_function(&mut self, entity: Entity<'p>, list: &List<'p>) -> Result<Referent<'p>> {
         if let SymbolKind::StatementFunction { statement } = entity.symbol().kind {
             return self.statement_function(entity, statement, list);
         }
@@ -102,22 +100,21 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Executes a CALL statement.
     pub(crate) fn call_subroutine(&mut self, procedure: &'p Reference) -> Result<()> {
-        let Some((last, object)) = procedure.parts.split_last() else { return Ok(()) };
+        let designator = self.designator(&procedure.parts, false);
+        let Some((last, object)) = designator.parts.split_last() else { return Ok(()) };
         if !object.is_empty() {
-            let object = self.refer(object)?;
-            return self.call_member(&object, self.file.text(last.name.name), last.lists.first(), false).map(drop);
+            let object = self.designate_parts(&designator, object)?.into();
+            return self.call_member(&object, last.name, last.lists.first(), false).map(drop);
         }
-        let Some(entity) = self.file.entity_at(self.statement, procedure) else {
-            return self.not_modelled("this call");
-        };
-        self.call_by_name(entity, last.lists.first(), false).map(drop)
+        let Some(head) = &designator.head else { return self.not_modelled("this call") };
+        self.call_by_name(Entity { file: self.file, id: head.symbol }, last.lists.first(), false).map(drop)
     }
 
     fn statement_function(
         &mut self,
         function: Entity<'p>,
         definition: StatementId,
-        list: &'p ArgumentList,
+        list: &List<'p>,
     ) -> Result<Referent<'p>> {
         let file = self.file;
         let StatementKind::Assignment { target, value } = &file.tree.statements[definition].kind else {
@@ -142,8 +139,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let mut result = machine.scalar(value)?;
             result.data = machine.convert(result.data, slot.declared_type)?;
             // `nested` discards the selectors, so the result must carry the dependence on subscripts.
-            let selectors = machine.selectors.clone();
-            result.trace = selectors.into_iter().fold(result.trace, |joined, selector| machine.join(joined, selector));
+            let selectors = machine.joined_selectors();
+            result.trace = machine.join(result.trace, selectors);
             Ok(Referent::Value(Operand::Scalar(result)))
         })
     }

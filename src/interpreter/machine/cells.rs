@@ -116,8 +116,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if let (Type::Derived(_), Data::Record(..)) = (view.type_, &value.data) {
             return self.copy_element(view, index, value, Copying::Value);
         }
+        self.store_at(view, index, view.address(index), value)
+    }
 
-        let address = view.address(index);
+    /// Like [`Machine::store`], for a value that is no object, and given the address of the element.
+    pub(super) fn store_at(&mut self, view: &View, index: usize, address: usize, value: Value) -> Result<()> {
         let value = W::typed(self, value, view.type_)?;
         if matches!((&value.data, view.type_), (Data::Real(..), Type::Integer(_))) {
             self.observe_truncation([&value].into_iter());

@@ -6,6 +6,7 @@ use camfort_syntax::*;
 use smallvec::SmallVec;
 
 use super::loops::IndexScope;
+use super::lowered::{Link, List, Node, NodeKind};
 use super::memory::Referent;
 use super::{Machine, Result, World};
 use crate::execution::Fault;
@@ -13,101 +14,96 @@ use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
 impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn evaluate(&mut self, expression: &'p Expression) -> Result<Operand> {
+        let node = self.node(expression);
+        self.evaluate_node(&node)
+    }
+
+    pub(super) fn evaluate_node(&mut self, node: &Node<'p>) -> Result<Operand> {
         self.spend(1)?;
-        let mut result = self.compute(expression);
+        let mut result = match &node.kind {
+            NodeKind::Reference(designator) => self.load_reference(designator),
+            NodeKind::Chain(first, links) => self.chain(first, links),
+            NodeKind::Literal(literal, value) => match value.get() {
+                Some(data) => Ok(data.clone().into()),
+                None => self.literal(literal).map(|data| value.get_or_init(|| data).clone().into()),
+            },
+            // `(x)` is a value, which a later assignment to `x` must not change.
+            NodeKind::Parenthesised(inner) => self.evaluate_node(inner).and_then(|operand| self.detach(operand)),
+            NodeKind::Unary(operator, operand) => {
+                self.evaluate_node(operand).and_then(|operand| self.unary(*operator, operand))
+            }
+            NodeKind::Complex(parts) => self.complex_constant(parts),
+            NodeKind::Substring(string, range) => self.substring_of_constant(string, range),
+            NodeKind::ArrayConstructor(type_spec, values) => self.array_constructor(*type_spec, values),
+            NodeKind::Conditional(choices, otherwise) => self.conditional(choices, otherwise),
+            NodeKind::Passed(_) | NodeKind::NotModelled => self.not_modelled("this form of expression"),
+        };
         if let Ok(operand) = &mut result {
-            W::evaluated(self, expression, operand)?;
+            W::evaluated(self, node.is_watched.then_some(node.syntax), operand)?;
         }
         result
     }
 
-    fn compute(&mut self, expression: &'p Expression) -> Result<Operand> {
-        match &expression.kind {
-            ExpressionKind::Literal(literal) => self.literal(literal).map(Operand::from),
-            ExpressionKind::Reference(reference) => self.load_reference(&reference.parts),
-            ExpressionKind::Parenthesised(inner) => {
-                // `(x)` is a value, which a later assignment to `x` must not change.
-                let operand = self.evaluate(inner)?;
-                self.detach(operand)
-            }
-            ExpressionKind::Unary(operator, operand) => {
-                let operand = self.evaluate(operand)?;
-                self.unary(*operator, operand)
-            }
-            ExpressionKind::Binary(chain) => self.chain(chain),
-            ExpressionKind::Complex(parts) => {
-                let parts = [self.evaluate(&parts.0)?, self.evaluate(&parts.1)?];
-                // `(1, 2d0)` takes the kind of its more precise real part, and `(1, 2)` the default kind.
-                let kinds =
-                    parts.iter().filter_map(|part| if let Type::Real(kind) = part.type_() { Some(kind) } else { None });
-                let kind = kinds.max();
-                self.elemental_intrinsic("cmplx", &parts.map(Some), kind)
-            }
-            ExpressionKind::Substring(string, range) => {
-                let string = self.evaluate(string)?;
-                let view = self.temporary(&string)?;
-                let part = self.substring(&view, range)?;
-                self.load_all(&part)
-            }
-            ExpressionKind::ArrayConstructor { type_spec, values } => {
-                self.array_constructor(type_spec.as_deref(), values)
-            }
-            ExpressionKind::Conditional(choices, otherwise) => {
-                for (condition, value) in choices {
-                    let (holds, trace) = self.condition(condition)?;
-                    self.note_selector(trace);
-                    if holds {
-                        return self.evaluate(value);
-                    }
-                }
-                self.evaluate(otherwise)
-            }
-            ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => self.not_modelled("this form of expression"),
-        }
+    #[cold]
+    fn complex_constant(&mut self, [real, imaginary]: &[Node<'p>; 2]) -> Result<Operand> {
+        let parts = [self.evaluate_node(real)?, self.evaluate_node(imaginary)?];
+        // `(1, 2d0)` takes the kind of its more precise real part, and `(1, 2)` the default kind.
+        let kinds = parts.iter().filter_map(|part| if let Type::Real(kind) = part.type_() { Some(kind) } else { None });
+        let kind = kinds.max();
+        self.elemental_intrinsic("cmplx", &parts.map(Some), kind)
     }
 
-    fn chain(&mut self, chain: &'p Operations) -> Result<Operand> {
-        let span = |first: &Expression, last: &Expression| {
-            camfort_source::Span::new(first.span.start, last.span.end.max(first.span.start))
-        };
-        // `a**b**c` is `a**(b**c)`.
-        if chain.rest[0].0 == BinaryOperator::Power {
-            let operands: SmallVec<&Expression, 2> = chain.operands().collect();
-            let last = operands[operands.len() - 1];
-            let mut result = self.evaluate(last)?;
-            for base in operands.into_iter().rev().skip(1) {
-                let left = self.evaluate(base)?;
-                result = self.binary(BinaryOperator::Power, left, result, span(base, last))?;
-            }
-            return Ok(result);
-        }
+    #[cold]
+    fn substring_of_constant(&mut self, string: &Node<'p>, range: &List<'p>) -> Result<Operand> {
+        let string = self.evaluate_node(string)?;
+        let view = self.temporary(&string)?;
+        let part = self.substring(&view, range)?;
+        self.load_all(&part)
+    }
 
-        let mut result = self.evaluate(&chain.first)?;
-        for (operator, operand) in &chain.rest {
+    #[cold]
+    fn conditional(&mut self, choices: &'p [(Expression, Expression)], otherwise: &'p Expression) -> Result<Operand> {
+        for (condition, value) in choices {
+            let (holds, trace) = self.condition(condition)?;
+            self.note_selector(trace);
+            if holds {
+                return self.evaluate(value);
+            }
+        }
+        self.evaluate(otherwise)
+    }
+
+    fn chain(&mut self, first: &Node<'p>, links: &[Link<'p>]) -> Result<Operand> {
+        let mut result = self.evaluate_node(first)?;
+        for &Link { operator, ref operand, span } in links {
             let is_decided = matches!(
                 (operator, &result),
                 (BinaryOperator::And, Operand::Scalar(Value { data: Data::Logical(false), .. }))
                     | (BinaryOperator::Or, Operand::Scalar(Value { data: Data::Logical(true), .. }))
             );
-            if is_decided && W::skips_operand(self, operand, &mut result.elements_mut()[0]) {
+            if is_decided && W::skips_operand(self, operand.syntax, &mut result.elements_mut()[0]) {
                 continue;
             }
-            let right = match self.evaluate(operand) {
+            let mut other = match self.evaluate_node(operand) {
                 // The result does not need the faulty operand, as in `i <= n .and. a(i) > 0`.
                 Err(halt) if is_decided && matches!(halt.kind, crate::HaltKind::Fault(_)) => continue,
-                right => right?,
+                other => other?,
             };
-            result = self.binary(*operator, result, right, span(&chain.first, operand))?;
+            if operator == BinaryOperator::Power {
+                std::mem::swap(&mut result, &mut other);
+            }
+            result = self.binary(operator, result, other, span)?;
         }
         Ok(result)
     }
 
     pub(crate) fn scalar(&mut self, expression: &'p Expression) -> Result<Value> {
-        match self.evaluate(expression)? {
+        let node = self.node(expression);
+        self.scalar_node(&node)
+    }
+
+    fn scalar_node(&mut self, node: &Node<'p>) -> Result<Value> {
+        match self.evaluate_node(node)? {
             Operand::Scalar(value) => Ok(value),
             Operand::Array(_) => self.fault("an array is used as a scalar"),
         }
@@ -115,8 +111,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Evaluates a subscript, a bound or another integer on which the whole statement depends.
     pub(crate) fn integer(&mut self, expression: &'p Expression) -> Result<Integer> {
-        let value = self.expecting_integer(|machine| machine.scalar(expression))?;
+        let node = self.node(expression);
+        self.integer_node(&node)
+    }
+
+    pub(super) fn integer_node(&mut self, node: &Node<'p>) -> Result<Integer> {
+        let value = self.expecting_integer(|machine| machine.scalar_node(node))?;
         self.as_integer(&value)
+    }
+
+    /// Evaluates a bound or a stride, which has a default.
+    pub(super) fn integer_or(&mut self, node: &Option<Node<'p>>, default: Integer) -> Result<Integer> {
+        node.as_ref().map_or(Ok(default), |node| self.integer_node(node))
     }
 
     /// Runs an evaluation whose result must be an integer. This gives undeclared operands their type.
@@ -153,14 +159,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
     }
 
-    fn literal(&mut self, literal: &'p Literal) -> Result<Data> {
-        // The assumptions share one file id, so the literal's own address identifies it.
-        let key = std::ptr::from_ref(literal);
-        if let Some(data) = self.literals.get(&key) {
-            return Ok(data.clone());
-        }
+    #[cold]
+    fn literal(&mut self, literal: &Literal) -> Result<Data> {
         let text = self.file.text(literal.text);
-        let data = match literal.kind {
+        Ok(match literal.kind {
             LiteralKind::Logical(value) => Data::Logical(value),
             LiteralKind::Character if text.starts_with(['\'', '"']) => {
                 Data::Text(string_contents(text).unwrap_or_default().as_bytes().into())
@@ -182,8 +184,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 Data::Real(Number { float, exact }, kind)
             }
             _ => return self.not_modelled(format!("the constant {text}")),
-        };
-        Ok(self.literals.entry(key).or_insert(data).clone())
+        })
     }
 
     fn literal_type(&mut self, literal: &Literal, category: TypeCategory) -> Result<Type> {
@@ -203,6 +204,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
     }
 
+    #[cold]
     fn array_constructor(&mut self, type_spec: Option<&'p TypeSpec>, items: &'p [Expression]) -> Result<Operand> {
         let mut type_ = type_spec.map(|type_spec| self.type_of_spec(type_spec, None)).transpose()?;
         let mut elements = Vec::new();

@@ -9,7 +9,7 @@ use camfort_syntax::*;
 use super::flow::{Counter, Hidden, Indices, Iteration};
 use super::memory::{Referent, Slot, SlotId};
 use super::world::Event;
-use super::{Frame, Machine, Result, World};
+use super::{Machine, Result, World};
 use crate::program::ExpressionId;
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Type, Value};
@@ -92,7 +92,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Records whether the loop of the present statement runs, given the selectors of its bounds.
     fn record_loop(&mut self, runs: bool) {
-        let bounds = self.join_all(self.selectors.clone());
+        let bounds = self.joined_selectors();
         self.record_decision(runs, bounds);
     }
 
@@ -176,17 +176,16 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Gives a name a new meaning, and returns the previous one.
     pub(crate) fn bind(&mut self, symbol: SymbolId, slot: Slot<'p>) -> Result<(SymbolId, Option<SlotId>)> {
         let slot = self.add_slot(slot)?;
-        Ok((symbol, self.frames[self.frame].slots.insert(symbol, slot)))
+        Ok((symbol, self.rebind(symbol, Some(slot))))
     }
 
     pub(crate) fn restore(&mut self, hidden: Hidden) {
-        let Frame { slots, indices, .. } = &mut self.frames[self.frame];
         for (symbol, previous) in hidden.into_iter().rev() {
+            let indices = &mut self.frames[self.frame].indices;
             if indices.last() == Some(&symbol) {
                 indices.pop();
             }
-            slots.remove(&symbol);
-            slots.extend(previous.map(|slot| (symbol, slot)));
+            self.rebind(symbol, previous);
         }
     }
 

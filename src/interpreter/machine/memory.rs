@@ -40,6 +40,12 @@ impl Dimension {
     pub(crate) fn length(&self) -> i64 {
         self.upper.value.saturating_sub(self.lower.value).saturating_add(1).max(0)
     }
+
+    /// Returns the number of positions from the lower bound to an index.
+    #[inline]
+    pub(crate) fn distance(&self, index: i64) -> i64 {
+        index.saturating_sub(self.lower.value).saturating_mul(self.stride)
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -162,6 +168,12 @@ impl View {
         View { list: self.list.clone(), offset, dimensions, parent: None, assumed_size: None, ..*self }
     }
 
+    /// Returns the element at a position. `call f(a(3))` may pass the rest of the array, so it records its array.
+    pub(crate) fn element_at(array: Rc<View>, position: i64) -> Rc<View> {
+        let element = array.part(position, Vec::new());
+        Rc::new(View { parent: array.is_contiguous().then_some(array), ..element })
+    }
+
     pub(crate) fn element(&self, index: usize) -> View {
         View { substring: self.substring, ..View::contiguous(self.address(index) as i64, self.type_, &[]) }
     }
@@ -252,6 +264,12 @@ impl Slot<'_> {
         if self.allocation.holds { self.view.as_ref() } else { None }
     }
 
+    /// Returns the data, unless the variable is absent or not allocated.
+    #[inline]
+    pub(crate) fn usable_view(&self) -> Option<&Rc<View>> {
+        self.allocated_view().filter(|_| self.presence.holds)
+    }
+
     /// Returns the world's number for the variable's input, unless a statement has given the variable other cells.
     pub(crate) fn current_input(&self) -> Option<usize> {
         if self.is_reassociated { None } else { self.input.map(|(number, _)| number) }
@@ -337,7 +355,7 @@ impl Memory<'_> {
     /// Returns the cells of a variable, unless it is absent or not allocated.
     pub(crate) fn cells_of(&self, referent: &Referent<'_>) -> Option<Rc<View>> {
         match referent {
-            Referent::Whole(slot) => self.slots[*slot].allocated_view().filter(|_| self.slots[*slot].presence.holds),
+            Referent::Whole(slot) => self.slots[*slot].usable_view(),
             Referent::Part(view) => Some(view),
             Referent::Value(_) | Referent::Procedure(_) => None,
         }

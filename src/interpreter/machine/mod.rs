@@ -5,11 +5,11 @@
 //! - *slot*: a variable or a component. It has a view if it is allocated, and a status;
 //! - *frame*: one activation of a procedure, which maps its symbols to slots.
 //!
-//! `memory`, `callee`, `actual` and `flow` define the data, and do not know the machine. `cells`, `variables` and
-//! `records` create it. `references`, `referents`, `expressions`, `operators`, `complex`, `intrinsics` and `algorithms`
-//! evaluate. `control`, `associations`, `loops`, `assignment`, `allocation`, `calls`, `arguments`, `keywords`,
-//! `overloads` and `io` execute. These methods call each other as the language does: an expression has calls, and a
-//! call runs statements.
+//! `memory`, `callee`, `actual` and `flow` define the data, and do not know the machine. `frames`, `cells`,
+//! `variables` and `records` create it. `lowered` prepares expressions, which `references`, `subscripts`, `selectors`,
+//! `referents`, `expressions`, `operators`, `complex`, `intrinsics` and `algorithms` evaluate. `control`,
+//! `associations`, `loops`, `assignment`, `allocation`, `calls`, `arguments`, `keywords`, `overloads` and `io` execute.
+//! These methods call each other as the language does: an expression has calls, and a call runs statements.
 //!
 //! The machine knows only the language, and leaves everything else to its [`World`].
 
@@ -26,78 +26,47 @@ mod complex;
 pub(crate) mod control;
 mod expressions;
 pub(crate) mod flow;
+mod frames;
 mod intrinsics;
 mod io;
 mod keywords;
 pub(crate) mod loops;
+mod lowered;
 pub(crate) mod memory;
 mod operators;
 mod overloads;
 pub(crate) mod records;
 pub(crate) mod references;
 mod referents;
+mod selectors;
+mod subscripts;
 pub(crate) mod variables;
 mod world;
 
 use std::rc::Rc;
 
-use camfort_semantics::names::{ScopeId, SymbolId};
+use camfort_semantics::names::ScopeId;
 use camfort_source::Span;
 use camfort_source::limits::Cutoff;
-use camfort_syntax::{Literal, StatementId, UnitId};
+use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
-use smallvec::SmallVec;
 
-use self::memory::{Memory, RecordType, Referent, SlotId};
+use self::frames::Version;
+pub(crate) use self::frames::{Arguments, Frame};
+use self::lowered::Lowered;
+use self::memory::{Memory, RecordType, SlotId};
+use self::selectors::Selectors;
 pub(crate) use self::world::{Event, Use, World};
 use crate::execution::{Budget, Fault, Halt, HaltKind, Resource};
 use crate::forms::Forms;
 use crate::program::{EntityKey, File, FileId, Program, ProgramUnit, Site, TypeKey, UnitKey};
 use crate::trace::{Step, Trace, Traces};
-use crate::value::{Data, Integer, Operand};
+use crate::value::Integer;
 
 /// The maximum depth of calls, and of declarations that need other declarations.
 const MAX_DEPTH: Cutoff = Cutoff::new(120, "nested calls");
 
 pub(crate) type Result<T> = std::result::Result<T, Box<Halt>>;
-
-/// The source of the values of a frame's dummy arguments.
-pub(crate) enum Arguments<'p> {
-    /// The world supplies them, for the call of the first procedure with this number from 0.
-    Entry(u64),
-    /// The procedure is entered midway, so the world supplies its local variables too.
-    Midway,
-    /// The actual arguments, each with the origin of its selection.
-    Actual(FxHashMap<SymbolId, (Referent<'p>, Trace)>),
-}
-
-pub(crate) struct Frame<'p> {
-    /// The running unit, or `None` if the frame only evaluates declarations or assumptions.
-    pub(crate) unit: Option<UnitId>,
-    pub(crate) file: &'p File,
-    /// The frame of the host procedure.
-    pub(crate) host: Option<usize>,
-    pub(crate) slots: FxHashMap<SymbolId, SlotId>,
-    /// The names that are now the index of a construct, and hide a variable of the unit.
-    indices: SmallVec<SymbolId, 4>,
-    pub(crate) arguments: Arguments<'p>,
-    /// The execution of the call.
-    pub(crate) call: Trace,
-}
-
-impl<'p> Frame<'p> {
-    pub(crate) fn without_unit(file: &'p File) -> Self {
-        Frame {
-            unit: None,
-            file,
-            host: None,
-            slots: FxHashMap::default(),
-            indices: SmallVec::new(),
-            arguments: Arguments::Entry(0),
-            call: Trace::NONE,
-        }
-    }
-}
 
 pub(crate) struct Machine<'p, W> {
     pub(crate) program: &'p Program<'p>,
@@ -107,6 +76,7 @@ pub(crate) struct Machine<'p, W> {
     pub(crate) steps: u64,
     depth: usize,
     pub(crate) frames: Vec<Frame<'p>>,
+    last_version: Version,
     /// The frame, file and statement in which names are looked up.
     pub(crate) frame: usize,
     pub(crate) file: &'p File,
@@ -123,8 +93,7 @@ pub(crate) struct Machine<'p, W> {
     pub(crate) traces: Traces,
     /// The origin of the decisions that led to the present statement.
     pub(crate) control: Trace,
-    /// The origins of the subscripts and pointers that the present statement has used.
-    pub(crate) selectors: SmallVec<Trace, 4>,
+    pub(crate) selectors: Selectors,
     /// The constants and the module, COMMON and saved variables. An entry is `None` while it is being created.
     statics: FxHashMap<EntityKey, Option<SlotId>>,
     /// The variables of each COMMON block, with their positions in it.
@@ -133,7 +102,7 @@ pub(crate) struct Machine<'p, W> {
     record_types: FxHashMap<TypeKey, Rc<RecordType<'p>>>,
     /// The scopes whose local variables are known not to be finalised.
     scopes_without_finalisation: FxHashSet<(FileId, ScopeId)>,
-    literals: FxHashMap<*const Literal, Data>,
+    lowered: Lowered<'p>,
     procedures: FxHashMap<(FileId, ScopeId, &'p str), Option<ProgramUnit<'p>>>,
 }
 
@@ -153,6 +122,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             steps: 0,
             depth: 0,
             frames: vec![Frame::without_unit(entry.file)],
+            last_version: Version::default(),
             frame: 0,
             file: entry.file,
             statement: entry.file.tree.units[entry.id].first,
@@ -163,13 +133,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             forms: Forms::default(),
             traces,
             control: Trace::NONE,
-            selectors: SmallVec::new(),
+            selectors: Selectors::default(),
             statics: FxHashMap::default(),
             common_blocks: FxHashMap::default(),
             applied_data: FxHashSet::default(),
             record_types: FxHashMap::default(),
             scopes_without_finalisation: FxHashSet::default(),
-            literals: FxHashMap::default(),
+            lowered: Lowered::default(),
             procedures: FxHashMap::default(),
         }
     }
@@ -210,7 +180,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let Machine { frame, file, statement, control, .. } = *self;
         let frame_count = self.frames.len();
         let callee_count = self.callees.len();
-        let selectors = std::mem::take(&mut self.selectors);
+        let selectors = self.selectors.interrupt();
         let expects_integer = std::mem::take(&mut self.expects_integer);
 
         self.depth += 1;
@@ -223,7 +193,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.control = control;
         self.frames.truncate(frame_count);
         self.callees.truncate(callee_count);
-        self.selectors = selectors;
+        self.selectors.resume(selectors);
         self.expects_integer = expects_integer;
         result
     }
@@ -244,57 +214,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         })
     }
 
-    pub(crate) fn enter(&mut self, frame: Frame<'p>) {
-        self.frame = self.frames.len();
-        self.file = frame.file;
-        self.frames.push(frame);
-    }
-
     pub(crate) fn join(&mut self, first: Trace, second: Trace) -> Trace {
         self.traces.join(first, second)
     }
 
     pub(crate) fn join_all(&mut self, traces: impl IntoIterator<Item = Trace>) -> Trace {
         traces.into_iter().fold(Trace::NONE, |joined, trace| self.join(joined, trace))
-    }
-
-    /// Records that the present statement depends on a subscript or on a pointer's association.
-    #[inline]
-    pub(crate) fn note_selector(&mut self, trace: Trace) {
-        if trace != Trace::NONE && !self.selectors.iter().rev().take(8).any(|&known| known == trace) {
-            self.selectors.push(trace);
-        }
-    }
-
-    /// Runs `action`, and returns the origin of its selectors, on which the present statement then does not depend.
-    pub(crate) fn with_selector<T>(&mut self, action: impl FnOnce(&mut Self) -> Result<T>) -> Result<(T, Trace)> {
-        let outer_selectors = std::mem::take(&mut self.selectors);
-        let result = action(self);
-        let selectors = std::mem::replace(&mut self.selectors, outer_selectors);
-        Ok((result?, self.join_all(selectors)))
-    }
-
-    /// Lets the elements of an operand depend on a selector. The `k` in `max(a(k), 1.)` then has an effect only if
-    /// `a(k)` has.
-    pub(crate) fn select_elements(&mut self, operand: &mut Operand, selector: Trace) {
-        if selector == Trace::NONE {
-            return;
-        }
-        if operand.elements().iter().all(|value| self.traces.is_constant(value.trace)) {
-            return self.note_selector(selector);
-        }
-        operand.elements_mut().iter_mut().for_each(|value| value.trace = self.traces.select(value.trace, selector));
-    }
-
-    /// Returns the origin of everything but the operands on which the present statement depends.
-    pub(crate) fn context(&mut self) -> Trace {
-        let selectors = std::mem::take(&mut self.selectors);
-        let joined = self.join_all(selectors.iter().copied());
-        // The joined node replaces the selectors, so that they are joined only once.
-        self.selectors = selectors;
-        self.selectors.clear();
-        self.note_selector(joined);
-        self.join(self.control, joined)
     }
 
     /// Adds a node for an execution of the present statement.

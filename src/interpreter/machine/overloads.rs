@@ -10,6 +10,7 @@ use camfort_syntax::*;
 use super::actual::Actual;
 use super::callee::Callee;
 use super::keywords::dummy_names;
+use super::lowered::List;
 use super::memory::{Referent, Storage};
 use super::{Machine, Result, World};
 use crate::program::{DerivedType, Entity, File, TypeKey};
@@ -67,13 +68,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn call_by_name(
         &mut self,
         entity: Entity<'p>,
-        list: Option<&'p ArgumentList>,
+        list: Option<&List<'p>>,
         is_function: bool,
     ) -> Result<Option<Referent<'p>>> {
         let actuals = self.actuals(list)?;
         let name = entity.name();
         let kind = &entity.symbol().kind;
-        let span = list.map_or(self.file.tree.statements[self.statement].span, |list| list.span);
+        let span = list.map_or(self.file.tree.statements[self.statement].span, |list| list.syntax.span);
         let is_overloaded = matches!(kind, SymbolKind::Generic { .. } | SymbolKind::DerivedType);
         if is_overloaded {
             if let Some(callee) = self.specific(name, &actuals) {
@@ -311,7 +312,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         &mut self,
         object: &Referent<'p>,
         name: &'p str,
-        list: Option<&'p ArgumentList>,
+        list: Option<&List<'p>>,
         is_function: bool,
     ) -> Result<Option<Referent<'p>>> {
         let view = self.view_of(object)?;

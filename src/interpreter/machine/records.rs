@@ -225,10 +225,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     /// Replaces the objects in a value by copies, so that later assignments cannot change it.
+    #[inline]
     pub(crate) fn detach(&mut self, operand: Operand) -> Result<Operand> {
-        if !matches!(operand.type_(), Type::Derived(_)) {
-            return Ok(operand);
-        }
+        if matches!(operand.type_(), Type::Derived(_)) { self.copy_objects(&operand) } else { Ok(operand) }
+    }
+
+    fn copy_objects(&mut self, operand: &Operand) -> Result<Operand> {
         let mut elements = operand.elements().to_vec();
         for element in &mut elements {
             if let Data::Record(original, key) = element.data {

@@ -281,8 +281,14 @@ pub(crate) trait World<'p>: Sized {
     /// Returns whether an operand of `.and.` or `.or.` is not evaluated, given that the `result` so far decides.
     fn skips_operand(machine: &mut Machine<'p, Self>, operand: &'p Expression, result: &mut Value) -> bool;
 
-    /// May change the value with which the run continues after an expression has been evaluated.
-    fn evaluated(_: &mut Machine<'p, Self>, _: &Expression, _: &mut Operand) -> Result<()> {
+    /// Returns whether the world may watch the values of an expression. It is asked once in a run.
+    fn watches(_: &Machine<'p, Self>, _: ExpressionId) -> bool {
+        false
+    }
+
+    /// May change the value with which the run continues after an expression has been evaluated. The expression is
+    /// given if it is watched.
+    fn evaluated(_: &mut Machine<'p, Self>, _: Option<&Expression>, _: &mut Operand) -> Result<()> {
         Ok(())
     }
 
@@ -291,7 +297,7 @@ pub(crate) trait World<'p>: Sized {
         Trace::NONE
     }
 
-    /// Like [`World::evaluated`], for an expression that may be a variable.
+    /// Like [`World::evaluated`], for a watched expression that may be a variable.
     fn referred(_: &mut Machine<'p, Self>, _: &Expression, referent: Referent<'p>) -> Result<Referent<'p>> {
         Ok(referent)
     }

@@ -23,7 +23,8 @@ const MAX_BUFFER: Threshold<i64> = 128;
 const MAX_STRING_NODES: Cutoff = Cutoff::new(24, "operations between an input and a comparison of strings");
 
 impl Machine<'_> {
-    #[inline]
+    // Each caller has one kind of event, so only one arm is left there.
+    #[inline(always)]
     pub(super) fn learn(&mut self, event: Event<'_>) {
         let site = self.site();
         let inputs = &mut *self.world.inputs;

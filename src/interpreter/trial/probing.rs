@@ -60,7 +60,7 @@ impl<'p> Machine<'p> {
         }
 
         let probes = self.world.probes.take();
-        let selectors = self.selectors.clone();
+        let selectors = self.selectors.interrupt();
         let boundary = self.world.boundary;
         let violation_count = self.world.execution.violations.len();
         let call_count = self.world.execution.calls.len();
@@ -76,7 +76,7 @@ impl<'p> Machine<'p> {
 
         // The run continues as if the operand had been skipped.
         self.world.probes = probes;
-        self.selectors = selectors;
+        self.selectors.resume(selectors);
         self.world.boundary = boundary;
         self.world.execution.violations.truncate(violation_count);
         self.world.execution.calls.truncate(call_count);

@@ -19,7 +19,7 @@ use crate::machine::memory::{Dimension, Referent, Slot, SlotId, Storage, View};
 use crate::machine::{Event, Use, World};
 use crate::program::{Declaration, Entity, ExpressionId, ProgramUnit};
 use crate::trace::Trace;
-use crate::value::{Integer, Number, Operand, RecordId, Type, Value};
+use crate::value::{Data, Integer, Number, Operand, RecordId, Type, Value};
 
 /// The number of violations after which a run is given up.
 const MAX_VIOLATIONS: Cutoff = Cutoff::new(4000, "subscripts out of bounds in one run");
@@ -30,6 +30,7 @@ impl<'p> World<'p> for Invention<'p> {
     const CHECKS_ARGUMENT_SIZES: bool = true;
     const SEPARATES_ALGORITHMS: bool = true;
 
+    #[inline(always)]
     fn observe(machine: &mut Machine<'p>, event: Event<'_>) {
         machine.learn(event);
     }
@@ -196,8 +197,9 @@ impl<'p> World<'p> for Invention<'p> {
         machine.defer(operator, operands, span)
     }
 
+    #[inline]
     fn typed(machine: &mut Machine<'p>, value: Value, type_: Type) -> Result<Value> {
-        machine.typed(value, type_)
+        if matches!(value.data, Data::Token(_)) { machine.typed(value, type_) } else { Ok(value) }
     }
 
     fn typed_argument(machine: &mut Machine<'p>, value: Value, type_: Type) -> Result<Value> {
@@ -265,9 +267,16 @@ impl<'p> World<'p> for Invention<'p> {
         is_scalar
     }
 
-    fn evaluated(machine: &mut Machine<'p>, expression: &Expression, operand: &mut Operand) -> Result<()> {
-        machine.identify_with_literal(operand);
-        machine.probe_value(expression, operand)
+    fn watches(machine: &Machine<'p>, expression: ExpressionId) -> bool {
+        machine.world.probes.is_none_or(|probes| probes.operands.contains_key(&expression))
+    }
+
+    #[inline]
+    fn evaluated(machine: &mut Machine<'p>, watched: Option<&Expression>, operand: &mut Operand) -> Result<()> {
+        if !machine.world.changes.rounded_literals.is_empty() {
+            machine.identify_with_literal(operand);
+        }
+        watched.map_or(Ok(()), |expression| machine.probe_value(expression, operand))
     }
 
     fn reached_bound(machine: &mut Machine<'p>, bound: ExpressionId) -> Trace {

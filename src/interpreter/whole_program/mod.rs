@@ -222,7 +222,7 @@ impl<'p> World<'p> for Console<'_> {
 
     fn violation(machine: &mut Machine<'p, Self>, _: Integer, fault: Fault) -> Result<()> {
         // The subscript that broke its bound is the latest selector, and so becomes the nearest cause.
-        let cause = machine.join_all(machine.selectors.clone());
+        let cause = machine.joined_selectors();
         let cause = if cause == Trace::NONE { machine.control } else { cause };
         let halt = machine.crash(fault, cause);
         if let Some((_, crash)) = &mut machine.world.crash {

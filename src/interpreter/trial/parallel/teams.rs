@@ -142,7 +142,7 @@ impl<'p> Machine<'p> {
     /// Checks an access in the teams from a depth on. `is_scalar` says that the variable is known to be a scalar.
     pub(super) fn use_in_teams(&mut self, depth: usize, address: usize, mut touch: Touch, is_scalar: bool) {
         if depth < self.world.monitor.teams.len() && !is_scalar {
-            touch.selector = self.join_all(self.selectors.clone());
+            touch.selector = self.joined_selectors();
         }
         for level in depth..self.world.monitor.teams.len() {
             let monitor = &mut self.world.monitor;
