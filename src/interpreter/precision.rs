@@ -57,8 +57,8 @@ impl Precision {
         }
     }
 
-    pub(crate) fn add_operation<'v>(&mut self, operands: impl Iterator<Item = &'v Value>, result: &Value) {
-        let exact = result.data.fingerprint().exact;
+    pub(crate) fn add_operation<'v>(&mut self, operands: impl Iterator<Item = &'v Value>, result: &Data, trace: Trace) {
+        let exact = result.fingerprint().exact;
         let mut short_operands = SmallVec::new();
         for operand in operands {
             // REAL and the like only convert their argument.
@@ -70,11 +70,11 @@ impl Precision {
             }
         }
 
-        let is_wide = result.data.type_().is_wide();
-        if result.trace != Trace::NONE {
-            self.operations.insert(result.trace, Operation { is_wide, short_operands });
+        let is_wide = result.type_().is_wide();
+        if trace != Trace::NONE {
+            self.operations.insert(trace, Operation { is_wide, short_operands });
         } else if is_wide && !short_operands.is_empty() {
-            self.widened.insert(result.data.fingerprint());
+            self.widened.insert(result.fingerprint());
         }
     }
 }

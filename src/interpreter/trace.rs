@@ -144,14 +144,21 @@ impl Traces {
         Traces { nodes: vec![(Step::Join, [Trace::NONE; 2])] }
     }
 
+    #[inline]
+    pub(crate) fn is_recording(&self) -> bool {
+        !self.nodes.is_empty()
+    }
+
+    #[inline(always)]
     pub(crate) fn add(&mut self, step: Step, operands: [Trace; 2]) -> Trace {
-        if self.nodes.is_empty() {
+        if !self.is_recording() {
             return Trace::NONE;
         }
         self.nodes.push((step, operands));
         Trace(self.nodes.len() as u32 - 1)
     }
 
+    #[inline]
     pub(crate) fn join(&mut self, first: Trace, second: Trace) -> Trace {
         match (first, second) {
             (Trace::NONE, only) | (only, Trace::NONE) => only,

@@ -61,6 +61,8 @@ pub struct Number {
 }
 
 impl Number {
+    pub(crate) const ZERO: Number = Number { float: 0.0, exact: Exact::ZERO };
+
     /// Returns the number that has no rounding error.
     pub fn from_float(float: f64) -> Number {
         Number { float, exact: Exact::from_float(float) }
@@ -79,6 +81,7 @@ impl Number {
     }
 
     /// Applies an operation. The exact value of a power is a hash of its operands.
+    #[inline(always)]
     pub(crate) fn apply(self, operation: ArithmeticOperation, other: Number, kind: u8) -> Number {
         let exact = match operation {
             ArithmeticOperation::Add => self.exact + other.exact,
@@ -249,6 +252,27 @@ pub(crate) enum Operand {
 }
 
 impl Operand {
+    /// A placeholder for a result.
+    pub(crate) const NONE: Operand = Operand::Scalar(Value { data: Data::Logical(false), trace: Trace::NONE });
+
+    pub(crate) fn take(&mut self) -> Operand {
+        std::mem::replace(self, Operand::NONE)
+    }
+
+    /// Makes this a scalar.
+    #[inline(always)]
+    pub(crate) fn set(&mut self, data: &Data, trace: Trace) {
+        match (self, data) {
+            (Operand::Scalar(value), &Data::Real(number, kind)) => {
+                *value = Value { data: Data::Real(number, kind), trace }
+            }
+            (Operand::Scalar(value), &Data::Integer(integer, kind)) => {
+                *value = Value { data: Data::Integer(integer, kind), trace }
+            }
+            (operand, _) => *operand = Operand::Scalar(Value { data: data.clone(), trace }),
+        }
+    }
+
     /// Creates an array of the given shape, or a scalar if the shape is empty.
     pub(crate) fn shaped(shape: Vec<Integer>, mut elements: Vec<Value>, type_: Type) -> Operand {
         let scalar = if shape.is_empty() { elements.pop() } else { None };

@@ -17,6 +17,7 @@ impl Exact {
     pub const HALF: Exact = Exact(MODULUS.div_ceil(2));
 
     /// Converts an integer.
+    #[inline]
     pub fn from_integer(value: i64) -> Exact {
         Exact(value.rem_euclid(MODULUS as i64) as u64)
     }
@@ -64,15 +65,34 @@ impl Exact {
         result
     }
 
-    /// Returns the reciprocal by Fermat's little theorem.
+    /// Returns the reciprocal, or 0 for 0. This is the binary form of Euclid's extended algorithm. The prime has 61 bits
+    /// that are all 1, so a division by a power of 2 rotates the bits.
     fn reciprocal(self) -> Exact {
-        self.power(MODULUS as i64 - 2)
+        if self == Exact::ZERO {
+            return self;
+        }
+        // Each factor times the number is congruent to its remainder.
+        let [mut remainder, mut other_remainder] = [self.0, MODULUS];
+        let [mut factor, mut other_factor] = [Exact::ONE, Exact::ZERO];
+        loop {
+            let zeros = remainder.trailing_zeros();
+            remainder >>= zeros;
+            factor = Exact((factor.0 >> zeros | factor.0 << (61 - zeros)) & MODULUS);
+            if remainder == 1 {
+                return factor;
+            }
+            if remainder < other_remainder {
+                (remainder, other_remainder, factor, other_factor) = (other_remainder, remainder, other_factor, factor);
+            }
+            (remainder, factor) = (remainder - other_remainder, factor - other_factor);
+        }
     }
 
     /// Returns an arbitrary sign that obeys the rules for products: a square is positive, and so is either a number or
     /// its negative. This is the Legendre symbol, because the prime is 3 modulo 4.
     pub fn is_positive(self) -> bool {
-        self.power((MODULUS / 2) as i64) == Exact(1)
+        // Euler's criterion, multiplied by the number.
+        self != Exact::ZERO && (0..60).fold(self, |power, _| power * power) == self
     }
 
     /// Returns the residue, from 0 to 2^61 − 2.
@@ -84,6 +104,7 @@ impl Exact {
 impl Add for Exact {
     type Output = Exact;
 
+    #[inline]
     fn add(self, other: Exact) -> Exact {
         let sum = self.0 + other.0;
         Exact(if sum >= MODULUS { sum - MODULUS } else { sum })
@@ -93,6 +114,7 @@ impl Add for Exact {
 impl Neg for Exact {
     type Output = Exact;
 
+    #[inline]
     fn neg(self) -> Exact {
         Exact(if self.0 == 0 { 0 } else { MODULUS - self.0 })
     }
@@ -101,6 +123,7 @@ impl Neg for Exact {
 impl Sub for Exact {
     type Output = Exact;
 
+    #[inline]
     fn sub(self, other: Exact) -> Exact {
         self + -other
     }
@@ -109,6 +132,7 @@ impl Sub for Exact {
 impl Mul for Exact {
     type Output = Exact;
 
+    #[inline]
     fn mul(self, other: Exact) -> Exact {
         let product = u128::from(self.0) * u128::from(other.0);
         Exact(product as u64 & MODULUS) + Exact((product >> 61) as u64)
@@ -135,5 +159,14 @@ mod tests {
         assert_eq!(Exact::from_float(-0.375), -three / Exact::from_integer(8));
         assert_eq!(Exact::from_float(3e20), three * ten.power(20));
         assert_ne!(Exact::from_float(0.3), three / ten);
+    }
+
+    #[test]
+    fn reciprocals_and_signs_agree_with_powers() {
+        let hashes = (1..200_u64).map(|seed| seed.wrapping_mul(0x9e37_79b9_7f4a_7c15));
+        for number in hashes.chain([0, 1, 2, 1 << 60, MODULUS - 1]).map(Exact::from_hash) {
+            assert_eq!(number.reciprocal(), number.power(MODULUS as i64 - 2));
+            assert_eq!(number.is_positive(), number.power((MODULUS / 2) as i64) == Exact::ONE);
+        }
     }
 }

@@ -18,6 +18,9 @@ use crate::obstacle::Obstacle;
 use crate::runs::excerpts::statement_excerpt;
 use crate::{BUDGET, rules};
 
+/// The steps that each edit adds to the budget. They suffice for all runs of a formula on scalars.
+const STEPS_PER_EDIT: u64 = 500_000;
+
 impl<'p> Search<'p> {
     /// Drops the open exercises of the loops that are independent.
     pub(super) fn excuse_independent_loops(&mut self) {
@@ -56,14 +59,15 @@ impl<'p> Search<'p> {
         let excerpts = edits.iter().map(|&sites| statement_excerpt(&variant, sites));
         let Some(excerpts) = excerpts.collect::<Option<Vec<_>>>() else { return };
 
-        // The runs of the whole procedure may have used up their budget, so these have their own.
+        // The runs of the whole procedure may have used up their budget, so these have their own, which grows with
+        // the number of edits.
         let mut searches = Vec::new();
         for excerpt in excerpts {
             let budget = Budget { steps: BUDGET.steps.saturating_sub(shared.steps_alone.get()), ..BUDGET };
             let mut search = Search::with_runner(self.runner.for_statement(excerpt, budget));
             search.accepts_rounding = self.accepts_rounding;
             search.search_excerpt(shared);
-            shared.steps_alone.update(|steps| steps + search.runner.steps);
+            shared.steps_alone.update(|steps| steps + search.runner.steps.saturating_sub(STEPS_PER_EDIT));
             if !search.is_cleared() || search.runner.is_spent() {
                 return self.adopt_difference(search);
             }

@@ -34,9 +34,10 @@ impl<'p> Search<'p> {
         if self.runner.variant.changes_only_directives() {
             return;
         }
+        let start = self.runner.variant.units[New].file.site(excerpt.statements.start);
         let Some(limits) = shared.origins.get_or_init(|| self.origins()).limits(&excerpt.statements) else {
             let reason = "an operand may be NaN or infinite, which no run tries";
-            self.runner.obstacle = Some(Obstacle::new(Cause::UnusualInputs, reason));
+            self.runner.obstacle = Some(Obstacle::new(Cause::UnusualInputs, reason).at(New, start));
             return;
         };
 
@@ -58,6 +59,7 @@ impl<'p> Search<'p> {
                 }
             }
         }
+        self.runner.obstacle = self.runner.obstacle.take().map(|obstacle| obstacle.at(New, start));
     }
 
     fn origins(&self) -> Origins<'p> {

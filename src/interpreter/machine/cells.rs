@@ -8,16 +8,17 @@ use super::memory::{Cell, MAX_ADDRESSES, Slot, UNKNOWN_LENGTH, View, bounds_from
 use super::records::Copying;
 use super::world::{Event, Use};
 use super::{Machine, Result, World};
-use crate::execution::{HaltKind, Resource};
+use crate::execution::Resource;
 use crate::hash::mix;
-use crate::trace::Step;
+use crate::trace::{Step, Trace};
 use crate::value::{Data, Fingerprint, Integer, Number, Operand, SlotId, Type, Value};
 
 impl<'p, W: World<'p>> Machine<'p, W> {
+    #[inline]
     pub(crate) fn reserve(&mut self, bytes: usize) -> Result<()> {
         self.memory.count(bytes);
         let is_exceeded = self.memory.bytes.saturating_add(self.traces.bytes()) > self.budget.bytes;
-        if is_exceeded { Err(self.halt(HaltKind::Budget(Resource::Memory))) } else { Ok(()) }
+        if is_exceeded { Err(self.shortage(Resource::Memory)) } else { Ok(()) }
     }
 
     pub(crate) fn add_slot(&mut self, slot: Slot<'p>) -> Result<SlotId> {
@@ -31,7 +32,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         // An empty array has an address too, so that regions stay in order.
         self.memory.last_address = self.memory.last_address.saturating_add(view.length().max(1));
         if self.memory.last_address >= MAX_ADDRESSES {
-            return Err(self.halt(HaltKind::Budget(Resource::Memory)));
+            return Err(self.shortage(Resource::Memory));
         }
         Ok(Rc::new(view))
     }
@@ -85,6 +86,28 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Ok(value)
     }
 
+    /// Loads a cell of a numeric variable if it has an integer or a real, and returns whether it has.
+    #[inline(always)]
+    pub(super) fn load_number(&mut self, address: usize, result: &mut Operand) -> Result<bool> {
+        match self.memory.cell(address) {
+            Some(&Cell {
+                value: Value { data: ref data @ (Data::Real(..) | Data::Integer(..)), trace },
+                is_written,
+            }) => {
+                result.set(data, trace);
+                self.note_read(address, is_written).map(|()| true)
+            }
+            _ => Ok(false),
+        }
+    }
+
+    /// Reports the read of a cell that has a value.
+    #[inline(always)]
+    pub(super) fn note_read(&mut self, address: usize, is_written: bool) -> Result<()> {
+        W::access(self, address, Use::Read);
+        if is_written { W::check_load(self, address) } else { Ok(()) }
+    }
+
     /// Returns the element with this index in array element order.
     #[inline]
     pub(crate) fn load(&mut self, view: &View, index: usize) -> Result<Value> {
@@ -120,7 +143,24 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     /// Like [`Machine::store`], for a value that is no object, and given the address of the element.
+    #[inline]
     pub(super) fn store_at(&mut self, view: &View, index: usize, address: usize, value: Value) -> Result<()> {
+        let Value { data, trace } = match (&value.data, view.type_) {
+            (&Data::Real(_, kind), Type::Real(declared)) | (&Data::Integer(_, kind), Type::Integer(declared))
+                if kind == declared =>
+            {
+                value
+            }
+            _ => self.assignable(view, address, value)?,
+        };
+        let trace = if self.traces.is_recording() { self.record_store(index, address, &data, trace) } else { trace };
+        *self.memory.cell_mut(address) = Some(Cell { value: Value { data, trace }, is_written: true });
+        self.reserve(0)
+    }
+
+    /// Converts a value to the contents that its assignment gives a cell.
+    #[inline(never)]
+    fn assignable(&mut self, view: &View, address: usize, value: Value) -> Result<Value> {
         let value = W::typed(self, value, view.type_)?;
         if matches!((&value.data, view.type_), (Data::Real(..), Type::Integer(_))) {
             self.observe_truncation([&value].into_iter());
@@ -135,10 +175,17 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             self.note_selector(whole.trace);
             data = Data::Text(text.into());
         }
+        Ok(Value { data, trace: value.trace })
+    }
 
+    /// Reports an assignment before it takes place, and returns the origin of the cell's new value.
+    #[inline(never)]
+    fn record_store(&mut self, index: usize, address: usize, data: &Data, origin: Trace) -> Trace {
         let fingerprint = data.fingerprint();
         W::observe(self, Event::Store(index, fingerprint.exact));
-        let is_new = self.memory.cell(address).is_none_or(|cell| cell.value.data.fingerprint() != fingerprint);
+        let previous = self.memory.cell(address);
+        let is_new = previous.is_none_or(|cell| cell.value.data.fingerprint() != fingerprint);
+        let overwritten = previous.filter(|cell| cell.is_written).map(|cell| cell.value.trace);
         W::access(self, address, if is_new { Use::Write } else { Use::Repetition });
         let step = match data {
             Data::Real(..) | Data::Complex(..) | Data::Undefined(Type::Real(_)) => Step::RealStore(
@@ -148,14 +195,21 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             ),
             _ => Step::Store(self.site(), is_new),
         };
-        let context = self.context();
-        let trace = self.traces.add(step, [value.trace, context]);
-        let previous = self.memory.cell_mut(address).replace(Cell { value: Value { data, trace }, is_written: true });
-        match previous.filter(|cell| cell.is_written) {
-            Some(cell) => W::observe(self, Event::Overwrite(cell.value.trace)),
+        match overwritten {
+            Some(trace) => W::observe(self, Event::Overwrite(trace)),
             None => W::observe(self, Event::FirstStore(address)),
         }
-        self.reserve(0)
+        let context = self.context();
+        self.traces.add(step, [origin, context])
+    }
+
+    /// Converts an integer to a real.
+    #[inline]
+    pub(super) fn integer_as_real(&mut self, integer: Integer, kind: u8) -> Number {
+        if kind == 4 {
+            W::observe(self, Event::SinglePrecision(integer));
+        }
+        Number::from_integer(integer.value, kind)
     }
 
     /// Reports the arguments of an operation that drops a fraction or a multiple, if one is a variable real.
@@ -170,18 +224,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Converts a value as intrinsic assignment does.
     pub(crate) fn convert(&mut self, data: Data, type_: Type) -> Result<Data> {
-        let zero = Number::from_float(0.0);
+        let zero = Number::ZERO;
         Ok(match (data, type_) {
             (Data::Undefined(_), _) => Data::Undefined(type_),
             (Data::Integer(Integer { value, form }, _), Type::Integer(kind)) => {
                 Data::wrapped_integer(Some(value), form, kind)
             }
-            (Data::Integer(integer, _), Type::Real(kind)) => {
-                if kind == 4 {
-                    W::observe(self, Event::SinglePrecision(integer));
-                }
-                Data::Real(Number::from_integer(integer.value, kind), kind)
-            }
+            (Data::Integer(integer, _), Type::Real(kind)) => Data::Real(self.integer_as_real(integer, kind), kind),
             (Data::Integer(integer, _), Type::Complex(kind)) => {
                 Data::Complex([Number::from_integer(integer.value, kind), zero], kind)
             }

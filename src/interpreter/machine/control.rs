@@ -104,7 +104,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         let open_count = open.len();
         let control = self.control;
-        self.execute(id, &self.file.tree.statements[id].kind, open).or_else(|halt| {
+        let flow = match &self.file.tree.statements[id].kind {
+            StatementKind::Assignment { target, value } => self.assign(target, value).map(|()| Flow::After(id)),
+            StatementKind::End { .. } => Ok(Flow::After(id)),
+            kind => self.execute(id, kind, open),
+        };
+        flow.or_else(|halt| {
             open.truncate(open_count);
             self.statement = id;
             self.control = control;
@@ -136,18 +141,15 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Returns the statement after `finished`, which is the start of the next iteration if `finished` ends a loop.
     fn advance(&mut self, finished: StatementId, open: &mut Vec<OpenConstruct<'p>>) -> Result<StatementId> {
-        while let Some(mut construct) = open.pop_if(|construct| construct.last == finished) {
+        while let Some(construct) = open.last_mut().filter(|construct| construct.last == finished) {
             self.statement = construct.first;
             self.control = construct.inner_control;
             self.selectors.clear();
-            let repeats = self.repeat(&mut construct)?;
-            if repeats {
+            if self.repeat(construct)? {
                 construct.iterations = construct.iterations.saturating_add(1);
-                let body = construct.first + 1;
-                open.push(construct);
-                return Ok(body);
+                return Ok(construct.first + 1);
             }
-            self.close(construct);
+            open.pop().into_iter().for_each(|construct| self.close(construct));
         }
         Ok(finished + 1)
     }

@@ -10,6 +10,7 @@ use super::lowered::{Link, List, Node, NodeKind};
 use super::memory::Referent;
 use super::{Machine, Result, World};
 use crate::execution::Fault;
+use crate::trace::Trace;
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
 impl<'p, W: World<'p>> Machine<'p, W> {
@@ -19,29 +20,50 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     pub(super) fn evaluate_node(&mut self, node: &Node<'p>) -> Result<Operand> {
+        let mut result = Operand::NONE;
+        self.evaluate_into(node, &mut result).map(|()| result)
+    }
+
+    /// Evaluates in place, because moving a value costs more than most operations on it.
+    #[inline(always)]
+    fn evaluate_into(&mut self, node: &Node<'p>, result: &mut Operand) -> Result<()> {
         self.spend(1)?;
-        let mut result = match &node.kind {
-            NodeKind::Reference(designator) => self.load_reference(designator),
-            NodeKind::Chain(first, links) => self.chain(first, links),
-            NodeKind::Literal(literal, value) => match value.get() {
-                Some(data) => Ok(data.clone().into()),
-                None => self.literal(literal).map(|data| value.get_or_init(|| data).clone().into()),
-            },
-            // `(x)` is a value, which a later assignment to `x` must not change.
-            NodeKind::Parenthesised(inner) => self.evaluate_node(inner).and_then(|operand| self.detach(operand)),
+        match &node.kind {
+            NodeKind::Reference(designator) => self.load_reference(designator, result)?,
+            NodeKind::Chain(first, links) => self.chain(first, links, result)?,
+            NodeKind::Literal(_, value) if let Some(data) = value.get() => result.set(data, Trace::NONE),
+            NodeKind::Parenthesised(inner) => self.parenthesised(inner, result)?,
+            kind => *result = self.compute(kind)?,
+        }
+        W::evaluated(self, node.is_watched.then_some(node.syntax), result)
+    }
+
+    /// Evaluates `(x)`. That is a value, which a later assignment to `x` must not change.
+    fn parenthesised(&mut self, inner: &Node<'p>, result: &mut Operand) -> Result<()> {
+        self.evaluate_into(inner, result)?;
+        if matches!(result.type_(), Type::Derived(_)) {
+            *result = self.copy_objects(result)?;
+        }
+        Ok(())
+    }
+
+    /// Evaluates the rarer kinds of nodes.
+    #[inline(never)]
+    fn compute(&mut self, kind: &NodeKind<'p>) -> Result<Operand> {
+        match kind {
+            NodeKind::Literal(literal, value) => {
+                self.literal(literal).map(|data| value.get_or_init(|| data).clone().into())
+            }
             NodeKind::Unary(operator, operand) => {
-                self.evaluate_node(operand).and_then(|operand| self.unary(*operator, operand))
+                let operand = self.evaluate_node(operand)?;
+                self.unary(*operator, operand)
             }
             NodeKind::Complex(parts) => self.complex_constant(parts),
             NodeKind::Substring(string, range) => self.substring_of_constant(string, range),
             NodeKind::ArrayConstructor(type_spec, values) => self.array_constructor(*type_spec, values),
             NodeKind::Conditional(choices, otherwise) => self.conditional(choices, otherwise),
-            NodeKind::Passed(_) | NodeKind::NotModelled => self.not_modelled("this form of expression"),
-        };
-        if let Ok(operand) = &mut result {
-            W::evaluated(self, node.is_watched.then_some(node.syntax), operand)?;
+            _ => self.not_modelled("this form of expression"),
         }
-        result
     }
 
     #[cold]
@@ -73,28 +95,47 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.evaluate(otherwise)
     }
 
-    fn chain(&mut self, first: &Node<'p>, links: &[Link<'p>]) -> Result<Operand> {
-        let mut result = self.evaluate_node(first)?;
-        for &Link { operator, ref operand, span } in links {
-            let is_decided = matches!(
-                (operator, &result),
-                (BinaryOperator::And, Operand::Scalar(Value { data: Data::Logical(false), .. }))
-                    | (BinaryOperator::Or, Operand::Scalar(Value { data: Data::Logical(true), .. }))
-            );
-            if is_decided && W::skips_operand(self, operand.syntax, &mut result.elements_mut()[0]) {
+    #[inline(never)]
+    fn chain(&mut self, first: &Node<'p>, links: &[Link<'p>], result: &mut Operand) -> Result<()> {
+        self.evaluate_into(first, result)?;
+        let mut other = Operand::NONE;
+        for link @ &Link { operator, arithmetic, ref operand, span } in links {
+            let Some(operation) = arithmetic else {
+                self.apply_link(link, result)?;
                 continue;
-            }
-            let mut other = match self.evaluate_node(operand) {
-                // The result does not need the faulty operand, as in `i <= n .and. a(i) > 0`.
-                Err(halt) if is_decided && matches!(halt.kind, crate::HaltKind::Fault(_)) => continue,
-                other => other?,
             };
-            if operator == BinaryOperator::Power {
-                std::mem::swap(&mut result, &mut other);
+            self.evaluate_into(operand, &mut other)?;
+            match (&mut *result, &other) {
+                (Operand::Scalar(left), Operand::Scalar(right)) if left.data.is_number() && right.data.is_number() => {
+                    self.apply_arithmetic(operation, left, right, span)?
+                }
+                _ => *result = self.binary(operator, result.take(), other.take(), span)?,
             }
-            result = self.binary(operator, result, other, span)?;
         }
-        Ok(result)
+        Ok(())
+    }
+
+    /// Applies an operator other than `+`, `-`, `*` and `/` to the `result` so far.
+    #[inline(never)]
+    fn apply_link(&mut self, link: &Link<'p>, result: &mut Operand) -> Result<()> {
+        let is_decided = matches!(
+            (link.operator, &result),
+            (BinaryOperator::And, Operand::Scalar(Value { data: Data::Logical(false), .. }))
+                | (BinaryOperator::Or, Operand::Scalar(Value { data: Data::Logical(true), .. }))
+        );
+        if is_decided && W::skips_operand(self, link.operand.syntax, &mut result.elements_mut()[0]) {
+            return Ok(());
+        }
+        let mut other = match self.evaluate_node(&link.operand) {
+            // The result does not need the faulty operand, as in `i <= n .and. a(i) > 0`.
+            Err(halt) if is_decided && matches!(halt.kind, crate::HaltKind::Fault(_)) => return Ok(()),
+            other => other?,
+        };
+        if link.operator == BinaryOperator::Power {
+            std::mem::swap(result, &mut other);
+        }
+        *result = self.binary(link.operator, result.take(), other, link.span)?;
+        Ok(())
     }
 
     pub(crate) fn scalar(&mut self, expression: &'p Expression) -> Result<Value> {
@@ -147,7 +188,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     /// Evaluates a scalar condition, and returns its value and origin.
-    pub(crate) fn condition(&mut self, expression: &'p Expression) -> Result<(bool, crate::trace::Trace)> {
+    pub(crate) fn condition(&mut self, expression: &'p Expression) -> Result<(bool, Trace)> {
         let value = self.scalar(expression).or_else(|halt| W::recover_condition(self, expression, halt))?;
         let Value { data, trace } = W::typed(self, value, Type::Logical)?;
         match data {

@@ -6,7 +6,8 @@ use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use super::lowered::Variable;
-use super::memory::{Referent, SlotId};
+use super::memory::{Referent, SlotId, Storage};
+use super::operators::is_numeric;
 use super::{Machine, World};
 use crate::program::File;
 use crate::trace::Trace;
@@ -24,6 +25,19 @@ pub(crate) enum Arguments<'p> {
 /// Identifies a frame for as long as none of its names changes its meaning.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Version(u64);
+
+/// The meaning of a name in one version of a frame.
+#[derive(Clone, Copy)]
+pub(super) struct Binding {
+    version: Version,
+    pub(super) slot: SlotId,
+    /// The address and the origin of a numeric scalar that is present, and cannot be allocated or associated.
+    pub(super) scalar: Option<(u32, Trace)>,
+}
+
+impl Binding {
+    pub(super) const NONE: Binding = Binding { version: Version(u64::MAX), slot: SlotId::new(0), scalar: None };
+}
 
 pub(crate) struct Frame<'p> {
     /// The running unit, or `None` if the frame only evaluates declarations or assumptions.
@@ -79,22 +93,22 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.frames[self.frame].version = self.last_version;
     }
 
-    /// Returns the slot of a variable that the present frame has used before.
-    #[inline]
-    pub(super) fn known_slot(&self, variable: &Variable) -> Option<SlotId> {
-        let frame = &self.frames[self.frame];
-        match variable.slot.get() {
-            Some((version, slot)) if version == frame.version => Some(slot),
-            _ => frame.look_up(variable),
-        }
+    /// Returns the meaning of a variable that the present frame has used before.
+    #[inline(always)]
+    pub(super) fn binding(&self, variable: &Variable) -> Option<Binding> {
+        let is_current = variable.binding.get().version == self.frames[self.frame].version;
+        (is_current || self.look_up(variable)).then(|| variable.binding.get())
     }
-}
 
-impl Frame<'_> {
     #[inline(never)]
-    fn look_up(&self, variable: &Variable) -> Option<SlotId> {
-        let slot = *self.slots.get(&variable.symbol)?;
-        variable.slot.set(Some((self.version, slot)));
-        Some(slot)
+    fn look_up(&self, variable: &Variable) -> bool {
+        let Frame { slots, version, .. } = &self.frames[self.frame];
+        let Some(&id) = slots.get(&variable.symbol) else { return false };
+        let slot = &self.memory.slots[id];
+        let view = slot.usable_view().filter(|view| slot.storage == Storage::Fixed && view.dimensions.is_empty());
+        let view = view.filter(|view| is_numeric(view.type_));
+        let scalar = view.map(|view| (view.address(0) as u32, slot.allocation.known_origin()));
+        variable.binding.set(Binding { version: *version, slot: id, scalar });
+        true
     }
 }

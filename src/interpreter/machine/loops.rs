@@ -139,11 +139,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         match iteration {
             Iteration::Counted(variable, counter) => {
                 let next = counter.next();
-                if next.is_some() {
+                if next.is_some() && (counter.done == 1 || counter.done == counter.count) {
                     self.control = self.iteration_origin(counter, counter.done, self.control);
                 }
-                // After `do i = 1, n`, the variable is `n + 1`. The store converts it to its kind.
-                self.store(variable, 0, Data::Integer(next.unwrap_or(counter.end()), 8).into())?;
+                // After `do i = 1, n`, the variable is `n + 1`.
+                let Integer { value, form } = next.unwrap_or_else(|| counter.end());
+                let kind = if let Type::Integer(kind) = variable.type_ { kind } else { 8 };
+                self.store_at(variable, 0, variable.address(0), Data::wrapped_integer(Some(value), form, kind).into())?;
                 Ok(next.is_some())
             }
             Iteration::While(None) => Ok(true),

@@ -8,11 +8,11 @@ use std::rc::Rc;
 
 use camfort_semantics::names::{ScopeId, SymbolId, SymbolKind};
 use camfort_source::Span;
+use camfort_syntax::intrinsics::ArithmeticOperation;
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
-use super::frames::Version;
-use super::memory::SlotId;
+use super::frames::Binding;
 use super::{Machine, World};
 use crate::program::{Entity, ExpressionId, TypeKey};
 use crate::value::Data;
@@ -25,6 +25,7 @@ pub(crate) struct Node<'p> {
     pub(super) kind: NodeKind<'p>,
 }
 
+#[repr(u8)]
 pub(super) enum NodeKind<'p> {
     /// Its kind may need a declaration to be executed, so the first use finds the value.
     Literal(&'p Literal, OnceCell<Data>),
@@ -45,6 +46,8 @@ pub(super) enum NodeKind<'p> {
 /// One operation of a chain. Its operand is the right one, except in a power: `a**b**c` is `a**(b**c)`.
 pub(super) struct Link<'p> {
     pub(super) operator: BinaryOperator,
+    /// The operator, if it is `+`, `-`, `*` or `/`.
+    pub(super) arithmetic: Option<ArithmeticOperation>,
     pub(super) operand: Node<'p>,
     /// The text whose value the operation gives.
     pub(super) span: Span,
@@ -56,13 +59,23 @@ pub(crate) struct Designator<'p> {
     pub(super) head: Option<Variable>,
     /// Whether that name denotes data, and not a procedure.
     pub(super) is_data: bool,
+    pub(super) shape: Shape,
     pub(super) parts: Box<[Selector<'p>]>,
 }
 
-/// A symbol, with the slot that it had at its latest use.
+/// The forms of a designator that have a short path.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Shape {
+    Name,
+    /// The name of some data, with one list.
+    Subscripted,
+    Other,
+}
+
+/// A symbol, with the meaning that it had at its latest use.
 pub(super) struct Variable {
     pub(super) symbol: SymbolId,
-    pub(super) slot: Cell<Option<(Version, SlotId)>>,
+    pub(super) binding: Cell<Binding>,
 }
 
 /// One name of a designator, with its lists.
@@ -81,6 +94,7 @@ pub(crate) struct List<'p> {
     pub(super) has_range: bool,
 }
 
+#[repr(u8)]
 pub(super) enum Item<'p> {
     Value(Node<'p>, Option<Offset>),
     /// The lower bound, the upper bound and the stride, as far as they are written.
@@ -151,6 +165,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     fn lower_chain(&self, Operations { first, rest }: &'p Operations) -> NodeKind<'p> {
         let link = |operator, operand, [left, right]: [&Expression; 2]| Link {
             operator,
+            arithmetic: ArithmeticOperation::from_operator(operator).filter(|_| operator != BinaryOperator::Power),
             operand: self.lower(operand),
             span: Span::new(left.span.start, right.span.end.max(left.span.start)),
         };
@@ -176,7 +191,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let symbol = parts.first().and_then(|first| self.file.names.symbol_at(self.statement, first.name.name));
         let parts: Box<[Selector<'p>]> = parts.iter().enumerate().map(selector).collect();
         let is_data = symbol.is_some_and(|id| denotes_data(Entity { file: self.file, id }, parts[0].lists.first()));
-        Designator { head: symbol.map(Variable::new), is_data, parts }
+        let shape = match &parts[..] {
+            [Selector { lists, has_image: false, .. }] if lists.is_empty() => Shape::Name,
+            [Selector { lists, has_image: false, .. }] if lists.len() == 1 && is_data => Shape::Subscripted,
+            _ => Shape::Other,
+        };
+        Designator { head: symbol.map(Variable::new), is_data, shape, parts }
     }
 
     fn lower_list(&self, syntax: &'p ArgumentList) -> List<'p> {
@@ -227,7 +247,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
 impl Variable {
     fn new(symbol: SymbolId) -> Self {
-        Variable { symbol, slot: Cell::new(None) }
+        Variable { symbol, binding: Cell::new(Binding::NONE) }
     }
 }
 
@@ -235,8 +255,7 @@ impl Designator<'_> {
     /// Returns the variable, if the designator is only its name.
     #[inline]
     pub(super) fn as_name(&self) -> Option<&Variable> {
-        let [part] = &self.parts[..] else { return None };
-        self.head.as_ref().filter(|_| part.lists.is_empty() && !part.has_image)
+        self.head.as_ref().filter(|_| self.shape == Shape::Name)
     }
 }
 

@@ -102,6 +102,7 @@ impl View {
 
     /// Returns the address of the element with this index in array element order. Address 0 belongs to no variable, and
     /// takes the accesses of a run that has already violated a bound.
+    #[inline]
     pub(crate) fn address(&self, mut index: usize) -> usize {
         let mut position = self.offset;
         for dimension in &self.dimensions {
@@ -322,7 +323,7 @@ pub(crate) struct Record<'p> {
 
 #[derive(Debug, Default)]
 pub(crate) struct Memory<'p> {
-    pages: Vec<Option<Box<[Option<Cell>]>>>,
+    pages: Vec<Option<Box<[Option<Cell>; PAGE]>>>,
     pub(crate) last_address: usize,
     pub(super) bytes: usize,
 
@@ -341,14 +342,12 @@ impl Memory<'_> {
         self.pages.get(address / PAGE)?.as_ref()?[address % PAGE].as_ref()
     }
 
+    #[inline]
     pub(crate) fn cell_mut(&mut self, address: usize) -> &mut Option<Cell> {
         if self.pages.len() <= address / PAGE {
             self.pages.resize(address / PAGE + 1, None);
         }
-        let page = self.pages[address / PAGE].get_or_insert_with(|| {
-            self.bytes += PAGE * size_of::<Cell>();
-            vec![None; PAGE].into()
-        });
+        let page = self.pages[address / PAGE].get_or_insert_with(|| new_page(&mut self.bytes));
         &mut page[address % PAGE]
     }
 
@@ -371,4 +370,10 @@ impl Memory<'_> {
         let addresses = pages.flat_map(|page| (page * PAGE).max(start)..((page + 1) * PAGE).min(start + length));
         addresses.filter(|&address| self.cell(address).is_some()).collect()
     }
+}
+
+#[cold]
+fn new_page(bytes: &mut usize) -> Box<[Option<Cell>; PAGE]> {
+    *bytes += PAGE * size_of::<Cell>();
+    Box::new([const { None }; PAGE])
 }

@@ -152,6 +152,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.file.names.scope_of(self.statement)
     }
 
+    #[cold]
     pub(crate) fn halt(&self, kind: HaltKind) -> Box<Halt> {
         let callees = self.callees.iter().rev().copied().collect();
         Box::new(Halt { kind, site: self.site(), trace: self.control, callees })
@@ -168,13 +169,19 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     #[inline]
     pub(crate) fn spend(&mut self, steps: usize) -> Result<()> {
         self.steps = self.steps.saturating_add(steps as u64);
-        if self.steps > self.budget.steps { Err(self.halt(HaltKind::Budget(Resource::Steps))) } else { Ok(()) }
+        if self.steps > self.budget.steps { Err(self.shortage(Resource::Steps)) } else { Ok(()) }
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn shortage(&self, resource: Resource) -> Box<Halt> {
+        self.halt(HaltKind::Budget(resource))
     }
 
     /// Runs `action` one level deeper, and then restores the place at which names are looked up.
     pub(crate) fn nested<T>(&mut self, action: impl FnOnce(&mut Self) -> Result<T>) -> Result<T> {
         if MAX_DEPTH.is_exceeded_by(self.depth + 1) {
-            return Err(self.halt(HaltKind::Budget(Resource::Depth)));
+            return Err(self.shortage(Resource::Depth));
         }
 
         let Machine { frame, file, statement, control, .. } = *self;

@@ -131,9 +131,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         span: Span,
     ) -> Result<Value> {
         if let Some(operation) = ArithmeticOperation::from_operator(operator) {
-            if operation == Divide {
-                self.observe_division(left, right);
-            }
             return self.arithmetic(operation, left, right, span);
         }
         let data = match (operator, &left.data, &right.data) {
@@ -213,6 +210,48 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         right: &Value,
         span: Span,
     ) -> Result<Value> {
+        let mut result = left.clone();
+        self.apply_arithmetic(operation, &mut result, right, span).map(|()| result)
+    }
+
+    /// Replaces the left operand of an operation by its result.
+    #[inline(always)]
+    pub(super) fn apply_arithmetic(
+        &mut self,
+        operation: ArithmeticOperation,
+        left: &mut Value,
+        right: &Value,
+        span: Span,
+    ) -> Result<()> {
+        let (first, second, kind) = match (&left.data, &right.data) {
+            (&Data::Real(first, kind), &Data::Real(second, other_kind)) if operation != Power => {
+                (first, second, kind.max(other_kind))
+            }
+            (&Data::Integer(first, _), &Data::Real(second, kind)) if operation != Power => {
+                (self.integer_as_real(first, kind), second, kind)
+            }
+            (&Data::Real(first, kind), &Data::Integer(second, _)) if operation != Power => {
+                (first, self.integer_as_real(second, kind), kind)
+            }
+            _ => return self.other_arithmetic(operation, left, right, span).map(|result| *left = result),
+        };
+        let number = first.apply(operation, second, kind);
+        if self.traces.is_recording() {
+            left.trace = self.record_operation(operation, [left, right], &Data::Real(number, kind), span);
+        }
+        left.data = Data::Real(number, kind);
+        Ok(())
+    }
+
+    /// Applies a power, or an operation whose result is not real.
+    #[inline(never)]
+    fn other_arithmetic(
+        &mut self,
+        operation: ArithmeticOperation,
+        left: &Value,
+        right: &Value,
+        span: Span,
+    ) -> Result<Value> {
         let data = match (operation, &left.data, &right.data) {
             // An integer exponent is not converted to a real: `x**2` is a product, and is valid for negative `x`.
             (Power, &Data::Real(base, kind), Data::Integer(exponent, _)) => {
@@ -223,17 +262,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 Data::Complex(complex_power(base, exponent.value, kind), kind)
             }
             (_, &Data::Integer(first, kind), &Data::Integer(second, other_kind)) => {
+                if operation == Divide {
+                    self.observe_division(left, right);
+                }
                 self.integer_operation(operation, first, second, kind.max(other_kind))
             }
-            (_, &Data::Real(first, kind), &Data::Real(second, other_kind)) if operation != Power => {
-                Data::Real(first.apply(operation, second, kind.max(other_kind)), kind.max(other_kind))
-            }
             _ => match self.promoted(&left.data, &right.data)? {
-                (Data::Real(base, kind), Data::Real(exponent, _)) if operation == Power => {
+                (Data::Real(base, kind), Data::Real(exponent, _)) => {
                     self.real_power(base, exponent, kind, [left.trace, right.trace])
-                }
-                (Data::Real(first, kind), Data::Real(second, _)) => {
-                    Data::Real(first.apply(operation, second, kind), kind)
                 }
                 (Data::Complex(first, kind), Data::Complex(second, _)) => {
                     Data::Complex(complex_operation(operation, first, second, kind), kind)
@@ -242,7 +278,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 _ => return self.not_modelled("an operation on these types"),
             },
         };
+        Ok(Value { trace: self.record_operation(operation, [left, right], &data, span), data })
+    }
 
+    /// Reports an operation, and returns the origin of its result.
+    #[inline(never)]
+    fn record_operation(
+        &mut self,
+        operation: ArithmeticOperation,
+        [left, right]: [&Value; 2],
+        data: &Data,
+        span: Span,
+    ) -> Trace {
         let float = |data: &Data| data.to_float().unwrap_or(f64::from(u8::from(!data.is_zero())));
         let (x, y) = (float(&left.data), float(&right.data));
         let slopes = match operation {
@@ -250,30 +297,37 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Subtract => [1.0, -1.0],
             Multiply => [y, x],
             Divide => [1.0 / y, -x / y / y],
-            Power => [y * proportional_slope(&data, &left.data), x],
+            Power => [y * proportional_slope(data, &left.data), x],
         };
-        let result = self.computed(data, [left.trace, right.trace], slopes, span);
-        if result.data.type_().is_floating() {
-            W::observe(self, Event::Operation(&[left, right], &result));
+        let trace = self.origin(data, [left.trace, right.trace], slopes, span);
+        if data.type_().is_floating() {
+            W::observe(self, Event::Operation(&[left, right], data, trace));
         }
-        if result.trace != Trace::NONE
-            && let Some(lost) = lost_term(operation, [(x, left), (y, right)], &result)
+        if trace != Trace::NONE
+            && let Some(lost) = lost_term(operation, [(x, left), (y, right)], data, trace)
         {
-            W::observe(self, Event::LostTerm(result.trace, lost));
+            W::observe(self, Event::LostTerm(trace, lost));
         }
-        Ok(result)
+        trace
     }
 
     /// Returns the result of an operation with its origin. See [`Step::Operation`] for `slopes`.
     pub(crate) fn computed(&mut self, data: Data, operands: [Trace; 2], slopes: [f64; 2], span: Span) -> Value {
+        Value { trace: self.origin(&data, operands, slopes, span), data }
+    }
+
+    #[inline(always)]
+    fn origin(&mut self, data: &Data, operands: [Trace; 2], slopes: [f64; 2], span: Span) -> Trace {
         if matches!(data, Data::Real(..) | Data::Complex(..)) && operands != [Trace::NONE; 2] {
-            let slopes = if data.is_usable() { slopes } else { [0.0; 2] };
-            let step = Step::Operation(span, data.fingerprint(), slopes.map(Slope::new));
-            return Value { data, trace: self.traces.add(step, operands) };
+            let [first, second] = if data.is_usable() { slopes } else { [0.0; 2] };
+            return self
+                .traces
+                .add(Step::Operation(span, data.fingerprint(), [Slope::new(first), Slope::new(second)]), operands);
         }
-        let [first, second] =
-            [0, 1].map(|side| if slopes[side] == 0.0 { self.traces.outweigh(operands[side]) } else { operands[side] });
-        Value { data, trace: self.join(first, second) }
+        let mut weighed =
+            |side: usize| if slopes[side] == 0.0 { self.traces.outweigh(operands[side]) } else { operands[side] };
+        let (first, second) = (weighed(0), weighed(1));
+        self.join(first, second)
     }
 
     /// Reports a division of an integer by zero.
@@ -395,8 +449,14 @@ fn is_intrinsic_operation(operator: BinaryOperator, left: Type, right: Type) -> 
 }
 
 /// Returns the term that an operation on reals has absorbed, or its result if that has underflowed.
-fn lost_term(operation: ArithmeticOperation, operands: [(f64, &Value); 2], result: &Value) -> Option<LostTerm> {
-    let Data::Real(Number { float, exact }, kind) = result.data else { return None };
+#[inline]
+fn lost_term(
+    operation: ArithmeticOperation,
+    operands: [(f64, &Value); 2],
+    result: &Data,
+    origin: Trace,
+) -> Option<LostTerm> {
+    let &Data::Real(Number { float, exact }, kind) = result else { return None };
     let [larger, smaller] =
         if operands[0].0.abs() < operands[1].0.abs() { [operands[1], operands[0]] } else { operands };
     let least = if kind == 4 { f32::MIN_POSITIVE.into() } else { f64::MIN_POSITIVE };
@@ -407,7 +467,7 @@ fn lost_term(operation: ArithmeticOperation, operands: [(f64, &Value); 2], resul
         }
         // After an underflow, the further factors may come in any order.
         Multiply | Divide | Power if float.abs() < least && exact != Exact::ZERO => {
-            (result.trace, (1e3 * least).copysign(float), smaller.0 != 0.0)
+            (origin, (1e3 * least).copysign(float), smaller.0 != 0.0)
         }
         Add | Subtract | Multiply | Divide | Power => return None,
     };

@@ -230,7 +230,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if matches!(operand.type_(), Type::Derived(_)) { self.copy_objects(&operand) } else { Ok(operand) }
     }
 
-    fn copy_objects(&mut self, operand: &Operand) -> Result<Operand> {
+    pub(super) fn copy_objects(&mut self, operand: &Operand) -> Result<Operand> {
         let mut elements = operand.elements().to_vec();
         for element in &mut elements {
             if let Data::Record(original, key) = element.data {

@@ -4,13 +4,16 @@ use std::rc::Rc;
 
 use camfort_syntax::{Expression, Part};
 
-use super::lowered::{Designator, List, Node, NodeKind, Selector, Variable};
+use super::frames::Binding;
+use super::lowered::{Designator, List, Node, NodeKind, Selector, Shape, Variable};
 use super::memory::{Referent, Slot, SlotId, Status, Storage, View, bounds_from_one};
+use super::operators::is_numeric;
 use super::subscripts::Selected;
 use super::world::Event;
 use super::{Machine, Result, World};
 use crate::execution::Fault;
 use crate::program::Entity;
+use crate::trace::Trace;
 use crate::value::{Data, Integer, Operand, Type};
 
 /// The meaning of a designator. Most elements are only loaded or stored, and so need no view of their own.
@@ -31,37 +34,69 @@ impl<'p> From<Designated<'p>> for Referent<'p> {
 }
 
 impl<'p, W: World<'p>> Machine<'p, W> {
-    /// Returns the value of a designator or a function reference.
-    #[inline]
-    pub(super) fn load_reference(&mut self, designator: &Designator<'p>) -> Result<Operand> {
-        if let Some((slot, view)) = designator.as_name().and_then(|variable| self.known_scalar(variable)) {
-            let view = Rc::clone(view);
-            self.note_use(slot);
-            return self.load_at(&view, view.address_at(view.offset)).map(Operand::Scalar);
+    /// Evaluates a designator or a function reference.
+    #[inline(always)]
+    pub(super) fn load_reference(&mut self, designator: &Designator<'p>, result: &mut Operand) -> Result<()> {
+        match designator.as_name() {
+            Some(variable) => self.load_name(designator, variable, result),
+            None => self.load_designator(designator, result),
         }
-        let (mut operand, selector) = self.with_selector(|machine| match machine.designate(designator)? {
-            Designated::Element(array, position) => {
-                machine.load_at(&array, array.address_at(position)).map(Operand::Scalar)
-            }
-            Designated::Other(Referent::Value(operand)) => Ok(operand),
-            Designated::Other(referent) => {
-                let view = machine.named_view(&referent, designator.parts.last().map_or("", |part| part.name))?;
-                machine.load_all(&view)
-            }
-        })?;
-        self.select_elements(&mut operand, selector);
-        Ok(operand)
     }
 
-    /// Returns a scalar variable that the present frame has used before, if it may be used.
-    #[inline]
-    pub(super) fn known_scalar(&self, variable: &Variable) -> Option<(SlotId, &Rc<View>)> {
-        let slot = self.known_slot(variable)?;
-        Some((slot, self.memory.slots[slot].usable_view().filter(|view| view.dimensions.is_empty())?))
+    #[inline(never)]
+    fn load_name(&mut self, designator: &Designator<'p>, variable: &Variable, result: &mut Operand) -> Result<()> {
+        let Some(Binding { slot, scalar, .. }) = self.binding(variable) else {
+            return self.load_designator(designator, result);
+        };
+        if let Some((address, origin)) = scalar
+            && self.load_number(address as usize, result)?
+        {
+            self.note_selector(origin);
+            return Ok(());
+        }
+        match self.memory.slots[slot].usable_view().filter(|view| view.dimensions.is_empty()).cloned() {
+            Some(view) => {
+                self.note_use(slot);
+                self.load(&view, 0).map(|value| *result = Operand::Scalar(value))
+            }
+            None => self.load_designator(designator, result),
+        }
+    }
+
+    #[inline(never)]
+    fn load_designator(&mut self, designator: &Designator<'p>, result: &mut Operand) -> Result<()> {
+        let outer = self.selectors.interrupt();
+        let outcome = match self.designate(designator) {
+            Ok(Designated::Element(array, position)) => self.load_element(&array, position, result),
+            Ok(Designated::Other(referent)) => self.load_referent(referent, designator).map(|value| *result = value),
+            Err(halt) => Err(halt),
+        };
+        let selector = if outcome.is_ok() { self.joined_selectors() } else { Trace::NONE };
+        self.selectors.resume(outer);
+        self.select_elements(result, selector);
+        outcome
+    }
+
+    #[inline(always)]
+    fn load_element(&mut self, array: &View, position: i64, result: &mut Operand) -> Result<()> {
+        let address = array.address_at(position);
+        if !is_numeric(array.type_) || !self.load_number(address, result)? {
+            *result = Operand::Scalar(self.load_at(array, address)?);
+        }
+        Ok(())
+    }
+
+    #[inline(never)]
+    fn load_referent(&mut self, referent: Referent<'p>, designator: &Designator<'p>) -> Result<Operand> {
+        if let Referent::Value(operand) = referent {
+            return Ok(operand);
+        }
+        let view = self.named_view(&referent, designator.parts.last().map_or("", |part| part.name))?;
+        self.load_all(&view)
     }
 
     /// Records the use of the data of a variable that is present and allocated.
-    #[inline]
+    #[inline(always)]
     pub(super) fn note_use(&mut self, id: SlotId) {
         self.observe_dereference(id);
         self.note_selector(self.memory.slots[id].allocation.known_origin());
@@ -84,7 +119,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     pub(super) fn refer_node(&mut self, node: &Node<'p>) -> Result<Referent<'p>> {
         match &node.kind {
             NodeKind::Reference(designator) => {
-                let referent = self.designate(designator)?.into();
+                let referent = self.refer_designator(designator)?;
                 if node.is_watched { W::referred(self, node.syntax, referent) } else { Ok(referent) }
             }
             NodeKind::Passed(operand) => self.refer_node(operand),
@@ -100,26 +135,30 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Like [`Machine::refer`], but can leave out the last part's lists, which ALLOCATE takes for bounds.
     pub(crate) fn refer_up_to(&mut self, parts: &'p [Part], omits_last_lists: bool) -> Result<Referent<'p>> {
         let designator = self.designator(parts, omits_last_lists);
-        self.designate(&designator).map(Referent::from)
+        self.refer_designator(&designator)
     }
 
-    #[inline]
+    fn refer_designator(&mut self, designator: &Designator<'p>) -> Result<Referent<'p>> {
+        self.designate(designator).map(Referent::from)
+    }
+
+    #[inline(always)]
     pub(super) fn designate(&mut self, designator: &Designator<'p>) -> Result<Designated<'p>> {
         // Most designators are an element of an array that has been used before.
-        if let [Selector { name, lists, has_image: false, .. }] = &designator.parts[..]
-            && let [list] = &lists[..]
-            && designator.is_data
-            && let Some(slot) = designator.head.as_ref().and_then(|variable| self.known_slot(variable))
+        if designator.shape == Shape::Subscripted
+            && let Some(variable) = &designator.head
+            && let Some(Binding { slot, .. }) = self.binding(variable)
             && let Some(array) = self.memory.slots[slot].usable_view().filter(|view| !view.dimensions.is_empty())
         {
             let array = Rc::clone(array);
             self.note_use(slot);
-            return self.subscript(array, list, name);
+            return self.subscript(array, &designator.parts[0].lists[0], designator.parts[0].name);
         }
         self.designate_parts(designator, &designator.parts)
     }
 
     /// Evaluates the first parts of a designator.
+    #[inline(never)]
     pub(super) fn designate_parts(
         &mut self,
         designator: &Designator<'p>,
@@ -152,7 +191,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         designated.map_or_else(|| self.not_modelled("an empty reference"), Ok)
     }
 
-    #[inline]
+    #[inline(always)]
     fn subscript(&mut self, array: Rc<View>, list: &List<'p>, name: &str) -> Result<Designated<'p>> {
         Ok(match self.select_part(&array, list, name)? {
             Selected::Element(position) => Designated::Element(array, position),
@@ -177,7 +216,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         // The names of an assumption are bound in advance, and have no declarations.
         let frame = &self.frames[self.frame];
         if (designator.is_data || frame.unit.is_none() && frame.host.is_none())
-            && let Some(slot) = self.known_slot(variable)
+            && let Some(Binding { slot, .. }) = self.binding(variable)
         {
             return Ok(Referent::Whole(slot));
         }

@@ -45,7 +45,7 @@ impl Selectors {
 
 impl<'p, W: World<'p>> Machine<'p, W> {
     /// Records that the present statement depends on a subscript or on a pointer's association.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn note_selector(&mut self, trace: Trace) {
         if trace != Trace::NONE && !self.selectors.current().iter().rev().take(8).any(|&known| known == trace) {
             self.selectors.traces.push(trace);
@@ -69,11 +69,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Lets the elements of an operand depend on a selector. The `k` in `max(a(k), 1.)` then has an effect only if
     /// `a(k)` has.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn select_elements(&mut self, operand: &mut Operand, selector: Trace) {
-        if selector == Trace::NONE {
-            return;
+        if selector != Trace::NONE {
+            self.add_selection(operand, selector);
         }
+    }
+
+    fn add_selection(&mut self, operand: &mut Operand, selector: Trace) {
         if operand.elements().iter().all(|value| self.traces.is_constant(value.trace)) {
             return self.note_selector(selector);
         }

@@ -2,9 +2,10 @@
 
 use std::rc::Rc;
 
+use super::frames::Binding;
 use super::lowered::{Item, List, Offset};
 use super::memory::{Cell, Dimension, View};
-use super::world::{Event, Use};
+use super::world::Event;
 use super::{Machine, Result, World};
 use crate::execution::Fault;
 use crate::forms::Form;
@@ -66,36 +67,35 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Evaluates a subscript of the common kind, if it is a defined integer within the bounds. Otherwise nothing has
     /// happened, and the subscript needs a [selection](Machine::selection).
-    #[inline]
+    #[inline(always)]
     fn common_index(&mut self, item: &Item<'p>, bounds: &Dimension) -> Result<Option<i64>> {
-        let Item::Value(_, Some(Offset { variable, constant, steps })) = item else { return Ok(None) };
-        let mut index = Integer::constant((*constant).into());
-        let mut source = None;
-        if let Some(variable) = variable {
-            let Some((slot, view)) = self.known_scalar(variable) else { return Ok(None) };
-            let address = view.address_at(view.offset);
-            let Some(&Cell { value: Value { data: Data::Integer(integer, _), trace }, is_written }) =
-                self.memory.cell(address)
-            else {
-                return Ok(None);
+        let &Item::Value(_, Some(Offset { ref variable, constant, steps })) = item else { return Ok(None) };
+        // A larger index could have overflowed its kind.
+        let is_valid =
+            |index: i64| bounds.lower.value <= index && index <= bounds.upper.value && i32::try_from(index).is_ok();
+        let Some(variable) = variable else {
+            return if is_valid(constant.into()) {
+                self.spend(steps.into()).map(|()| Some(constant.into()))
+            } else {
+                Ok(None)
             };
-            index = integer.plus(index.value);
-            source = Some((slot, address, is_written, trace));
-        }
-        if index.value < bounds.lower.value || index.value > bounds.upper.value || i32::try_from(index.value).is_err() {
+        };
+        let Some(Binding { scalar: Some((address, origin)), .. }) = self.binding(variable) else { return Ok(None) };
+        let Some(&Cell { value: Value { data: Data::Integer(integer, _), trace }, is_written }) =
+            self.memory.cell(address as usize)
+        else {
+            return Ok(None);
+        };
+        let index = Integer { value: integer.value.wrapping_add(constant.into()), ..integer };
+        if !is_valid(index.value) {
             return Ok(None);
         }
 
-        self.spend((*steps).into())?;
-        if let Some((slot, address, is_written, trace)) = source {
-            self.note_use(slot);
-            W::access(self, address, Use::Read);
-            if is_written {
-                W::check_load(self, address)?;
-            }
-            self.note_selector(trace);
-            W::observe(self, Event::Subscript(index));
-        }
+        self.spend(steps.into())?;
+        self.note_selector(origin);
+        self.note_read(address as usize, is_written)?;
+        self.note_selector(trace);
+        W::observe(self, Event::Subscript(index));
         Ok(Some(index.value))
     }
 
@@ -141,7 +141,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     /// Returns the element or section of an array that a list of subscripts selects.
-    #[inline]
+    #[inline(always)]
     pub(super) fn select_part(&mut self, view: &View, list: &List<'p>, name: &str) -> Result<Selected> {
         let mut offset = view.offset;
         let mut count = 0;

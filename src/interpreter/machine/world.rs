@@ -56,8 +56,8 @@ pub(crate) enum Event<'e> {
     Truncation(&'e Value, u64),
     /// The result of an operation on reals, by its origin, has lost an operand or has underflowed.
     LostTerm(Trace, LostTerm),
-    /// An operation or an elemental function with these operands has this real or complex result.
-    Operation(&'e [&'e Value], &'e Value),
+    /// An operation or an elemental function with these operands has this real or complex result, with this origin.
+    Operation(&'e [&'e Value], &'e Data, Trace),
     /// A real or complex value is converted to the second.
     Conversion(&'e Data, &'e Data),
     /// The target of this pointer is used or passed on to another.

@@ -3,21 +3,15 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use camfort_project::program::Termination;
 use camfort_project::program::effects::{CodeEffects, EffectSummary, summarise};
-use camfort_semantics::flow::{ends_program, may_jump};
 use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{ProcedureInterface, ScopeId, Storage, SymbolKind};
 use camfort_source::contains_word;
-use camfort_source::limits::{self, Threshold};
-use camfort_syntax::{Intent, Reference, StatementId, StatementKind, statement_ids};
+use camfort_source::limits::{self};
+use camfort_syntax::{Intent, StatementId};
 
 use super::{Entity, File, Program, ProgramUnit};
 use crate::hash::{hash_entity, hash_text};
-
-/// The maximum number of calls between a procedure and the statement with which it ends the program, if it counts as
-/// an error handler. Any other procedure is an ordinary callee, whose calls are compared.
-const MAX_STOP_DEPTH: Threshold = 3;
 
 impl Entity<'_> {
     /// Returns whether the entity belongs to a module or a COMMON block.
@@ -171,48 +165,6 @@ impl Program<'_> {
         let mut dummies = procedure.dummies().into_iter().flatten();
         dummies.any(|dummy| !dummy.symbol().is_input() && self.may_change(procedure, dummy))
     }
-
-    /// Returns whether the branch of a statement goes on to end the program, so that the statement runs at most once.
-    pub fn leads_to_end(&self, file: &File, id: StatementId) -> bool {
-        let tree = &*file.tree;
-        let innermost = |id| tree.construct_ids_around(id).next();
-        let branch = tree.constructs_around(id).next().and_then(|one| Some(one.branch_end(one.branch_header(id)?)));
-        let later = statement_ids(&(id + 1..branch.unwrap_or(id))).take_while(|&later| !may_jump(tree, later));
-        let mut kinds =
-            later.filter(|&later| innermost(later) == innermost(id)).map(|later| (later, &tree.statements[later].kind));
-        self.is_end(file, id, tree.statements[id].kind.executed_statement(), 0)
-            || kinds.any(|(later, kind)| self.is_end(file, later, kind, 0))
-    }
-
-    /// Returns whether a procedure ends the program on every path.
-    pub fn never_returns(&self, procedure: ProgramUnit<'_>) -> bool {
-        self.stops.get_or_compute(&procedure.key(), || limits::ignore(|| self.ends_program(procedure, 0)))
-    }
-
-    /// Returns whether a statement that every call reaches ends the program. `depth` counts the callees on the way.
-    fn ends_program(&self, procedure: ProgramUnit<'_>, depth: usize) -> bool {
-        let (file, tree) = (procedure.file, &*procedure.file.tree);
-        let may_leave = |id| {
-            may_jump(tree, id) || matches!(tree.statements[id].kind.executed_statement(), StatementKind::Return(_))
-        };
-        let reached = procedure.statements().iter().copied().take_while(|&id| !may_leave(id));
-        let mut certain = reached.filter(|&id| tree.constructs_around(id).next().is_none());
-        certain.any(|id| self.is_end(file, id, &tree.statements[id].kind, depth))
-    }
-
-    /// Returns whether a statement, or its action of this `kind`, ends the program.
-    fn is_end(&self, file: &File, id: StatementId, kind: &StatementKind, depth: usize) -> bool {
-        if ends_program(&file.tree, &file.names, id, kind) {
-            return true;
-        }
-        let StatementKind::Call { procedure: Reference { parts, .. }, .. } = kind else { return false };
-        if parts.len() > 1 || depth >= MAX_STOP_DEPTH {
-            return false;
-        }
-        let name = file.text(parts[0].name.name);
-        let callee = self.procedure(file, file.names.scope_of(id), name);
-        callee.map_or_else(|| always_aborts(name), |callee| self.ends_program(callee, depth + 1))
-    }
 }
 
 fn code_effects(file: &File, statements: &[StatementId]) -> CodeEffects {
@@ -223,9 +175,4 @@ fn code_effects(file: &File, statements: &[StatementId]) -> CodeEffects {
 fn has_definable_dummy(function: &ProcedureInterface) -> bool {
     let mut attributes = function.dummies.iter().map(|dummy| &dummy.attributes);
     !function.is_pure && attributes.any(|dummy| dummy.intent != Some(Intent::In) && !dummy.value)
-}
-
-/// Returns whether a library procedure with this lower-case name always ends the program.
-pub(crate) fn always_aborts(name: &str) -> bool {
-    Termination::from_name(name) == Some(Termination::LibraryAbort)
 }

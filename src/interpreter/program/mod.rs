@@ -8,6 +8,7 @@ mod file;
 mod ids;
 mod linkage;
 pub(crate) mod pointers;
+mod stops;
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -29,11 +30,12 @@ use camfort_syntax::*;
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
-pub(crate) use self::callees::{always_aborts, storage_key};
+pub(crate) use self::callees::storage_key;
 pub use self::derived::{Component, DerivedType, TypeKey};
 pub use self::file::{DEFINED_TRANSFERS, Declaration, File, declared_entities};
 pub use self::ids::{ExpressionId, FileId, Site};
 use self::pointers::PointerAssignments;
+pub(crate) use self::stops::always_aborts;
 use crate::machine::variables::is_static;
 
 /// The identity of a [`ProgramUnit`] in its program.
@@ -342,8 +344,8 @@ pub struct Program<'p> {
     own_effects: Memo<UnitKey, Arc<CodeEffects>>,
     summaries: Memo<UnitKey, Arc<EffectSummary>>,
     statement_summaries: Memo<(FileId, Vec<StatementId>), Arc<EffectSummary>>,
-    /// Whether each procedure ends the program on every path.
-    stops: Memo<UnitKey, bool>,
+    /// Whether each procedure ends the program on every path, if some of its arguments are absent.
+    stops: Memo<(UnitKey, Vec<SymbolId>), bool>,
     /// Whether the objects of each type are finalised.
     finalisations: Memo<TypeKey, bool>,
     pointer_assignments: Memo<EntityId, Arc<PointerAssignments>>,

@@ -77,8 +77,8 @@ impl Machine<'_> {
                 self.world.execution.truncations.insert(hash);
             }
             Event::LostTerm(result, lost) => _ = self.world.execution.lost_terms.insert(result, lost),
-            Event::Operation(operands, result) if inputs.scenario.records_precision => {
-                self.world.execution.precision.add_operation(operands.iter().copied(), result)
+            Event::Operation(operands, result, trace) if inputs.scenario.records_precision => {
+                self.world.execution.precision.add_operation(operands.iter().copied(), result, trace)
             }
             Event::Conversion(given, converted) if inputs.scenario.records_precision => {
                 self.world.execution.precision.add_conversion(given, converted)

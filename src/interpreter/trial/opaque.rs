@@ -86,7 +86,9 @@ impl<'p> Machine<'p> {
         let name = callee.body.map_or_else(|| callee.name.to_string(), |body| self.world.environment.shared_name(body));
         let call = self.record_call((&name, kind), observation.outputs, context, side_effects);
         // The call is recorded first, so that the message of `call fatal(text)` is compared too.
-        if callee.body.map_or_else(|| always_aborts(&callee.name), |body| self.program.never_returns(body)) {
+        let keywords = Vec::from_iter(actuals.iter().map(|actual| actual.keyword));
+        let never_returns = |body| self.program.call_never_returns(body, &keywords);
+        if callee.body.map_or_else(|| always_aborts(&callee.name), never_returns) {
             self.watch_failure();
             return Err(self.halt(HaltKind::Stop(1)));
         }

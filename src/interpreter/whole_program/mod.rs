@@ -204,6 +204,7 @@ impl<'f> Console<'f> {
 }
 
 impl<'p> World<'p> for Console<'_> {
+    #[inline(always)]
     fn observe(machine: &mut Machine<'p, Self>, event: Event<'_>) {
         if let Event::DivisionByZero(divisor) = event {
             machine.crash("an integer is divided by zero".into(), divisor);
@@ -246,7 +247,7 @@ impl<'p> World<'p> for Console<'_> {
 
     /// Ends the run after a division by zero.
     fn replace_statement(machine: &mut Machine<'p, Self>) -> Result<Option<Flow>> {
-        machine.world.crash.clone().map_or(Ok(None), |(halt, _)| Err(Box::new(halt)))
+        machine.world.crash.as_ref().map_or(Ok(None), |(halt, _)| Err(Box::new(halt.clone())))
     }
 
     fn recover(machine: &mut Machine<'p, Self>, halt: Box<Halt>) -> Result<Flow> {

@@ -93,7 +93,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     let slopes = [proportional_slope(&data, &values[0].data), 1.0];
                     let result = machine.computed(data, operands, slopes, machine.operation_span);
                     let arguments = smallvec::SmallVec::<_, 3>::from_iter(values);
-                    W::observe(machine, Event::Operation(&arguments, &result));
+                    W::observe(machine, Event::Operation(&arguments, &result.data, result.trace));
                     result
                 }
             })
