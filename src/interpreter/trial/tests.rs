@@ -196,6 +196,30 @@ fn a_call_that_never_returns_ends_the_run() {
 }
 
 #[test]
+fn a_call_ends_the_run_if_only_an_absent_option_lets_it_return() {
+    for (arguments, change, stops) in [
+        ("x", "", true),
+        ("x, .false.", "", false),
+        ("is_fatal=x > 0, x=x", "", false),
+        ("x", "if (x > 0) ends = .false.", false),
+        ("x", "call choose(ends)", false),
+        ("x", "read (*, nml=options)", false),
+        ("x", "if (.not. present(is_fatal)) return", false),
+    ] {
+        let text = format!(
+            "(x)\ninterface\nsubroutine fail(x, is_fatal)\nlogical, optional :: is_fatal\nend\nend interface
+            call fail({arguments})\nend\nsubroutine fail(x, is_fatal)\nlogical, optional :: is_fatal\nlogical :: ends
+            namelist /options/ ends\nends = .true.\nif (present(is_fatal)) ends = is_fatal\n{change}
+            if (ends) then\nprint *, x\nstop\nend if"
+        );
+        with_step(&text, |subject| {
+            let has_stopped = subject.run(None).halt.is_some_and(|halt| matches!(halt.kind, HaltKind::Stop(_)));
+            assert_eq!(has_stopped, stops, "{arguments}: {change}");
+        });
+    }
+}
+
+#[test]
 fn a_skipped_statement_gives_new_values_to_variables_of_every_type() {
     with_step("(x, k, y)\nk = -7\nk = 9*erfc_scaled(x)\ny = erfc_scaled(x)", |subject| {
         assert!(subject.run(None).halt.is_some_and(|halt| matches!(halt.kind, HaltKind::NotModelled(_))));
