@@ -41,8 +41,7 @@ mod term;
 mod verdict;
 mod wording;
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::ops::ControlFlow;
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::OnceLock;
 
@@ -51,7 +50,7 @@ use camfort_diagnostics::counts::counted;
 use camfort_guard::ProgramComparison;
 use camfort_interpreter::execution::Budget;
 use camfort_interpreter::inputs::Assumption;
-use camfort_interpreter::program::{Program, ProgramUnit};
+use camfort_interpreter::program::Program;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::Versions;
 use camfort_project::workspace::words::WordCache;
@@ -72,12 +71,11 @@ pub use self::rules::RULES;
 use self::selection::ChangedProcedure;
 use self::selection::dependents::{DependentSearch, Dependents};
 use self::selection::paths::PathSelection;
-use self::verdict::judgement::judge;
-use self::verdict::{OtherBuild, residence, unmodelled_options, unpaired};
+use self::verdict::{OtherBuild, residence, schedule, unmodelled_options, unpaired};
 pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
 
 /// The steps for all runs of one procedure, and the memory for each. A procedure holds two runs at a time. The budget
-/// does not depend on the other changes, and so neither does the verdict.
+/// of an edited procedure does not depend on the other changes, and so neither does its verdict.
 const BUDGET: Budget = Budget { steps: 30_000_000, bytes: 150 << 20 };
 
 /// The events that a progress bar shows.
@@ -269,7 +267,7 @@ impl ResultComparer<'_> {
         let pairs = Vec::from_iter(programs.map(|programs| ProgramPair::new(programs, &surroundings, files)));
         let tables = Vec::from_iter(pairs.iter().map(ChangeTable::new));
         let procedures = &self.changed_procedures(files, dependents, &tables, selection);
-        let mut results = self.run_all(procedures, &surroundings, progress)?;
+        let mut results = schedule::run_all(self, procedures, &surroundings, progress)?;
 
         verdict::acquit_cleared_procedures(&mut results);
         unpaired::require_callers(procedures, &mut results);
@@ -322,89 +320,4 @@ impl ResultComparer<'_> {
         });
         lists.into_iter().flatten().collect()
     }
-
-    /// Runs the procedures whose own statements changed. Then decides for their callers, which need no run unless a
-    /// changed callee differs, and for the procedures with new arguments, which only their callers can test. That
-    /// includes a procedure that differs although its callers may make up for that.
-    fn run_all(
-        &self,
-        procedures: &[ChangedProcedure<'_>],
-        surroundings: &Surroundings,
-        progress: &mut dyn FnMut(ResultProgress),
-    ) -> anyhow::Result<Vec<ProcedureResult>> {
-        let mut results: BTreeMap<usize, ProcedureResult> = BTreeMap::new();
-        let indices = || (0..procedures.len()).filter(|&index| !procedures[index].has_new_arguments);
-        let (edited, callers): (Vec<usize>, Vec<usize>) =
-            indices().partition(|&index| procedures[index].has_changed_statements);
-        self.run_some(procedures, &edited, &mut results, progress)?;
-
-        // If `step(dx)` becomes `step(rdx)`, it differs on equal arguments, but its callers may now pass `1/dx`.
-        let callers_of = |callee: usize| {
-            edited.iter().copied().filter(move |&caller| procedures[caller].has_changed_call(&procedures[callee]))
-        };
-        let is_unconfirmed = |&index: &usize| {
-            results[&index].verdict == Verdict::Differs
-                && procedures[index].variants[0].signature().assumed_argument().is_some()
-                && callers_of(index).next().is_some()
-        };
-        let unconfirmed = Vec::from_iter(edited.iter().copied().filter(is_unconfirmed));
-        surroundings
-            .unconfirmed_arguments
-            .get_or_init(|| unconfirmed.iter().map(|&index| procedures[index].unit().path()).collect());
-        let repeated = BTreeSet::from_iter(unconfirmed.iter().flat_map(|&index| callers_of(index)));
-        let mut doubtful_callers = Vec::from_iter(repeated.into_iter().filter(|index| !unconfirmed.contains(index)));
-        results.retain(|index, _| !unconfirmed.contains(index));
-
-        for index in callers {
-            if procedures[index].edited_callees.iter().any(|&callee| may_differ(callee, procedures, &results)) {
-                doubtful_callers.push(index);
-            } else {
-                results.insert(index, ProcedureResult::without_runs(&procedures[index]));
-            }
-        }
-        self.run_some(procedures, &doubtful_callers, &mut results, progress)?;
-
-        let rest = (0..procedures.len()).filter(|index| !results.contains_key(index));
-        let through_callers = Vec::from_iter(
-            rest.map(|index| (index, ProcedureResult::from_callers(&procedures[index], results.values()))),
-        );
-        results.extend(through_callers);
-        Ok(results.into_values().collect())
-    }
-
-    /// Runs some procedures in parallel.
-    fn run_some(
-        &self,
-        procedures: &[ChangedProcedure<'_>],
-        indices: &[usize],
-        results: &mut BTreeMap<usize, ProcedureResult>,
-        progress: &mut dyn FnMut(ResultProgress),
-    ) -> anyhow::Result<()> {
-        progress(ResultProgress::Planned(indices.len()));
-        let ResultComparer { assumptions, accepted, .. } = *self;
-        let error = self.driver.for_each(
-            indices,
-            |&index| (index, judge(&procedures[index], assumptions, BUDGET, accepted)),
-            |(index, result)| {
-                progress(ResultProgress::Finished);
-                result.map_or_else(ControlFlow::Break, |result| {
-                    results.insert(index, result);
-                    ControlFlow::Continue(())
-                })
-            },
-        );
-        error.map_or(Ok(()), Err)
-    }
-}
-
-/// Returns whether an edited callee has given other bits, or has no verdict yet. Its callers must then be run.
-fn may_differ(
-    callee: ProgramUnit<'_>,
-    procedures: &[ChangedProcedure<'_>],
-    results: &BTreeMap<usize, ProcedureResult>,
-) -> bool {
-    let is_callee = |unit: ProgramUnit<'_>| unit.file.id == callee.file.id && unit.path() == callee.path();
-    let index = procedures.iter().position(|procedure| is_callee(procedure.unit()));
-    let result = index.and_then(|index| results.get(&index));
-    result.is_none_or(|result| !matches!(result.verdict, Verdict::Same | Verdict::NotCompared))
 }

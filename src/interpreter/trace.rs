@@ -117,7 +117,8 @@ impl Step {
     fn effects(&self) -> [Effect; 2] {
         match *self {
             Step::Operation(_, _, slopes) => {
-                slopes.map(|slope| if slope.0 == 0.0 { Effect::Hidden } else { Effect::Exact })
+                let effect = |slope: Slope| if slope.0 == 0.0 { Effect::Hidden } else { Effect::Exact };
+                [effect(slopes[0]), effect(slopes[1])]
             }
             Step::Arguments => [Effect::Exact; 2],
             Step::Real(_) | Step::RealStore(..) | Step::Selection | Step::Operand(..) | Step::Call(..) => {
@@ -263,6 +264,7 @@ impl Traces {
     }
 
     /// Returns the meaning of a node.
+    #[inline]
     pub fn step(&self, trace: Trace) -> &Step {
         &self.nodes[trace.0 as usize].0
     }
@@ -332,21 +334,23 @@ impl Traces {
 
     /// Returns the nodes that have any effect, the youngest first, each with its strongest effect on one of the
     /// `results`. The effect of a path through the graph is that of its weakest edge.
-    pub fn effects(&self, results: impl IntoIterator<Item = Trace>) -> impl Iterator<Item = (Trace, Effect)> {
+    pub fn effects(&self, results: &[Trace]) -> Vec<(Trace, Effect)> {
         let mut effects = vec![Effect::None; self.nodes.len()];
-        results.into_iter().for_each(|result| effects[result.0 as usize] = Effect::Exact);
-        self.nodes.iter().enumerate().skip(1).rev().filter_map(move |(index, (step, operands))| {
+        results.iter().for_each(|result| effects[result.0 as usize] = Effect::Exact);
+        let mut found = Vec::with_capacity(self.nodes.len());
+        for (index, (step, operands)) in self.nodes.iter().enumerate().skip(1).rev() {
             let is_use = matches!(step, Step::Comparison(_) | Step::Outweighed | Step::Statement(_) | Step::Call(..));
             let effect = effects[index].max(if is_use { Effect::Hidden } else { Effect::None });
             if effect == Effect::None {
-                return None;
+                continue;
             }
             for (operand, edge) in operands.iter().zip(step.effects()) {
                 let known = &mut effects[operand.0 as usize];
                 *known = effect.min(edge).max(*known);
             }
-            Some((Trace(index as u32), effect))
-        })
+            found.push((Trace(index as u32), effect));
+        }
+        found
     }
 
     /// Returns the computed reals that affect the `results`, if only through a comparison or a truncation, the youngest
@@ -356,13 +360,14 @@ impl Traces {
         let mut is_used = vec![false; self.nodes.len()];
         results.iter().for_each(|&result| is_used[self.source(result).0 as usize] = true);
         let mut reals = Vec::new();
-        for (trace, effect) in self.effects(results.iter().copied()) {
+        for (trace, effect) in self.effects(results) {
             let (step, operands) = self.node(trace);
             if effect < Effect::Discrete || matches!(step, Step::Operand(..) | Step::Selection) {
                 continue;
             }
             let exact = step.value().map(|value| value.exact);
-            for source in operands.map(|operand| self.source(operand)) {
+            for &operand in operands {
+                let source = self.source(operand);
                 is_used[source.0 as usize] |= self.step(source).value().is_some_and(|used| Some(used.exact) != exact);
             }
             // A constant has no node where it is written in place, so its assignment must not count either.

@@ -135,7 +135,7 @@ impl Residence<'_> {
             }
         }
 
-        let declared = unit.file.entities().filter(|entity| entity.symbol().scope == unit.scope());
+        let declared = unit.entities().filter(|entity| entity.symbol().scope == unit.scope());
         let on_device = declared.filter(|entity| unit.is_module() && entity.is_declared_on_device());
         paths.extend(on_device.filter_map(|entity| Path::new(&self.program, entity, [].into_iter())));
         let mut seen = FxHashSet::default();

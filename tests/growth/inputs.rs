@@ -213,3 +213,14 @@ pub fn guard_finds_the_stale_use_among_many_that_are_alike(size: usize) -> Vec<W
     }
     runs
 }
+
+pub fn inputs_checks_many_tested_variables(size: usize) -> Vec<Work> {
+    let declarations = each(size, |k| format!("real :: v{k} = 1\nnamelist /run/ v{k}"));
+    let checks = each(size, |k| format!("if (v{k} <= 0) error stop 'v{k}'"));
+    let program = format!("program p\n{declarations}open (10, file='run.nml')\nread (10, nml=run)\n{checks}end\n");
+    let values = format!("&run\n{}v{} = -1\n/\n", each(size - 1, |k| format!("v{k} = 1.5")), size - 1);
+    let folder = Folder::with(&[("a.f90", &program), ("run.nml", &values)]);
+    let (outcome, work) = run_counted(&folder, &["inputs", "--check", "run.nml"]);
+    assert!(outcome.output.contains(&format!("v{} = -1", size - 1)), "{}{}", outcome.output, outcome.notes);
+    vec![work]
+}

@@ -7,6 +7,7 @@
 
 #[path = "../common/mod.rs"]
 mod common;
+mod gate;
 mod guard;
 mod inputs;
 mod stencils;
@@ -20,6 +21,7 @@ use stats_alloc::StatsAlloc;
 
 use common::limited::run_limited;
 use common::{Folder, Ran};
+use gate::*;
 use guard::*;
 use inputs::*;
 use stencils::*;
@@ -101,6 +103,13 @@ fn main() -> ExitCode {
         guard_passes_many_files_with_a_use_at_the_same_position: 100, Linear;
         guard_repairs_many_procedures_of_one_file: 200, Linear;
         guard_repairs_a_long_chain_of_calls: 100, Linear;
+        guard_pairs_many_renamed_procedures: 400, Linear;
+        gate_passes_many_changed_loops: 50, Linear;
+        gate_passes_a_long_chain_of_calls: 100, Linear;
+        gate_passes_many_procedures_of_one_file: 100, Linear;
+        inputs_checks_many_tested_variables: 1_000, Linear;
+        infer_passes_many_arrays_in_one_statement: 100, Linear;
+        stencil_commands_pass_a_chain_of_scalars: 600, Linear;
         stencil_commands_pass_a_long_procedure: 200, Linear;
         stencil_commands_pass_many_loops: 200, Linear;
         stencil_commands_pass_many_independent_options: 200, Linear;

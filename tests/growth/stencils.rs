@@ -95,3 +95,17 @@ pub fn check_passes_many_conditional_accumulations(size: usize) -> Vec<Work> {
     };
     vec![run(&["check"]), run(&["check", "--require"])]
 }
+
+pub fn stencil_commands_pass_a_chain_of_scalars(size: usize) -> Vec<Work> {
+    let links = each(size, |k| format!("w{} = 0.5*w{k} + a(i{:+})", k + 1, k as i64 % 3 - 1));
+    run_commands(&(in_loop(&format!("w0 = a(i+1) - a(i)\n{links}b(i) = w{size}\n")) + "\n"), 0)
+}
+
+pub fn infer_passes_many_arrays_in_one_statement(size: usize) -> Vec<Work> {
+    let arrays = each(size, |k| format!("real :: x{k}(n)"));
+    let terms = each(size, |k| format!("+ x{k}(i+1) - x{k}(i) &"));
+    let text = procedure("step", &format!("{arrays}{}\n", in_loop(&format!("b(i) = 0 &\n{terms}+ 1\n"))));
+    let (outcome, work) = run_counted(&Folder::with(&[("a.f90", &text)]), &["infer", "--diff", "a.f90"]);
+    assert!(outcome.output.lines().any(|line| line.contains("!=") && line.contains(&format!("x{}", size - 1))));
+    vec![work]
+}

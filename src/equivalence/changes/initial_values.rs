@@ -49,7 +49,7 @@ pub(crate) fn check_initial_values(
 fn holders<'p>(program: &'p Program<'p>, files: &[&'p File]) -> FxHashMap<EntityId, Vec<Holder<'p>>> {
     let mut holders: FxHashMap<EntityId, Vec<Holder<'p>>> = FxHashMap::default();
     for unit in files.iter().flat_map(|&file| file.units()) {
-        for name in unit.file.entities().filter(|entity| entity.symbol().scope == unit.scope()).map(Entity::name) {
+        for name in unit.entities().filter(|entity| entity.symbol().scope == unit.scope()).map(Entity::name) {
             let Some(entity) = unit.declared(name) else { continue };
             match program.derived_type(unit.file, unit.scope(), name) {
                 Some(type_) => {

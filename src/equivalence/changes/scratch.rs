@@ -48,8 +48,8 @@ pub(crate) fn is_scratch_of_procedure(variant: &Variant<'_>, versions: [Entity<'
         let mut units = running_units(variant.units[side]).into_iter();
         variable.is_global() && is_plain(variable) && units.all(|unit| is_set_first(&programs[side], unit, variable))
     };
-    Side::enumerate(versions).all(is_candidate)
-        && Side::enumerate(versions).any(|(side, variable)| programs[side].may_change(variant.units[side], variable))
+    Side::enumerate(versions).any(|(side, variable)| programs[side].may_change(variant.units[side], variable))
+        && Side::enumerate(versions).all(is_candidate)
 }
 
 /// Returns whether the project has a main program, and each statement that is seen to read a variable follows one that

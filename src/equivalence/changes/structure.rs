@@ -16,7 +16,7 @@ pub(crate) fn is_procedure(unit: ProgramUnit<'_>) -> bool {
 
 /// Returns a procedure followed by its internal procedures.
 pub(crate) fn with_internal_procedures(unit: ProgramUnit<'_>) -> impl Iterator<Item = ProgramUnit<'_>> {
-    unit.file.units().filter(move |other| other.id == unit.id || unit.file.tree.units[other.id].parent == Some(unit.id))
+    [unit].into_iter().chain(unit.contained())
 }
 
 /// Returns the names that a procedure and its internal procedures call, or may call.

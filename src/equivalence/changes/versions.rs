@@ -281,9 +281,7 @@ impl<'p> ProgramPair<'p> {
                 [same_file.and_then(|path| other.file_at(path)), near]
             }
         };
-        let mut known = files.into_iter().flatten().flat_map(File::units);
-        known
-            .find(|candidate| candidate.path() == *path)
+        (files.into_iter().flatten().find_map(|file| file.unit_with_path(path)))
             .or_else(|| other.unit_at(near.or_else(|| self.edited_files(side.other()).next())?, path.names()))
     }
 }

@@ -40,7 +40,7 @@ impl Effects {
     fn new(run: &Execution, results: impl IntoIterator<Item = Trace>) -> Self {
         let raise = |known: &mut Effect, effect: Effect| *known = effect.max(*known);
         let mut effects = Effects::default();
-        for (trace, effect) in run.traces.effects(results) {
+        for (trace, effect) in run.traces.effects(&Vec::from_iter(results)) {
             match *run.traces.step(trace) {
                 Step::RealStore(site, _, is_new) | Step::Store(site, is_new) => {
                     let statement = effects.statements.entry(site).or_default();

@@ -125,7 +125,7 @@ impl<'p> Runner<'p> {
             running_units(variant.units[side]).into_iter().for_each(|unit| coverage.add_unit(&variant, side, unit));
             coverage
         });
-        Runner::with_coverage(variant, coverage, assumptions, budget)
+        Runner::with_coverage(variant, coverage, variant.differently_used_names(), assumptions, budget)
     }
 
     /// Returns a new runner for one statement that was edited in place. It ignores directives and assumptions.
@@ -133,7 +133,7 @@ impl<'p> Runner<'p> {
         let variant = Variant { standard: None, tests_directives: false, ..self.variant };
         let sites = [Old, New].map(|side| variant.units[side].file.site(excerpt[side].statements.start));
         let coverage = [Old, New].map(|side| self.coverage[side].for_statement(sites[side]));
-        let mut runner = Runner::with_coverage(variant, coverage, &[], budget);
+        let mut runner = Runner::with_coverage(variant, coverage, self.differently_used.clone(), &[], budget);
         runner.is_formula = Side::enumerate(variant.units).all(|(side, unit)| {
             callees_at(unit.file, sites[side].statement).is_empty()
                 && !unit.file.has_implicit_call(sites[side].statement)
@@ -146,10 +146,10 @@ impl<'p> Runner<'p> {
     fn with_coverage(
         variant: Variant<'p>,
         coverage: [Coverage; 2],
+        differently_used: FxHashSet<String>,
         assumptions: &'p [Assumption],
         budget: Budget,
     ) -> Self {
-        let differently_used = variant.differently_used_names();
         let may_reorder_accesses = variant.tests_directives || !differently_used.is_empty();
         Runner {
             variant,

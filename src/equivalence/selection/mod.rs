@@ -22,6 +22,7 @@ use std::cell::LazyCell;
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_project::workspace::Side::{New, Old};
 use camfort_syntax::Intent;
+use rustc_hash::FxHashMap;
 
 use self::cuda::changed_device_use;
 use self::dependents::versions_of;
@@ -35,7 +36,7 @@ use super::cause::Cause;
 use super::changes::files::{FilePair, Files};
 use super::changes::signature::Fate;
 use super::changes::statements::ChangeTable;
-use super::changes::structure::{called_names, callees_at, is_procedure, running_units};
+use super::changes::structure::{called_names, callees_at, is_procedure, running_units, with_internal_procedures};
 use super::changes::variant::Variant;
 use super::obstacle::Obstacle;
 use super::wording::location;
@@ -80,6 +81,16 @@ impl ChangedProcedure<'_> {
         self.unit().key() != callee.unit().key() && self.variants.iter().any(is_call)
     }
 
+    /// Returns whether the procedure has the same text as before, and only depends on an edit elsewhere.
+    pub(crate) fn is_only_dependent(&self) -> bool {
+        let texts = |unit: ProgramUnit<'_>| {
+            let statements = with_internal_procedures(unit).flat_map(ProgramUnit::statements);
+            Vec::from_iter(statements.map(|&id| unit.file.source_text(id).to_vec()))
+        };
+        let has_same_text = |variant: &Variant<'_>| texts(variant.units[Old]) == texts(variant.units[New]);
+        !self.is_unchanged && !self.has_changed_directives && self.variants.iter().all(has_same_text)
+    }
+
     /// Returns the procedure in the new version.
     pub(crate) fn unit(&self) -> ProgramUnit<'_> {
         self.variants[0].units[New]
@@ -97,17 +108,18 @@ pub(crate) fn changed_procedures<'p>(
     let describe = |variants: Vec<_>| find_changes(with_standards(&variants), runs_unchanged);
     let mut procedures = Vec::from_iter(variants_by_procedure(&files.pairs[index], tables).into_iter().map(describe));
 
-    let edited_units = Vec::from_iter(
-        procedures.iter().filter(|procedure| procedure.is_edited()).map(|procedure| procedure.variants[0].units[New]),
-    );
+    let mut edited_units: FxHashMap<_, Vec<_>> = FxHashMap::default();
+    for unit in procedures.iter().filter(|one| one.is_edited()).map(|procedure| procedure.variants[0].units[New]) {
+        edited_units.entry((unit.file.id, unit.name())).or_default().push(unit);
+    }
     for caller in procedures.iter_mut().filter(|procedure| !procedure.has_changed_statements) {
         let unit = caller.variants[0].units[New];
         if unit.file.tree.subprogram(unit.id).is_none() {
             continue;
         }
-        let names = called_names(unit);
-        let is_called = |callee: &&ProgramUnit<'_>| callee.file.id == unit.file.id && names.contains(callee.name());
-        caller.edited_callees = edited_units.iter().filter(is_called).copied().collect();
+        let callees = called_names(unit).into_iter().filter_map(|name| edited_units.get(&(unit.file.id, name)));
+        caller.edited_callees = callees.flatten().copied().collect();
+        caller.edited_callees.sort_by_key(|callee| callee.id);
     }
     procedures.retain(|procedure| {
         procedure.is_edited()
@@ -124,6 +136,7 @@ pub(crate) fn changed_procedures<'p>(
 fn variants_by_procedure<'p>(source: &FilePair, tables: &[&'p ChangeTable<'p>]) -> Vec<Vec<Variant<'p>>> {
     let is_compared = |unit: ProgramUnit<'_>| is_procedure(unit) && unit.host_procedure().is_none();
     let mut all_variants: Vec<Vec<Variant<'p>>> = Vec::new();
+    let mut positions = FxHashMap::default();
     for &table in tables {
         let pair = table.pair;
         let [old_file, new_file] = versions_of(pair.programs, source);
@@ -134,7 +147,8 @@ fn variants_by_procedure<'p>(source: &FilePair, tables: &[&'p ChangeTable<'p>]) 
             if unit.is_module() && changed_device_use(&variant).is_none() {
                 continue;
             }
-            match all_variants.iter_mut().find(|variants| variants[0].units[New].path() == unit.path()) {
+            let position = *positions.entry(unit.path()).or_insert(all_variants.len());
+            match all_variants.get_mut(position) {
                 Some(variants) => variants.push(variant),
                 None => all_variants.push(vec![variant]),
             }

@@ -11,7 +11,6 @@ use camfort_interpreter::program::{ProgramUnit, Site};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::digest;
 use camfort_semantics::identity::UnitPath;
-use camfort_semantics::procedures::FileProcedures;
 use camfort_source::{join_with_and, limits, words};
 use camfort_syntax::StatementKind;
 use rustc_hash::FxHashSet;
@@ -79,7 +78,7 @@ fn search_configurations(
     variants.sort_by_key(|variant| variant.is_malformed());
     for variant in variants {
         // A change that an earlier configuration has tested gets only a few runs, if other code is new here.
-        let has_new_code = tally.add_code(variant);
+        let has_new_code = procedure.variants.len() > 1 && tally.add_code(variant);
         if (result.runs > 0 || !tally.tested.is_empty()) && !tally.has_open_change(variant) {
             if has_new_code {
                 let (searches, _) = Search::new(*variant, assumptions, budget).run_briefly();
@@ -103,6 +102,7 @@ fn search_configurations(
         }
         let (searches, steps) = if procedure.is_unchanged { search.run_briefly() } else { search.run() };
         budget.steps = budget.steps.saturating_sub(steps);
+        result.steps += steps;
         for mut search in searches {
             if let Some(index) = search.runner.failed_assumption
                 && !search.runner.has_passed_assumptions
@@ -201,7 +201,7 @@ impl<'p> Tally<'p> {
     /// A statement that is absent counts too, because another may then keep its value.
     fn add_code(&mut self, variant: &Variant<'p>) -> bool {
         let unit = variant.units[New];
-        let units = FileProcedures::new(&unit.file.tree, &unit.file.names).with_callees(vec![unit.id]);
+        let units = unit.file.procedures().with_callees(vec![unit.id]);
         let statements = units.into_iter().flat_map(|id| ProgramUnit { id, ..unit }.statements());
         let texts = Vec::from_iter(statements.map(|&id| unit.file.source_text(id)));
         self.codes.insert(digest(&(texts, variant.standard.map(|standard| standard.sentinel()))))

@@ -1,6 +1,7 @@
 //! The verdict on one procedure, from its runs in all configurations.
 //!
-//! Entry point: [`judgement::judge`]; result: a [`ProcedureResult`]. `gaps` explains the untested statements, and
+//! Entry point: [`schedule::run_all`]; result: a [`ProcedureResult`] for each, from `judgement`. `gaps` explains the
+//! untested statements, and
 //! `not_compared` writes the finding for an obstacle. The functions here and in `unpaired` then reconcile the results
 //! of callers and callees. `changed_code` records the code that each finding stands for, `causes` keeps one finding for
 //! each edit, and `other_changes` adds the changes that no run tests. `other_builds` compares the verdicts for two
@@ -10,11 +11,12 @@
 mod causes;
 mod changed_code;
 mod gaps;
-pub(super) mod judgement;
+mod judgement;
 mod not_compared;
 mod other_builds;
 mod other_changes;
 pub(super) mod residence;
+pub(super) mod schedule;
 pub(super) mod unmodelled_options;
 pub(super) mod unpaired;
 
@@ -84,6 +86,8 @@ pub struct ProcedureResult {
     pub runs: usize,
     /// The number of those runs that differed by more than rounding, credibly or not.
     differing_runs: usize,
+    /// The steps of all runs.
+    pub(crate) steps: u64,
     /// Whether the runs took a shortcut.
     has_shortcuts: bool,
     /// Whether a kernel was cleared without a run.
@@ -177,6 +181,7 @@ impl ProcedureResult {
             reason: None,
             runs: 0,
             differing_runs: 0,
+            steps: 0,
             has_shortcuts: false,
             has_unrun_kernel: false,
             findings: Vec::new(),

@@ -37,7 +37,8 @@ impl Catalogue {
             catalogue.conditions = StartupConditions::new(collector, failures);
         }
         for group in &mut catalogue.groups {
-            let conditions = |name: &str| catalogue.conditions.texts_for_variable(&group.name, name);
+            let texts = catalogue.conditions.texts_by_variable(&group.name);
+            let conditions = |name: &str| texts.get(name).cloned().unwrap_or_default();
             group.members.iter_mut().for_each(|member| add_conditions(member, member.name.clone(), &conditions));
         }
         catalogue

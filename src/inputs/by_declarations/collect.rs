@@ -57,6 +57,7 @@ impl FileNamelists {
     fn from_configuration(view: &FileView<'_>) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let initial_values = InitialValues::new(tree, resolved);
+        let unparsed = Vec::from_iter(tree.statements.indices().filter(|&id| is_unparsed_namelist(tree, id)));
         let (mut groups, mut symbols) = (Vec::new(), FxHashSet::default());
         for (id, statement) in tree.statements.iter_enumerated() {
             let StatementKind::Namelist(declared_groups) = &statement.kind else { continue };
@@ -74,7 +75,7 @@ impl FileNamelists {
                     declaration: CodeRange::new(view.texts(), name.span),
                     reads: Vec::new(),
                     members: variables.map(with_default).collect(),
-                    may_be_incomplete: may_have_unseen_members(tree, id),
+                    may_be_incomplete: may_have_unseen_members(tree, id, &unparsed),
                 };
                 groups.push((key, group));
             }
@@ -105,16 +106,16 @@ fn may_select_comma(tree: &Tree, kind: &StatementKind) -> bool {
 /// Returns whether the groups of a NAMELIST statement may have further members in source text that could not be
 /// analysed. That text is a missing include file in or directly after the statement, or an unparsed NAMELIST statement
 /// of the same unit.
-fn may_have_unseen_members(tree: &Tree, id: StatementId) -> bool {
+fn may_have_unseen_members(tree: &Tree, id: StatementId, unparsed_namelists: &[StatementId]) -> bool {
     let span = tree.statements[id].span;
     let end = tree.statements.get(id + 1).map_or(span.end, |next| next.span.start);
-    let is_unparsed_namelist = |other_statement: StatementId| {
-        matches!(tree.statements[other_statement].kind, StatementKind::Unparsed(_))
-            && tree.unit_of[other_statement] == tree.unit_of[id]
-            && tree.source.text(&tree.source.statements[other_statement.index()]).starts_with(b"namelist")
-    };
     tree.source.missing_includes.iter().any(|(include, _)| (span.start..end).contains(&include.start))
-        || tree.statements.indices().any(is_unparsed_namelist)
+        || unparsed_namelists.iter().any(|&other| tree.unit_of[other] == tree.unit_of[id])
+}
+
+fn is_unparsed_namelist(tree: &Tree, id: StatementId) -> bool {
+    matches!(tree.statements[id].kind, StatementKind::Unparsed(_))
+        && tree.source.text(&tree.source.statements[id.index()]).starts_with(b"namelist")
 }
 
 /// Recognises a READ of a group, including a group whose declaration is missing.

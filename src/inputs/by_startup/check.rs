@@ -48,6 +48,8 @@ pub(super) struct FileEvaluation<'a> {
     program: &'a ProgramConditions,
     /// For each executed namelist READ, the group of the checked file from which it takes its values.
     sources: Vec<GroupSource<'a>>,
+    /// The values of the file, by the names of their groups and variables.
+    values: FxHashMap<[&'a str; 2], Vec<&'a SuppliedValue>>,
     /// The groups that one run reads from several files, such as a file of defaults and then the user's file.
     layered_groups: FxHashSet<&'a str>,
     assumptions: FxHashMap<SymbolicValue, bool>,
@@ -70,9 +72,21 @@ impl<'a> FileEvaluation<'a> {
             _ => GroupSource::Unknown,
         });
         let (sources, hidden_value) = (sources.collect(), None);
+        let mut values: FxHashMap<_, Vec<_>> = FxHashMap::default();
+        for group in groups {
+            group.values.iter().for_each(|value| values.entry([&*group.name, &*value.name]).or_default().push(value));
+        }
         let (layered_groups, assumptions, cache) = Default::default();
-        let mut evaluation =
-            FileEvaluation { program, sources, layered_groups, assumptions, hidden_value, cache, promotes_reals };
+        let mut evaluation = FileEvaluation {
+            program,
+            sources,
+            values,
+            layered_groups,
+            assumptions,
+            hidden_value,
+            cache,
+            promotes_reals,
+        };
         let mut is_read = FxHashSet::default();
         for (index, read) in program.reads.iter().enumerate() {
             let is_in_file = matches!(evaluation.sources[index], GroupSource::Supplied(_));
@@ -181,7 +195,7 @@ impl<'a> FileEvaluation<'a> {
     ) -> Option<(&'a SuppliedGroup, impl DoubleEndedIterator<Item = &'a SuppliedValue> + use<'a>)> {
         let input = &self.program.inputs[input as usize];
         let GroupSource::Supplied(group) = self.sources[input.read as usize] else { return None };
-        Some((group, group.values.iter().filter(|value| value.name == *input.name)))
+        Some((group, self.values.get(&[&*group.name, &*input.name]).cloned().unwrap_or_default().into_iter()))
     }
 
     /// Returns the value of a namelist variable after the READ of its group. `previous` is the value before the READ.

@@ -5,6 +5,7 @@ use camfort_semantics::expression::NamePath;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use super::values::{SymbolicValue, ValueGraph};
@@ -26,24 +27,36 @@ impl StartupConditions {
         self.reads_by_procedure.get(&key).cloned().unwrap_or_default()
     }
 
-    /// Returns the Fortran text of each condition that mentions a variable of a group. Both names must be in lower
-    /// case, and the variable's name includes its components, as in `grid%nx`. A condition is omitted if a stronger
-    /// one is listed.
-    pub(crate) fn texts_for_variable(&self, group: &str, variable: &str) -> Vec<String> {
-        let mut texts = Vec::new();
+    /// Returns, for the variables of a group, the Fortran text of each condition that mentions them. All names are in
+    /// lower case, and a variable's name includes its components, as in `grid%nx`.
+    pub(crate) fn texts_by_variable(&self, group: &str) -> FxHashMap<&str, Vec<String>> {
+        let mut texts: FxHashMap<&str, Vec<String>> = FxHashMap::default();
         for program in self.programs.iter().filter(|program| program.reads.iter().any(|read| read.group == group)) {
-            let is_match = |&input: &u32| {
-                let input = &program.inputs[input as usize];
-                &*input.name == variable && program.reads[input.read as usize].group == group
-            };
-            let conditions = program.conditions.iter().filter(|condition| condition.is_listed());
-            for condition in conditions.filter(|condition| condition.inputs.iter().any(is_match)) {
-                let is_implied =
-                    || program.conditions.iter().any(|other_condition| other_condition.supersedes(condition));
-                texts.extend(condition.text.clone().filter(|text| !texts.contains(text) && !is_implied()));
+            for condition in program.strongest_conditions() {
+                let inputs = condition.inputs.iter().map(|&input| &program.inputs[input as usize]);
+                for input in inputs.filter(|input| program.reads[input.read as usize].group == group) {
+                    let known = texts.entry(&input.name).or_default();
+                    known.extend(condition.text.clone().filter(|text| !known.contains(text)));
+                }
             }
         }
         texts
+    }
+}
+
+impl ProgramConditions {
+    /// Returns the listed conditions that no other one supersedes.
+    fn strongest_conditions(&self) -> impl Iterator<Item = &StartupCondition> {
+        let mut by_test: FxHashMap<SymbolicValue, Vec<&StartupCondition>> = FxHashMap::default();
+        let listed = self.conditions.iter().filter(|condition| condition.is_listed());
+        for condition in listed.clone() {
+            condition.stated_tests().iter().for_each(|&test| by_test.entry(test).or_default().push(condition));
+        }
+        // A condition that supersedes another has only tests of that one.
+        listed.filter(move |condition| {
+            let mut others = condition.stated_tests().iter().flat_map(|test| &by_test[test]);
+            !others.any(|other| other.supersedes(condition))
+        })
     }
 }
 

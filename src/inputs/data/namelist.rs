@@ -4,7 +4,7 @@
 use super::cursor::{Cursor, DataPosition};
 use super::list::{ListReader, is_blank, is_separator};
 use super::namelist_names::{
-    MAX_NAME_LENGTH, NameFault, NameTargets, NamelistVariable, PeekedName, peek_name, read_name,
+    GroupVariables, MAX_NAME_LENGTH, NameFault, NameTargets, NamelistVariable, PeekedName, peek_name, read_name,
 };
 use super::scanned::{Scanned, ValueFault, ValueFaultKind, text_for_message};
 use crate::expression::DataType;
@@ -76,6 +76,7 @@ pub fn read_group(
         return GroupRead { end: GroupEnd::EndOfFile, io_condition: None };
     }
     let list = ListReader::for_namelist(decimal_comma);
+    let variables = &GroupVariables::new(variables);
     let mut reader =
         GroupReader { cursor, list, variables, on_event, preceding: Preceding::Nothing, io_condition: None };
     let is_closed = reader.read_assignments();
@@ -114,7 +115,7 @@ fn find_group(cursor: &mut Cursor<'_>, group: &str) -> bool {
 struct GroupReader<'g, 'r> {
     cursor: &'g mut Cursor<'r>,
     list: ListReader,
-    variables: &'g [NamelistVariable],
+    variables: &'g GroupVariables<'g>,
     on_event: &'g mut dyn FnMut(NamelistEvent),
     /// The kind of input that precedes the next word.
     preceding: Preceding,
@@ -210,7 +211,7 @@ impl GroupReader<'_, '_> {
         let next_name = peek_name(self.cursor, 0);
         let is_name = next_name.as_ref().is_some_and(|name| {
             is_name_start(name.text.bytes().next().unwrap_or(b' '))
-                && (is_known_name(self.variables, &name.text) || self.is_followed_by_equals(name.first))
+                && (self.variables.has_name(&name.text) || self.is_followed_by_equals(name.first))
         });
         let first = next_name.as_ref().map_or(0, |name| name.first);
         if !is_name {
@@ -248,7 +249,7 @@ impl GroupReader<'_, '_> {
     fn report_invalid_name(&mut self, fault: NameFault, position: DataPosition, word: String) {
         self.emit(match fault {
             NameFault::Unknown(path) => {
-                let is_known = is_known_name(self.variables, path.first_name());
+                let is_known = self.variables.has_name(path.first_name());
                 NamelistEvent::UnknownName(position, if is_known { path.to_string() } else { word.clone() })
             }
             NameFault::Subscript(variable, position, text) => NamelistEvent::Subscript(variable, position, text),
@@ -421,7 +422,7 @@ impl GroupReader<'_, '_> {
         }
         match peek_name(self.cursor, offset) {
             None => Some(IoCondition::EndOfFile),
-            Some(next_name) if is_known_name(self.variables, &next_name.text) => None,
+            Some(next_name) if self.variables.has_name(&next_name.text) => None,
             Some(_) => Some(IoCondition::Error),
         }
     }
@@ -535,7 +536,7 @@ impl GroupReader<'_, '_> {
             let next = end.map(|end| self.offset_after_blank_lines(end));
             return next.is_some_and(|next| self.cursor.peek_at(next) == Some(b'='));
         }
-        let is_known = |next_name: PeekedName| is_known_name(self.variables, &next_name.text);
+        let is_known = |next_name: PeekedName| self.variables.has_name(&next_name.text);
         self.is_followed_by_equals(0) || (!may_be_value && peek_name(self.cursor, 0).is_some_and(is_known))
     }
 
@@ -573,11 +574,6 @@ impl GroupReader<'_, '_> {
         offset = self.offset_after_blank_lines(offset);
         depth == 0 && self.cursor.peek_at(offset) == Some(b'=')
     }
-}
-
-/// Returns whether a variable or structure of the group has this name.
-fn is_known_name(variables: &[NamelistVariable], name: &str) -> bool {
-    variables.iter().any(|variable| variable.name.first_name() == name)
 }
 
 pub(crate) fn is_name_start(byte: u8) -> bool {

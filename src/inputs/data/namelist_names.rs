@@ -1,7 +1,10 @@
 //! Resolves a name in a namelist file, such as `s(2)%v`, to the elements that it denotes. The elements are in the order
 //! in which gfortran's runtime assigns them.
 
+use std::ops::Index;
+
 use camfort_semantics::expression::NamePath;
+use rustc_hash::FxHashMap;
 
 use super::cursor::{Cursor, DataPosition};
 use super::list::{is_blank, is_separator};
@@ -24,6 +27,41 @@ pub struct NamelistVariable {
     pub bounds: Vec<Option<(i64, i64)>>,
     /// The number of dimensions that belong to each part of the name: `[1, 1]` for `s(2)%v(3)`.
     pub dimensions: Vec<usize>,
+}
+
+/// The variables of a group, with an index of their first names.
+pub(super) struct GroupVariables<'v> {
+    all: &'v [NamelistVariable],
+    by_first_name: FxHashMap<&'v str, Vec<usize>>,
+}
+
+impl<'v> GroupVariables<'v> {
+    pub(super) fn new(all: &'v [NamelistVariable]) -> Self {
+        let mut by_first_name: FxHashMap<_, Vec<_>> = FxHashMap::default();
+        for (index, variable) in all.iter().enumerate() {
+            by_first_name.entry(variable.name.first_name()).or_default().push(index);
+        }
+        GroupVariables { all, by_first_name }
+    }
+
+    /// Returns whether a variable or structure of the group has this name.
+    pub(super) fn has_name(&self, name: &str) -> bool {
+        self.by_first_name.contains_key(name)
+    }
+
+    /// Returns the indices of the variables that a path denotes or contains.
+    fn within(&self, path: &NamePath) -> impl Iterator<Item = usize> {
+        let candidates = self.by_first_name.get(path.first_name()).into_iter().flatten().copied();
+        candidates.filter(|&index| self.all[index].name.is_within(path))
+    }
+}
+
+impl Index<usize> for GroupVariables<'_> {
+    type Output = NamelistVariable;
+
+    fn index(&self, index: usize) -> &NamelistVariable {
+        &self.all[index]
+    }
 }
 
 /// A subscript triplet as it is written, with the position of each number.
@@ -137,7 +175,7 @@ pub(super) fn peek_name(cursor: &mut Cursor<'_>, start: usize) -> Option<PeekedN
 /// # Errors
 ///
 /// When the name is faulty. The cursor is then at the fault.
-pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable]) -> Result<NameTargets, NameFault> {
+pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &GroupVariables<'_>) -> Result<NameTargets, NameFault> {
     let mut path = NamePath::default();
     let mut ranges: Vec<Option<Vec<Triplet>>> = Vec::new();
     let mut targets = NameTargets::default();
@@ -195,8 +233,8 @@ struct NamelistNode {
 }
 
 impl NamelistNode {
-    fn from_variables(variables: &[NamelistVariable], path: &NamePath, depth: usize) -> Option<NamelistNode> {
-        let variable = variables.iter().position(|candidate| candidate.name.is_within(path))?;
+    fn from_variables(variables: &GroupVariables<'_>, path: &NamePath, depth: usize) -> Option<NamelistNode> {
+        let variable = variables.within(path).next()?;
         let declaration = &variables[variable];
         let first_dimension = declaration.dimensions.iter().take(depth).sum();
         let rank = declaration.dimensions.get(depth).copied().unwrap_or(0);
@@ -209,7 +247,7 @@ impl NamelistNode {
     }
 
     /// Returns the length of a character variable (`u32::MAX` if unknown), or `None` for any other node.
-    fn character_length(&self, variables: &[NamelistVariable]) -> Option<u32> {
+    fn character_length(&self, variables: &GroupVariables<'_>) -> Option<u32> {
         match variables[self.variable].data_type {
             DataType::Character(length) if self.is_leaf => Some(length.unwrap_or(u32::MAX)),
             _ => None,
@@ -354,7 +392,7 @@ fn read_substring_range(cursor: &mut Cursor<'_>, variable: usize, length: u32) -
 /// The search for the elements that a name with subscripts denotes. The elements of an array of structures are listed
 /// one after the other, each with its components in order. The first subscript varies fastest.
 struct NameExpansion<'e> {
-    variables: &'e [NamelistVariable],
+    variables: &'e GroupVariables<'e>,
     path: &'e NamePath,
     subscripts: &'e [Option<Vec<Triplet>>],
     targets: NameTargets,
@@ -396,7 +434,7 @@ impl NameExpansion<'_> {
     /// Returns the paths of a structure's components: only the component that the input names, or else all of them.
     fn components(&self, name: &NamePath, depth: usize) -> Vec<NamePath> {
         let mut component_paths = Vec::new();
-        for variable in self.variables.iter().filter(|variable| variable.name.is_within(name)) {
+        for variable in self.variables.within(name).map(|index| &self.variables[index]) {
             let Some(last) = variable.name.names().nth(depth + 1) else { continue };
             let component = name.clone().followed_by([last]);
             let is_selected = self.path.is_within(&component) || component.is_within(self.path);

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use camfort_project::program::calls::{FileCalls, ProgramCalls};
 use camfort_project::program::{FailureOptions, InitialValues};
 use camfort_project::workspace::FileView;
-use camfort_semantics::flow::Effects;
+use camfort_semantics::flow::{Effects, FlowPosition};
 use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::names::{Resolved, ScopeId, SymbolId, module_identifier};
 use camfort_semantics::procedures::{FileProcedures, KnownProcedures, ProcedureHeading, dummy_symbols};
@@ -84,7 +84,8 @@ pub(super) struct UnitLowerer<'t> {
     pub nodes: Vec<CodeNode>,
     unit: UnitId,
     pub(super) failures: &'t FailureOptions,
-    effects: Effects,
+    /// The symbols that each statement may change, in the order of the statements.
+    changes: Vec<(SymbolId, FlowPosition)>,
     /// The statements of the program unit, without those of contained procedures.
     pub(super) statements: &'t [StatementId],
     pub(super) path: String,
@@ -118,6 +119,8 @@ impl<'t> UnitLowerer<'t> {
         effects: Effects,
         view: &'t FileView<'_>,
     ) -> Self {
+        let mut changes = effects.changes;
+        changes.sort_by_key(|&(_, position)| position);
         let procedures = &calls.procedures;
         let (tree, resolved) = (procedures.tree, procedures.resolved);
         let statements = procedures.statements(unit);
@@ -131,7 +134,7 @@ impl<'t> UnitLowerer<'t> {
             nodes: Vec::new(),
             unit,
             failures,
-            effects,
+            changes,
             statements,
             path: view.path().display().to_string(),
             calls,
@@ -219,7 +222,7 @@ impl<'t> UnitLowerer<'t> {
         let may_change = !is_main && self.calls.procedures.has_internal_procedures(self.unit);
         for (variable, &symbol) in self.expressions.variables.iter_mut().zip(&self.expressions.root_symbols) {
             let is_local = variable.owner == Owner::Unit(self.expressions.scope);
-            let is_changed = || self.effects.changes.iter().any(|&(candidate, _)| candidate == symbol);
+            let is_changed = || self.changes.iter().any(|&(candidate, _)| candidate == symbol);
             if variable.is_shared && is_local && !may_change && (is_main || !is_changed()) {
                 variable.is_shared = false;
             }
@@ -349,8 +352,11 @@ impl<'t> UnitLowerer<'t> {
 
     /// Returns the symbols that the statements with some indices may change.
     fn changed_in_range(&self, indices: Range<usize>) -> Vec<SymbolId> {
-        let changes = self.effects.changes.iter().filter(|(_, position)| indices.contains(&position.index()));
-        changes.map(|&(symbol, _)| symbol).collect()
+        let start = self.changes.partition_point(|(_, position)| position.index() < indices.start);
+        let changes = self.changes[start..].iter().take_while(|(_, position)| position.index() < indices.end);
+        let mut symbols = Vec::from_iter(changes.map(|&(symbol, _)| symbol));
+        symbols.sort_unstable();
+        symbols
     }
 
     /// Adds a node that makes the values of the symbols unknown.

@@ -125,10 +125,20 @@ impl View {
 
     /// Returns the index in array element order of the element at an address.
     pub(crate) fn index_of(&self, address: usize) -> Option<usize> {
+        if self.list.is_none() && !self.may_have_position(address as i64) {
+            return None;
+        }
         if self.list.is_none() && self.is_contiguous() {
             return address.checked_sub(self.address(0)).filter(|&index| index < self.length());
         }
         (0..self.length()).find(|&index| self.address(index) == address)
+    }
+
+    /// Returns false if a position lies before or after all elements.
+    fn may_have_position(&self, position: i64) -> bool {
+        let reach = |one: &Dimension| one.stride.saturating_abs().saturating_mul(one.length());
+        let reach = self.dimensions.iter().map(reach).fold(0, i64::saturating_add);
+        self.assumed_size.is_some() || position.abs_diff(self.offset) <= reach as u64
     }
 
     /// Returns the address of a position.

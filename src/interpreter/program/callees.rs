@@ -104,8 +104,8 @@ impl Program<'_> {
         let bounds = &procedure.file.tree.units[procedure.id];
         let mut statements = (bounds.first.index() + 1..bounds.last.index()).map(StatementId::new);
         let declarations = dummy.declaring_statements();
-        self.effects(procedure).used.contains(&dummy.id)
-            || statements.any(|id| !declarations.contains(&id) && is_named(id))
+        statements.any(|id| !declarations.contains(&id) && is_named(id))
+            || self.effects(procedure).used.contains(&dummy.id)
     }
 
     /// Returns whether a procedure or one of its known callees has a statement that may change a variable.

@@ -5,12 +5,13 @@ use std::sync::{Arc, OnceLock};
 
 use camfort_project::program::calls::call_site;
 use camfort_semantics::flow::{ImplicitEffect, exited_construct, is_executable, own_statements};
+use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{ExpressionContext, Resolved, ScopeId, SymbolId, SymbolKind};
-use camfort_semantics::procedures::FileProcedures;
+use camfort_semantics::procedures::{FileProcedures, SharedImplicitEffects};
 use camfort_source::limits;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
-use oxc_index::IndexVec;
+use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
@@ -34,6 +35,14 @@ pub struct File {
     pub statements: IndexVec<UnitId, Vec<StatementId>>,
     /// The [units that use a CUDA device](Tree::units_using_device).
     pub(crate) units_using_device: FxHashSet<UnitId>,
+    /// The path of each unit, and the first unit with each path. Interface bodies are not looked up.
+    pub(super) unit_paths: IndexVec<UnitId, UnitPath>,
+    pub(super) units_by_path: FxHashMap<UnitPath, UnitId>,
+    /// The procedures that each unit contains.
+    pub(super) contained: IndexVec<UnitId, Vec<UnitId>>,
+    /// The symbols of each unit and of its constructs.
+    pub(super) symbols: IndexVec<UnitId, Vec<SymbolId>>,
+    implicit_effects: SharedImplicitEffects,
     declarations: FxHashMap<(ScopeId, Name), SmallVec<StatementId, 2>>,
     /// The units by their host's scope, which is `None` for a program unit.
     units: FxHashMap<(Option<ScopeId>, Name), UnitId>,
@@ -148,8 +157,21 @@ impl File {
             }
         }
 
+        let unit_paths: IndexVec<UnitId, _> = tree.units.indices().map(|id| UnitPath::new(&tree, id)).collect();
+        let mut units_by_path = FxHashMap::default();
+        let mut contained = index_vec![Vec::new(); tree.units.len()];
+        for (id, unit) in tree.units.iter_enumerated().filter(|(_, unit)| unit.kind != UnitKind::InterfaceBody) {
+            units_by_path.entry(unit_paths[id].clone()).or_insert(id);
+            unit.parent.into_iter().for_each(|host| contained[host].push(id));
+        }
+
+        let mut symbols = index_vec![Vec::new(); tree.units.len()];
         let mut locals: FxHashMap<ScopeId, Vec<SymbolId>> = FxHashMap::default();
         for (index, symbol) in names.symbols().enumerate() {
+            names
+                .unit_of_scope(symbol.scope)
+                .into_iter()
+                .for_each(|unit| symbols[unit].push(SymbolId::from_usize(index)));
             if matches!(symbol.kind, SymbolKind::Variable) && !symbol.use_associated && !symbol.in_common {
                 locals.entry(symbol.scope).or_default().push(SymbolId::from_usize(index));
             }
@@ -160,6 +182,11 @@ impl File {
             units_using_device: tree.units_using_device().collect(),
             tree,
             names,
+            unit_paths,
+            units_by_path,
+            contained,
+            symbols,
+            implicit_effects: SharedImplicitEffects::default(),
             declarations,
             units,
             interface_bodies,
@@ -172,6 +199,11 @@ impl File {
         }
     }
 
+    /// Returns the procedures of the file, for its static analyses.
+    pub fn procedures(&self) -> FileProcedures<'_> {
+        FileProcedures::new(&self.tree, &self.names).with_shared_effects(self.implicit_effects.clone())
+    }
+
     /// Returns the OpenMP and OpenACC directives.
     pub fn parallel_code(&self) -> &ParallelCode {
         self.parallel_code.get_or_init(|| ParallelCode::new(&self.tree))
@@ -181,7 +213,7 @@ impl File {
     pub fn has_implicit_call(&self, id: StatementId) -> bool {
         let calls = self.implicit_calls.get_or_init(|| {
             limits::ignore(|| {
-                let procedures = FileProcedures::new(&self.tree, &self.names);
+                let procedures = self.procedures();
                 let effects = procedures.implicit_effects(StatementId::new(0)..=self.tree.statements.last_idx());
                 effects.iter().filter(|(_, effect)| *effect == ImplicitEffect::Call).map(|&(id, _)| id).collect()
             })

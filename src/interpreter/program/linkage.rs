@@ -90,7 +90,7 @@ impl File {
 
     /// Returns the unit with a path.
     pub fn unit_with_path(&self, path: &UnitPath) -> Option<ProgramUnit<'_>> {
-        self.units().find(|unit| unit.name() == path.name() && unit.path() == *path)
+        self.units_by_path.get(path).map(|&id| ProgramUnit { file: self, id })
     }
 
     /// Returns the interface that a statement such as `procedure(flux) :: f` names.

@@ -61,7 +61,17 @@ impl<'p> ProgramUnit<'p> {
 
     /// Returns the unit's identity in all files and versions.
     pub fn path(self) -> UnitPath {
-        UnitPath::new(&self.file.tree, self.id)
+        self.file.unit_paths[self.id].clone()
+    }
+
+    /// Returns the procedures that the unit contains.
+    pub fn contained(self) -> impl Iterator<Item = ProgramUnit<'p>> {
+        self.file.contained[self.id].iter().map(move |&id| ProgramUnit { id, ..self })
+    }
+
+    /// Returns an entity for each symbol of the unit and of its constructs.
+    pub fn entities(self) -> impl Iterator<Item = Entity<'p>> {
+        self.file.symbols[self.id].iter().map(move |&id| Entity { file: self.file, id })
     }
 
     /// Returns the unit's own name, which is empty if it has none.
@@ -125,7 +135,7 @@ impl<'p> ProgramUnit<'p> {
 
     /// Analyses the liveness of the unit's variables.
     pub fn liveness(self) -> Liveness<'p> {
-        Liveness::new(Rc::new(FileAccesses::new(&self.file.tree, &self.file.names, OuterConstants::Symbolic)), self.id)
+        Liveness::new(Rc::new(FileAccesses::of_procedures(self.file.procedures(), OuterConstants::Symbolic)), self.id)
     }
 
     /// Returns whether the unit is a module or a submodule.

@@ -10,6 +10,7 @@ use fixedbitset::FixedBitSet;
 use super::contribution::Root;
 use super::describe::is_pointwise;
 use super::lower::{SubroutineCall, has_specifiable_operands, lower_operands};
+use super::parts::is_deep_link;
 use super::search::FlowSearch;
 use super::splice::{SplicedAssignment, may_be_spliced, splice};
 use super::unit::UnitContext;
@@ -41,8 +42,8 @@ impl UnitContext<'_> {
         let values = &self.values;
         let mut search = FlowSearch::new(self);
         let mut visit = |root: &Root, kind| {
-            let formula =
-                if is_pointwise(self, root) { None } else { splice(self, root.position, &root.statement, None) };
+            let has_no_formula = is_deep_link(self, root.position) || is_pointwise(self, root);
+            let formula = if has_no_formula { None } else { splice(self, root.position, &root.statement, None) };
             visit(root, kind, formula);
         };
 
@@ -56,6 +57,12 @@ impl UnitContext<'_> {
                 continue;
             }
             let kind = if has_user[position.index()] { RootKind::Accumulation } else { RootKind::Assignment };
+            if is_deep_link(self, position)
+                && let Some(statement) = self.assignment(position)
+            {
+                visit(&Root::without_inflow(position, statement, true), kind);
+                continue;
+            }
             let mut root = search.contributions(position);
             if !is_within_limits(&root) {
                 root.contributions.retain(|contribution| contribution.position == position);

@@ -3,8 +3,10 @@
 //! Each part may depend on all the earlier ones, as the terms of a running sum do, so their cost is quadratic. Where
 //! that meets a limit, the scalars with the most assignments give way, and the other parts keep their comments.
 
-use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::flow::{FlowPosition, VariableId};
 use camfort_source::limits::{Cutoff, Threshold};
+use fixedbitset::FixedBitSet;
+use rustc_hash::FxHashMap;
 
 use super::contribution::{Contribution, Root};
 use super::describe::has_no_offset;
@@ -18,9 +20,37 @@ const MAX_PARTS: Cutoff = Cutoff::new(1024, "assignments to scalars that flow to
 /// earlier ones, so their cost is quadratic.
 pub(super) const MAX_SHORT_SUM: Threshold = 32;
 
+/// The most scalars that lead one after another to a part that is described. No formula is that deep.
+const MAX_CHAIN_DEPTH: Threshold = 128;
+
+/// Returns whether an assignment lies deep in a chain of different scalars, as generated code has them, and another
+/// assignment continues that chain. The statement at the end of the chain has all its reads.
+pub(super) fn is_deep_link(unit: &UnitContext<'_>, position: FlowPosition) -> bool {
+    let find = || {
+        let flow = unit.values.flow;
+        let mut links = FixedBitSet::with_capacity(flow.statements.len());
+        // The latest assignment to each scalar in the text, with its depth.
+        let mut latest: FxHashMap<VariableId, (FlowPosition, usize)> = FxHashMap::default();
+        for position in flow.statements.indices().filter(|&position| unit.values.assignment(position).is_some()) {
+            let target = unit.values.assigned_scalar(position);
+            let mut depth = 0;
+            for usage in flow.effects.uses[flow.uses_at(position)].iter().filter(|usage| usage.is_data_flow) {
+                let Some(&(source, source_depth)) = latest.get(&usage.variable) else { continue };
+                links.set(source.index(), source_depth > MAX_CHAIN_DEPTH);
+                depth = depth.max(source_depth + usize::from(Some(usage.variable) != target));
+            }
+            latest.extend(target.map(|target| (target, (position, depth))));
+        }
+        links
+    };
+    let flow = unit.values.flow;
+    flow.statements.len() > MAX_CHAIN_DEPTH && unit.memo.deep_links.get_or_init(find).contains(position.index())
+}
+
 /// Returns the parts of a root that are described, in source order.
 pub(super) fn described_parts(unit: &UnitContext<'_>, root: &Root) -> Vec<FlowPosition> {
     let mut parts = root.parts.clone();
+    parts.retain(|&part| !is_deep_link(unit, part));
     if MAX_PARTS.is_exceeded_by(parts.len()) {
         parts.sort_by_key(|&part| chain_length(unit, part));
         parts = MAX_PARTS.take(parts).collect();

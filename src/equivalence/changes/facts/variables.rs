@@ -14,10 +14,10 @@ impl<'p> Collector<'_, 'p> {
     /// Adds the facts about each entity that the unit declares, explicitly or not.
     pub(super) fn add_entities(&mut self) {
         let file = self.file;
-        for entity in file.entities() {
+        for entity in self.unit.entities() {
             let symbol = entity.symbol();
             let is_component = matches!(file.names.scope_kind(symbol.scope), ScopeKind::Type(_));
-            if !entity.is_imported() && !is_component && file.names.unit_of_scope(symbol.scope) == Some(self.unit.id) {
+            if !entity.is_imported() && !is_component {
                 self.add_entity(entity);
             }
         }

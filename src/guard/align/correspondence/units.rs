@@ -122,6 +122,12 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Pairs<'s>
 
 /// Removes and pairs the units that resemble each other more than any other. Also returns the ties.
 fn take_similar_pairs<'s>(units: &mut [Vec<&'s UnitOutline>; 2]) -> (Pairs<'s>, Pairs<'s>) {
+    // Most renamed procedures keep their bodies, and so need no comparison with every other.
+    let mut pairs = take_pairs_by_key(units, 1, |_, unit| {
+        // The callees alone tell two procedures without formulas apart.
+        let body = if unit.statements.len() > unit.callees.len() { own_features(unit) } else { features(unit) };
+        (unit.kind, BTreeMap::from_iter(body))
+    });
     let features = units.each_ref().map(|units| Vec::from_iter(units.iter().map(|unit| features(unit))));
     let mut scores = BTreeMap::new();
     for (old, new) in (0..features[Old].len()).flat_map(|old| (0..features[New].len()).map(move |new| (old, new))) {
@@ -132,17 +138,25 @@ fn take_similar_pairs<'s>(units: &mut [Vec<&'s UnitOutline>; 2]) -> (Pairs<'s>, 
     }
 
     let units_at = |[old, new]: [usize; 2]| [units[Old][old], units[New][new]];
-    let pairs = Vec::from_iter(take_best_pairs(&mut scores).into_iter().map(units_at));
+    let similar_pairs = Vec::from_iter(take_best_pairs(&mut scores).into_iter().map(units_at));
     let ties = scores.into_keys().map(units_at).collect();
     for side in [Old, New] {
-        units[side].retain(|&unit| !pairs.iter().any(|pair| std::ptr::eq(pair[side], unit)));
+        units[side].retain(|&unit| !similar_pairs.iter().any(|pair| std::ptr::eq(pair[side], unit)));
     }
+    pairs.extend(similar_pairs);
     (pairs, ties)
 }
 
-/// Counts the features of a unit. Each statement has two that survive a renaming of its variables, and one that
-/// survives an edit of its formula. The list of arguments is a feature too.
+/// Counts the features of a unit, among them the names of its callees.
 fn features(unit: &UnitOutline) -> FxHashMap<u64, usize> {
+    let mut counts = own_features(unit);
+    counts.extend(unit.callees.iter().map(|callee| (FxBuildHasher.hash_one(&callee.name), 1)));
+    counts
+}
+
+/// Counts the features of a unit's statements. Each has two that survive a renaming of its variables, and one that
+/// survives an edit of its formula. The list of arguments is a feature too.
+fn own_features(unit: &UnitOutline) -> FxHashMap<u64, usize> {
     let mut counts = FxHashMap::from_iter([(FxBuildHasher.hash_one(&unit.dummies), 1)]);
     for statement in &unit.statements {
         let names = BTreeSet::from_iter(statement.operands.iter().map(|&operand| unit.mentions[operand].last().name()));
@@ -151,7 +165,6 @@ fn features(unit: &UnitOutline) -> FxHashMap<u64, usize> {
             *counts.entry(feature).or_default() += 1;
         }
     }
-    counts.extend(unit.callees.iter().map(|callee| (FxBuildHasher.hash_one(&callee.name), 1)));
     counts
 }
 

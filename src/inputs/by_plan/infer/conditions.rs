@@ -51,6 +51,11 @@ pub(crate) struct ProgramFlow<'p> {
     pub predecessors: Vec<Vec<CodeNodeId>>,
     /// The DO loops, keyed by their head nodes.
     loops: FxHashMap<CodeNodeId, LoopEffects>,
+    /// The variables that each READ defines.
+    read_targets: FxHashMap<CodeNodeId, FxHashSet<DataVariableId>>,
+    /// For each node, the first of the tests and empty nodes that lead straight to it, or else the node itself. A test
+    /// fails on its other side, so the condition for a later failure passes through all these unchanged.
+    first_test: Vec<CodeNodeId>,
 }
 
 /// The properties of a DO loop's body.
@@ -89,7 +94,33 @@ impl<'p> ProgramFlow<'p> {
         let mut is_end_of_input = vec![false; program.nodes.len()];
         order.iter().for_each(|&node| is_end_of_input[node] = !before_reads.contains(&node));
         let loops = FxHashMap::default();
-        let mut flow = ProgramFlow { program, order, position, always_fails, is_end_of_input, predecessors, loops };
+        let targets = |&node: &CodeNodeId| match &program.nodes[node].kind {
+            NodeKind::Read(read) => Some((node, FxHashSet::from_iter(defined_variables(read)))),
+            _ => None,
+        };
+        let read_targets = order.iter().filter_map(targets).collect();
+        let mut first_test = Vec::from_iter(0..program.nodes.len());
+        for &node in order.iter().filter(|&&node| !always_fails[node]) {
+            let [predecessor] = predecessors[node][..] else { continue };
+            let is_test = match program.nodes[predecessor].kind {
+                NodeKind::Branch(_, first, second) => always_fails[first] || always_fails[second],
+                ref kind => matches!(kind, NodeKind::Pass(_)),
+            };
+            if is_test {
+                first_test[node] = first_test[predecessor];
+            }
+        }
+        let mut flow = ProgramFlow {
+            program,
+            order,
+            position,
+            always_fails,
+            is_end_of_input,
+            predecessors,
+            loops,
+            read_targets,
+            first_test,
+        };
         let is_loop = |node: &&CodeNodeId| matches!(program.nodes[**node].kind, NodeKind::Do(_));
         flow.loops = flow.order.iter().filter(is_loop).map(|&head| (head, flow.loop_effects(head))).collect();
         flow
@@ -175,7 +206,7 @@ impl<'p> ProgramFlow<'p> {
                 continue;
             }
             for (read, conditions) in FailurePropagation::propagate(self, &nodes, &after_reads) {
-                let requirements = by_read.entry(read).or_default();
+                let mut requirements = Vec::new();
                 for condition in conditions.iter().filter(|condition| may_evaluate_to(condition, false)) {
                     let condition = simplified(condition, &self.program.variables);
                     if always_holds(&condition) {
@@ -188,6 +219,7 @@ impl<'p> ProgramFlow<'p> {
                         requirements.push(requirement);
                     }
                 }
+                by_read.entry(read).or_default().extend(requirements);
             }
         }
         for requirements in by_read.values_mut() {
@@ -223,15 +255,20 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         let (conditions, read_conditions) = Default::default();
         let mut propagation = FailurePropagation { flow, targets, conditions, read_conditions, always_true };
         let mut next_pass: BTreeSet<usize> = targets.iter().map(|&node| flow.position[node]).collect();
-        for _ in 0..MAX_PASSES {
+        for pass in 0..MAX_PASSES {
             let mut pending = std::mem::take(&mut next_pass);
-            while let Some(position) = pending.pop_last() {
-                let node = flow.order[position];
-                if after_reads.contains(node) && propagation.update(node) {
-                    for predecessor in flow.dependent_nodes(node).map(|predecessor| flow.position[predecessor]) {
-                        let worklist = if predecessor < position { &mut pending } else { &mut next_pass };
-                        worklist.insert(predecessor);
-                    }
+            while let Some(mut node) = pending.pop_last().map(|position| flow.order[position]) {
+                if !after_reads.contains(node) || !propagation.update(node) {
+                    continue;
+                }
+                // With no other work left, none of the tests before the node can lead to this failure.
+                if pass == 0 && pending.is_empty() && next_pass.is_empty() {
+                    propagation.conditions.insert(flow.first_test[node], propagation.condition_before(node));
+                    node = flow.first_test[node];
+                }
+                for predecessor in flow.dependent_nodes(node).map(|predecessor| flow.position[predecessor]) {
+                    let worklist = if predecessor < flow.position[node] { &mut pending } else { &mut next_pass };
+                    worklist.insert(predecessor);
                 }
             }
         }
@@ -413,7 +450,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     /// attached.
     fn before_read(&mut self, node: CodeNodeId, read: &ReadStatement) -> DataExpression {
         self.read_conditions.remove(&node);
-        let targets = defined_variables(read);
+        let targets = &self.flow.read_targets[&node];
         let is_caught = read.on_end_of_file.is_some() || read.on_error.is_some();
         let mut precondition = DataExpression::logical(true);
         for condition in self.condition_before(read.next).as_ref().clone().conjuncts() {

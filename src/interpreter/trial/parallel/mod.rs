@@ -26,6 +26,7 @@ mod unseen;
 
 use self::monitor::CopiedPart;
 pub(super) use self::monitor::Monitor;
+use self::owners::Owner;
 use self::touch::{Touch, Worker};
 use super::Machine;
 use crate::machine::Use;
@@ -106,8 +107,14 @@ impl Machine<'_> {
     }
 
     /// Records a flaw, unless its element belongs to no variable.
-    fn suspect(&mut self, Suspicion { kind, address, touches, directive, remedy, doubt }: Suspicion<'_>) {
-        let Some(owner) = self.owner_of(address) else { return };
+    fn suspect(&mut self, suspicion: Suspicion<'_>) {
+        if let Some(owner) = self.owner_of(suspicion.address) {
+            self.suspect_variable(owner, suspicion);
+        }
+    }
+
+    fn suspect_variable(&mut self, owner: Owner<'_>, suspicion: Suspicion<'_>) {
+        let Suspicion { kind, touches, directive, remedy, doubt, .. } = suspicion;
         let is_invented = touches.iter().any(|touch| touch.is_invented);
         let doubt = is_invented.then_some("it involves code that was not executed").or(doubt);
         let describe = |touch: &Touch| {

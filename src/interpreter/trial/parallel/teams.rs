@@ -240,7 +240,10 @@ impl<'p> Machine<'p> {
             }
             _ => "make the threads wait between the two, or add 'NAME' to a PRIVATE clause",
         };
-        self.suspect(Suspicion { kind: FlawKind::Race, address, touches: &touches, directive, remedy, doubt });
+        self.suspect_variable(
+            owner,
+            Suspicion { kind: FlawKind::Race, address, touches: &touches, directive, remedy, doubt },
+        );
         doubt.is_none()
     }
 

@@ -1,5 +1,6 @@
 //! The liveness of a unit's variables, and the statements that cannot affect any result.
 
+use std::cell::OnceCell;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -26,8 +27,7 @@ pub struct Liveness<'t> {
     file: Rc<FileAccesses<'t>>,
     statements: IndexVec<FlowPosition, StatementId>,
     control: ControlFlow,
-    /// The variables whose values only the listed accesses can use, each with its index in the sets of variables.
-    locals: FxHashMap<SymbolId, usize>,
+    locals: OnceCell<FxHashMap<SymbolId, usize>>,
 }
 
 /// The statements that may affect a result, and the constructs whose headers are all among them.
@@ -42,8 +42,13 @@ impl<'t> Liveness<'t> {
         let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
         let statements = IndexVec::from_vec(file.procedures.statements(unit).to_vec());
         let (_, control) = loops_and_control(tree, resolved, &statements);
-        let locals = local_variables(&file, unit).into_iter().zip(0..).collect();
-        Liveness { tree, resolved, unit, file, statements, control, locals }
+        Liveness { tree, resolved, unit, file, statements, control, locals: OnceCell::new() }
+    }
+
+    /// Returns the variables whose values only the listed accesses can use, each with its index in the sets of
+    /// variables.
+    fn locals(&self) -> &FxHashMap<SymbolId, usize> {
+        self.locals.get_or_init(|| local_variables(&self.file, self.unit).into_iter().zip(0..).collect())
     }
 
     /// Returns the accesses of the unit.
@@ -68,7 +73,7 @@ impl<'t> Liveness<'t> {
         symbol: SymbolId,
         has_copy: impl Fn(StatementId) -> bool,
     ) -> bool {
-        if !self.locals.contains_key(&symbol) || self.resolved.symbol(symbol).is_allocatable {
+        if !self.locals().contains_key(&symbol) || self.resolved.symbol(symbol).is_allocatable {
             return true;
         }
         let is_inside = |position: &FlowPosition| statements.contains(&self.statements[*position]);
@@ -153,7 +158,8 @@ impl<'t> Liveness<'t> {
         };
 
         let writes = self.accesses().accesses_to(symbol).filter(|access| access.kind.may_write());
-        self.locals.contains_key(&symbol) && !writes.filter_map(|write| self.position(write.statement)).any(may_precede)
+        self.locals().contains_key(&symbol)
+            && !writes.filter_map(|write| self.position(write.statement)).any(may_precede)
     }
 
     /// Returns the statements that share no path with a statement, as when a GO TO chooses between them.
@@ -199,16 +205,16 @@ impl<'t> Liveness<'t> {
         let mut has_grown = true;
         while std::mem::take(&mut has_grown) {
             let transfer = |position: FlowPosition, live: &mut FixedBitSet| {
-                live.grow(self.locals.len());
+                live.grow(self.locals().len());
                 let accesses = self.accesses_at(position);
-                let index = |access: &DataAccess| self.locals.get(&access.variable.symbol).copied();
+                let index = |access: &DataAccess| self.locals().get(&access.variable.symbol).copied();
                 let mut changed = accesses.iter().filter(|access| access.kind.may_change()).filter_map(index);
                 if !needed.statements[position] && changed.any(|variable| live.contains(variable)) {
                     self.mark_as_needed(position, needed);
                     has_grown = true;
                 }
                 if needed.statements[position] {
-                    if let Some(&variable) = self.overwritten_variable(position).and_then(|id| self.locals.get(&id)) {
+                    if let Some(&variable) = self.overwritten_variable(position).and_then(|id| self.locals().get(&id)) {
                         live.remove(variable);
                     }
                     live.extend(accesses.iter().filter(|access| self.is_use(access)).filter_map(index));
@@ -250,7 +256,7 @@ impl<'t> Liveness<'t> {
                 | Kind::ElseIf(..)
                 | Kind::Else(_)
         );
-        (stores || controls) && changes.all(|change| self.locals.contains_key(&change.variable.symbol))
+        (stores || controls) && changes.all(|change| self.locals().contains_key(&change.variable.symbol))
     }
 
     fn has_impure_function(&self, id: StatementId, is_pure: impl Fn(StatementId, &Reference) -> bool) -> bool {

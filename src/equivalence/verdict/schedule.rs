@@ -1,0 +1,136 @@
+//! Decides the order in which the procedures are run, and their budgets.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+
+use camfort_interpreter::execution::Budget;
+use camfort_interpreter::program::ProgramUnit;
+use rustc_hash::FxHashMap;
+
+use super::judgement::judge;
+use super::{ProcedureResult, Verdict};
+use crate::cause::Cause;
+use crate::changes::versions::Surroundings;
+use crate::obstacle::Obstacle;
+use crate::selection::ChangedProcedure;
+use crate::{BUDGET, ResultComparer, ResultProgress};
+
+/// The procedures that only depend on an edit share this number of budgets, and one more for each edited procedure.
+const SHARED_BUDGETS: u64 = 4;
+/// The number of them that start together. It is fixed, so that no verdict depends on the number of threads.
+const BATCH: usize = 16;
+
+/// The runs of all changed procedures.
+struct Schedule<'s, 'c, 'p> {
+    comparer: &'s ResultComparer<'c>,
+    procedures: &'s [ChangedProcedure<'p>],
+    progress: &'s mut dyn FnMut(ResultProgress),
+    results: BTreeMap<usize, ProcedureResult>,
+    /// Whether each procedure only depends on an edit, and the steps that are left for those.
+    is_dependent: Vec<bool>,
+    shared_steps: u64,
+}
+
+/// Runs the procedures whose own statements changed. Then decides for their callers, which need no run unless a changed
+/// callee differs, and for the procedures with new arguments, which only their callers can test. That includes a
+/// procedure that differs although its callers may make up for that.
+pub(crate) fn run_all(
+    comparer: &ResultComparer<'_>,
+    procedures: &[ChangedProcedure<'_>],
+    surroundings: &Surroundings,
+    progress: &mut dyn FnMut(ResultProgress),
+) -> anyhow::Result<Vec<ProcedureResult>> {
+    let is_dependent = Vec::from_iter(procedures.iter().map(ChangedProcedure::is_only_dependent));
+    let edit_count = is_dependent.iter().filter(|&&is_dependent| !is_dependent).count() as u64;
+    let shared_steps = (SHARED_BUDGETS + edit_count) * BUDGET.steps;
+    let mut schedule =
+        Schedule { comparer, procedures, progress, results: BTreeMap::new(), is_dependent, shared_steps };
+    let indices = (0..procedures.len()).filter(|&index| !procedures[index].has_new_arguments);
+    let (edited, callers): (Vec<usize>, Vec<usize>) =
+        indices.partition(|&index| procedures[index].has_changed_statements);
+    schedule.run(&edited)?;
+
+    // If `step(dx)` becomes `step(rdx)`, it differs on equal arguments, but its callers may now pass `1/dx`.
+    let results = &mut schedule.results;
+    let callers_of = |callee: usize| {
+        edited.iter().copied().filter(move |&caller| procedures[caller].has_changed_call(&procedures[callee]))
+    };
+    let is_unconfirmed = |&index: &usize| {
+        results[&index].verdict == Verdict::Differs
+            && procedures[index].variants[0].signature().assumed_argument().is_some()
+            && callers_of(index).next().is_some()
+    };
+    let unconfirmed = Vec::from_iter(edited.iter().copied().filter(is_unconfirmed));
+    surroundings
+        .unconfirmed_arguments
+        .get_or_init(|| unconfirmed.iter().map(|&index| procedures[index].unit().path()).collect());
+    let repeated = BTreeSet::from_iter(unconfirmed.iter().flat_map(|&index| callers_of(index)));
+    let mut doubtful_callers = Vec::from_iter(repeated.into_iter().filter(|index| !unconfirmed.contains(index)));
+    results.retain(|index, _| !unconfirmed.contains(index));
+
+    let key = |unit: ProgramUnit<'_>| (unit.file.id, unit.path());
+    let positions = FxHashMap::from_iter(procedures.iter().map(|one| key(one.unit())).zip(0..procedures.len()).rev());
+    for index in callers {
+        // An edited callee that has given other bits, or has no verdict yet.
+        let may_differ = |&callee: &ProgramUnit<'_>| {
+            let result = positions.get(&key(callee)).and_then(|index| results.get(index));
+            result.is_none_or(|result| !matches!(result.verdict, Verdict::Same | Verdict::NotCompared))
+        };
+        if procedures[index].edited_callees.iter().any(may_differ) {
+            doubtful_callers.push(index);
+        } else {
+            results.insert(index, ProcedureResult::without_runs(&procedures[index]));
+        }
+    }
+    schedule.run(&doubtful_callers)?;
+
+    let mut results = schedule.results;
+    let rest = (0..procedures.len()).filter(|index| !results.contains_key(index));
+    let through_callers =
+        Vec::from_iter(rest.map(|index| (index, ProcedureResult::from_callers(&procedures[index], results.values()))));
+    results.extend(through_callers);
+    Ok(results.into_values().collect())
+}
+
+impl Schedule<'_, '_, '_> {
+    fn run(&mut self, indices: &[usize]) -> anyhow::Result<()> {
+        (self.progress)(ResultProgress::Planned(indices.len()));
+        let (dependent, edited): (Vec<usize>, Vec<usize>) =
+            indices.iter().partition(|&&index| self.is_dependent[index]);
+        self.run_in_parallel(&edited, BUDGET)?;
+        for batch in dependent.chunks(BATCH) {
+            self.run_in_parallel(batch, Budget { steps: self.shared_steps.min(BUDGET.steps), ..BUDGET })?;
+            let steps = batch.iter().map(|index| self.results[index].steps).sum();
+            self.shared_steps = self.shared_steps.saturating_sub(steps);
+        }
+        Ok(())
+    }
+
+    fn run_in_parallel(&mut self, indices: &[usize], budget: Budget) -> anyhow::Result<()> {
+        let ResultComparer { driver, assumptions, accepted, .. } = *self.comparer;
+        let procedures = self.procedures;
+        let run = |procedure| match budget.steps {
+            0 => {
+                let reason = "so many procedures depend on the edits that their shared budget ran out";
+                let obstacle = Obstacle { is_shortage: true, ..Obstacle::new(Cause::Budget, reason) };
+                Ok(ProcedureResult::untested(
+                    procedure,
+                    obstacle.with_help("name its file as a path, to run fewer of them"),
+                ))
+            }
+            _ => judge(procedure, assumptions, budget, accepted),
+        };
+        let error = driver.for_each(
+            indices,
+            |&index| (index, run(&procedures[index])),
+            |(index, result)| {
+                (self.progress)(ResultProgress::Finished);
+                result.map_or_else(ControlFlow::Break, |result| {
+                    self.results.insert(index, result);
+                    ControlFlow::Continue(())
+                })
+            },
+        );
+        error.map_or(Ok(()), Err)
+    }
+}
