@@ -65,8 +65,8 @@ impl Exact {
         result
     }
 
-    /// Returns the reciprocal, or 0 for 0. This is the binary form of Euclid's extended algorithm. The prime has 61 bits
-    /// that are all 1, so a division by a power of 2 rotates the bits.
+    /// Returns the reciprocal, or 0 for 0. This is the binary form of Euclid's extended algorithm. All 61 bits of the
+    /// prime are 1, so a division by a power of 2 rotates the bits.
     fn reciprocal(self) -> Exact {
         if self == Exact::ZERO {
             return self;

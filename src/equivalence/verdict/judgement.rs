@@ -81,7 +81,8 @@ fn search_configurations(
         let has_new_code = procedure.variants.len() > 1 && tally.add_code(variant);
         if (result.runs > 0 || !tally.tested.is_empty()) && !tally.has_open_change(variant) {
             if has_new_code {
-                let (searches, _) = Search::new(*variant, assumptions, budget).run_briefly();
+                let (searches, steps) = Search::new(*variant, assumptions, budget).run_briefly();
+                result.steps += steps;
                 for Search { runner, findings, .. } in searches {
                     if let Some(obstacle) = runner.obstacle.filter(|obstacle| concerns_edit(variant, obstacle)) {
                         tally.obstacle.get_or_insert((*variant, obstacle));

@@ -1,12 +1,11 @@
 //! The verdict on one procedure, from its runs in all configurations.
 //!
-//! Entry point: [`schedule::run_all`]; result: a [`ProcedureResult`] for each, from `judgement`. `gaps` explains the
-//! untested statements, and
-//! `not_compared` writes the finding for an obstacle. The functions here and in `unpaired` then reconcile the results
-//! of callers and callees. `changed_code` records the code that each finding stands for, `causes` keeps one finding for
-//! each edit, and `other_changes` adds the changes that no run tests. `other_builds` compares the verdicts for two
-//! builds, and `unmodelled_options` withdraws those that a compiler option may change. `residence` adds what a change
-//! does to the data on a device, in the whole program.
+//! Entry point: [`schedule::run_all`]; result: a [`ProcedureResult`] for each procedure, which `judgement` draws from
+//! its searches. `gaps` explains the untested statements, and `not_compared` writes the finding for an obstacle. The
+//! functions here and in `unpaired` then reconcile the results of callers and callees. `changed_code` records the code
+//! that each finding stands for, `causes` keeps one finding for each edit, and `other_changes` adds the changes that no
+//! run tests. `other_builds` compares the verdicts for two builds, and `unmodelled_options` withdraws those that a
+//! compiler option may change. `residence` adds what a change does to the data on a device, in the whole program.
 
 mod causes;
 mod changed_code;

@@ -17,8 +17,6 @@ use crate::{BUDGET, ResultComparer, ResultProgress};
 
 /// The procedures that only depend on an edit share this number of budgets, and one more for each edited procedure.
 const SHARED_BUDGETS: u64 = 4;
-/// The number of them that start together. It is fixed, so that no verdict depends on the number of threads.
-const BATCH: usize = 16;
 
 /// The runs of all changed procedures.
 struct Schedule<'s, 'c, 'p> {
@@ -98,7 +96,11 @@ impl Schedule<'_, '_, '_> {
         let (dependent, edited): (Vec<usize>, Vec<usize>) =
             indices.iter().partition(|&&index| self.is_dependent[index]);
         self.run_in_parallel(&edited, BUDGET)?;
-        for batch in dependent.chunks(BATCH) {
+        // As many start together as can have a whole budget, so no verdict depends on the number of threads.
+        let mut rest = &dependent[..];
+        while let Some(batch) = rest.split_off(..rest.len().min((self.shared_steps / BUDGET.steps).max(1) as usize))
+            && !batch.is_empty()
+        {
             self.run_in_parallel(batch, Budget { steps: self.shared_steps.min(BUDGET.steps), ..BUDGET })?;
             let steps = batch.iter().map(|index| self.results[index].steps).sum();
             self.shared_steps = self.shared_steps.saturating_sub(steps);

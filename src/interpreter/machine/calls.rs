@@ -131,7 +131,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let dummy = dummy.reference().and_then(|dummy| file.entity_at(definition, dummy));
                 let view = machine.temporary(operand)?;
                 let slot = machine.add_slot(Slot::fixed(view))?;
-                machine.frames[machine.frame].slots.extend(dummy.map(|dummy| (dummy.id, slot)));
+                if let Some(dummy) = dummy {
+                    machine.rebind(dummy.id, Some(slot));
+                }
             }
 
             let declaration = function.declaration();

@@ -104,6 +104,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         let open_count = open.len();
         let control = self.control;
+        // Most statements are of two kinds, for which the call of `execute` would cost more than they do.
         let flow = match &self.file.tree.statements[id].kind {
             StatementKind::Assignment { target, value } => self.assign(target, value).map(|()| Flow::After(id)),
             StatementKind::End { .. } => Ok(Flow::After(id)),

@@ -83,7 +83,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Returns the origin of the iteration with a number from 1, given that of the loop.
     fn iteration_origin(&mut self, counter: &Counter, number: i64, mut origin: Trace) -> Trace {
-        for (control, _) in counter.controls.into_iter().flatten().filter(|&(_, iteration)| iteration == number) {
+        for &(control, _) in counter.controls.iter().flatten().filter(|(_, iteration)| *iteration == number) {
             let control = W::reached_bound(self, control);
             origin = self.join(origin, control);
         }
@@ -139,7 +139,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         match iteration {
             Iteration::Counted(variable, counter) => {
                 let next = counter.next();
-                if next.is_some() && (counter.done == 1 || counter.done == counter.count) {
+                if next.is_some() {
                     self.control = self.iteration_origin(counter, counter.done, self.control);
                 }
                 // After `do i = 1, n`, the variable is `n + 1`.

@@ -281,7 +281,7 @@ pub(crate) trait World<'p>: Sized {
     /// Returns whether an operand of `.and.` or `.or.` is not evaluated, given that the `result` so far decides.
     fn skips_operand(machine: &mut Machine<'p, Self>, operand: &'p Expression, result: &mut Value) -> bool;
 
-    /// Returns whether the world may watch the values of an expression. It is asked once in a run.
+    /// Returns whether the world may watch the values of an expression, when that is lowered.
     fn watches(_: &Machine<'p, Self>, _: ExpressionId) -> bool {
         false
     }

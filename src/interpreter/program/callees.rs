@@ -7,7 +7,7 @@ use camfort_project::program::effects::{CodeEffects, EffectSummary, summarise};
 use camfort_semantics::identity::UnitPath;
 use camfort_semantics::names::{ProcedureInterface, ScopeId, Storage, SymbolKind};
 use camfort_source::contains_word;
-use camfort_source::limits::{self};
+use camfort_source::limits;
 use camfort_syntax::{Intent, StatementId};
 
 use super::{Entity, File, Program, ProgramUnit};

@@ -129,7 +129,10 @@ impl Flags<'_> {
             StatementKind::InputOutput(transfer) if transfer.operation == IoOperation::Read => {
                 return self.values.clear();
             }
-            StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => return self.values.clear(),
+            // A later statement of a loop may change a flag for the next iteration.
+            StatementKind::Do { .. } | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => {
+                return self.values.clear();
+            }
             _ => None,
         };
         file.walk_entities(id, |entity, _, access| {

@@ -204,6 +204,7 @@ fn a_call_ends_the_run_if_only_an_absent_option_lets_it_return() {
         ("x", "if (x > 0) ends = .false.", false),
         ("x", "call choose(ends)", false),
         ("x", "read (*, nml=options)", false),
+        ("x", "do k = 1, 2\nif (.not. ends) return\nends = x > 0\nend do\nends = .true.", false),
         ("x", "if (.not. present(is_fatal)) return", false),
     ] {
         let text = format!(

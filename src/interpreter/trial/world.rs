@@ -268,6 +268,7 @@ impl<'p> World<'p> for Invention<'p> {
     }
 
     fn watches(machine: &Machine<'p>, expression: ExpressionId) -> bool {
+        // A skipped operand is lowered without the probes, but may be evaluated with them later.
         machine.world.probes.is_none_or(|probes| probes.operands.contains_key(&expression))
     }
 

@@ -352,7 +352,7 @@ fn shown_neighbours(
     for (position, &statement) in flow.statements.iter_enumerated().filter(|&(_, &id)| is_wanted(id)) {
         if specified.contains(&statement)
             || !is_alone_on_line(tree, statement)
-            || !parts::is_deep_link(unit, position) && unit.may_show_neighbour(shifted, position)
+            || unit.may_show_neighbour(shifted, position) && !parts::is_deep_link(unit, position)
         {
             parts.extend([false, true].map(|is_assignment| ComputationId { statement, is_assignment }));
         }

@@ -5,7 +5,6 @@
 
 use camfort_semantics::flow::{FlowPosition, VariableId};
 use camfort_source::limits::{Cutoff, Threshold};
-use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
 
 use super::contribution::{Contribution, Root};
@@ -20,31 +19,33 @@ const MAX_PARTS: Cutoff = Cutoff::new(1024, "assignments to scalars that flow to
 /// earlier ones, so their cost is quadratic.
 pub(super) const MAX_SHORT_SUM: Threshold = 32;
 
-/// The most scalars that lead one after another to a part that is described. No formula is that deep.
-const MAX_CHAIN_DEPTH: Threshold = 128;
+/// The most assignments that lead one after another to a part that is described. Those that only add to their own
+/// scalar do not count. No formula is that deep.
+const MAX_CHAIN_DEPTH: Cutoff = Cutoff::new(128, "assignments in one chain of scalars");
 
-/// Returns whether an assignment lies deep in a chain of different scalars, as generated code has them, and another
-/// assignment continues that chain. The statement at the end of the chain has all its reads.
+/// Returns whether an assignment lies deep in a chain of scalars, as generated code has them, and another assignment
+/// continues that chain.
 pub(super) fn is_deep_link(unit: &UnitContext<'_>, position: FlowPosition) -> bool {
-    let find = || {
-        let flow = unit.values.flow;
-        let mut links = FixedBitSet::with_capacity(flow.statements.len());
-        // The latest assignment to each scalar in the text, with its depth.
-        let mut latest: FxHashMap<VariableId, (FlowPosition, usize)> = FxHashMap::default();
-        for position in flow.statements.indices().filter(|&position| unit.values.assignment(position).is_some()) {
-            let target = unit.values.assigned_scalar(position);
-            let mut depth = 0;
-            for usage in flow.effects.uses[flow.uses_at(position)].iter().filter(|usage| usage.is_data_flow) {
-                let Some(&(source, source_depth)) = latest.get(&usage.variable) else { continue };
-                links.set(source.index(), source_depth > MAX_CHAIN_DEPTH);
-                depth = depth.max(source_depth + usize::from(Some(usage.variable) != target));
-            }
-            latest.extend(target.map(|target| (target, (position, depth))));
-        }
-        links
-    };
+    let depths = unit.memo.link_depths.get_or_init(|| link_depths(unit));
+    depths.get(&position).is_some_and(|&depth| MAX_CHAIN_DEPTH.is_exceeded_by(depth))
+}
+
+/// Returns the depth of each assignment to a scalar that a later assignment uses. It follows the order of the text.
+fn link_depths(unit: &UnitContext<'_>) -> FxHashMap<FlowPosition, usize> {
     let flow = unit.values.flow;
-    flow.statements.len() > MAX_CHAIN_DEPTH && unit.memo.deep_links.get_or_init(find).contains(position.index())
+    let mut depths = FxHashMap::default();
+    let mut latest: FxHashMap<VariableId, (FlowPosition, usize)> = FxHashMap::default();
+    for position in flow.statements.indices().filter(|&position| unit.values.assignment(position).is_some()) {
+        let target = unit.values.assigned_scalar(position);
+        let mut depth = 0;
+        for usage in flow.effects.uses[flow.uses_at(position)].iter().filter(|usage| usage.is_data_flow) {
+            let Some(&(source, source_depth)) = latest.get(&usage.variable) else { continue };
+            depths.insert(source, source_depth);
+            depth = depth.max(source_depth + usize::from(Some(usage.variable) != target));
+        }
+        latest.extend(target.map(|target| (target, (position, depth))));
+    }
+    depths
 }
 
 /// Returns the parts of a root that are described, in source order.

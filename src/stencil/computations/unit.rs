@@ -68,8 +68,8 @@ pub(super) struct UnitMemo {
     pub call_results: Cache<(FlowPosition, VariableId), Option<Rc<LoweredStatement>>>,
     /// Whether a scalar has many definitions, and only counts.
     pub long_counters: Cache<VariableId, bool>,
-    /// The assignments that lie deep in a chain of scalars.
-    pub deep_links: OnceCell<FixedBitSet>,
+    /// The depth of each assignment in its chain of scalars.
+    pub link_depths: OnceCell<FxHashMap<FlowPosition, usize>>,
     /// The frames of the scalars in each outermost loop.
     pub frames: Cache<LoopId, Rc<Frames>>,
     /// The assignments to scalars that have been lowered.

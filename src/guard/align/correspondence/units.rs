@@ -124,7 +124,7 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Pairs<'s>
 fn take_similar_pairs<'s>(units: &mut [Vec<&'s UnitOutline>; 2]) -> (Pairs<'s>, Pairs<'s>) {
     // Most renamed procedures keep their bodies, and so need no comparison with every other.
     let mut pairs = take_pairs_by_key(units, 1, |_, unit| {
-        // The callees alone tell two procedures without formulas apart.
+        // Its callees may have been renamed too, so they count only if the procedure does little but call them.
         let body = if unit.statements.len() > unit.callees.len() { own_features(unit) } else { features(unit) };
         (unit.kind, BTreeMap::from_iter(body))
     });

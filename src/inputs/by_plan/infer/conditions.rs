@@ -261,7 +261,8 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
                 if !after_reads.contains(node) || !propagation.update(node) {
                     continue;
                 }
-                // With no other work left, none of the tests before the node can lead to this failure.
+                // With no other work left, none of the tests before the node can lead to this failure. A later pass
+                // cannot know that. The skipped nodes get no entries, because only each other's conditions need them.
                 if pass == 0 && pending.is_empty() && next_pass.is_empty() {
                     propagation.conditions.insert(flow.first_test[node], propagation.condition_before(node));
                     node = flow.first_test[node];
