@@ -97,6 +97,9 @@ impl<'p> World<'p> for Invention<'p> {
             && violation.remedy.terms.is_empty()
         {
             violation.is_tolerable = true;
+            if machine.world.monitor.is_in_team() {
+                machine.record_hazard(|| "an element that is out of bounds may belong to another thread".to_owned());
+            }
             return machine.new_view(type_, &[]);
         }
         let bounds = dimensions.iter().map(|dimension| (Some(Integer::constant(1)), Some(dimension.upper))).collect();

@@ -53,6 +53,10 @@ impl Monitor<'_> {
     pub(in crate::trial) fn is_watching(&self) -> bool {
         self.standard.is_some() || !self.queues.is_empty()
     }
+
+    pub(in crate::trial) fn is_in_team(&self) -> bool {
+        !self.teams.is_empty()
+    }
 }
 
 /// A region that is being executed.
