@@ -1,13 +1,18 @@
 //! The edited units of a program that uses a device, and the variables that they concern.
 
+use std::collections::BTreeSet;
+
+use camfort_diagnostics::fingerprint::without_layout;
 use camfort_interpreter::program::{File, ProgramUnit, UnitKey};
-use camfort_project::workspace::Driver;
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::{Driver, digest};
 use camfort_residence::{Fault, Path, Position, Residence, Variable};
 use camfort_syntax::directives::DirectiveApi;
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::{Expression, ExpressionKind, StatementId, StatementKind};
 use rustc_hash::FxHashMap;
 
-use super::faults::texts;
 use crate::changes::directives::{directive_texts, nests_not_in};
 use crate::changes::structure::{is_procedure, running_units};
 use crate::changes::versions::ProgramPair;
@@ -69,12 +74,30 @@ pub(super) fn edits<'p>(primary: &'p ProgramPair<'p>, procedures: &[ChangedProce
     edits
 }
 
-/// Returns the texts of a procedure with its internal procedures. A directive that has moved has another successor.
-fn code(procedure: ProgramUnit<'_>) -> Vec<Vec<u8>> {
-    running_units(procedure)
-        .into_iter()
-        .flat_map(|unit| texts(unit).chain(own_directives(unit).into_iter().flatten()))
-        .collect()
+/// Returns hashes of all that can move data in a procedure and its internal procedures. A directive that has moved has
+/// another successor.
+fn code(procedure: ProgramUnit<'_>) -> Vec<u128> {
+    let mut hashes = Vec::new();
+    for unit in running_units(procedure) {
+        hashes.extend(unit.statements().iter().map(|&id| uses(unit.file, id)));
+        hashes.push(digest(&own_directives(unit)));
+    }
+    hashes
+}
+
+/// Returns a hash of a statement. Of a formula for a real, only the references count.
+fn uses(file: &File, id: StatementId) -> u128 {
+    let is_formula = matches!(&file.tree.statements[id].kind, StatementKind::Assignment { target, .. }
+        if file.context(id).declared_type(target).is_some_and(|type_| type_.is_real()));
+    if !is_formula {
+        return digest(&without_layout(file.source_text(id)));
+    }
+    let mut references = BTreeSet::new();
+    walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
+        let operand = Expression { kind: ExpressionKind::Reference(reference.clone()), span: reference.span() };
+        references.insert((expression_text(&operand, &file.tree.names, Style::Fortran), access));
+    });
+    digest(&references)
 }
 
 fn own_directives(unit: ProgramUnit<'_>) -> Vec<[Vec<u8>; 2]> {

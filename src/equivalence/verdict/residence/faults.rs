@@ -77,7 +77,7 @@ impl Places<'_> {
 }
 
 /// Returns the texts of the statements of a unit, followed by those of its directives.
-pub(super) fn texts(unit: ProgramUnit<'_>) -> impl Iterator<Item = Vec<u8>> {
+fn texts(unit: ProgramUnit<'_>) -> impl Iterator<Item = Vec<u8>> {
     let statements = unit.statements().iter().map(|&id| Position::Statement(id));
     statements.chain(unit.directives().map(|(id, _)| Position::Directive(id))).map(move |position| text(unit, position))
 }
