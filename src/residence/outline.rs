@@ -8,7 +8,7 @@ use camfort_interpreter::program::{Entity, EntityKey, Program, ProgramUnit, Unit
 use camfort_project::program::calls::{CallResolution, CallSite, DesignatedCalls};
 use camfort_semantics::flow::names_in_text;
 use camfort_semantics::identity::UnitPath;
-use camfort_semantics::procedures::{FileProcedures, namelist_symbols, transferred_namelist};
+use camfort_semantics::procedures::{namelist_symbols, transferred_namelist};
 use camfort_semantics::values::accesses::inquired_expressions;
 use camfort_source::Span;
 use camfort_syntax::directives::{DirectiveApi, DirectiveId};
@@ -159,7 +159,7 @@ impl Outline {
 }
 
 fn designated_calls(unit: ProgramUnit<'_>, statements: impl Iterator<Item = StatementId>) -> DesignatedCalls<'_> {
-    DesignatedCalls::of_statements(FileProcedures::new(&unit.file.tree, &unit.file.names), statements)
+    DesignatedCalls::of_statements(unit.file.procedures(), statements)
 }
 
 impl Call {

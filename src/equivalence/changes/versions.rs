@@ -281,8 +281,8 @@ impl<'p> ProgramPair<'p> {
                 [same_file.and_then(|path| other.file_at(path)), near]
             }
         };
-        (files.into_iter().flatten().find_map(|file| file.unit_with_path(path)))
-            .or_else(|| other.unit_at(near.or_else(|| self.edited_files(side.other()).next())?, path.names()))
+        let known = files.into_iter().flatten().find_map(|file| file.unit_with_path(path));
+        known.or_else(|| other.unit_at(near.or_else(|| self.edited_files(side.other()).next())?, path.names()))
     }
 }
 

@@ -83,11 +83,11 @@ impl ChangedProcedure<'_> {
 
     /// Returns whether the procedure has the same text as before, and only depends on an edit elsewhere.
     pub(crate) fn is_only_dependent(&self) -> bool {
-        let texts = |unit: ProgramUnit<'_>| {
+        fn texts(unit: ProgramUnit<'_>) -> impl Iterator<Item = &[u8]> {
             let statements = with_internal_procedures(unit).flat_map(ProgramUnit::statements);
-            Vec::from_iter(statements.map(|&id| unit.file.source_text(id).to_vec()))
-        };
-        let has_same_text = |variant: &Variant<'_>| texts(variant.units[Old]) == texts(variant.units[New]);
+            statements.map(move |&id| unit.file.source_text(id))
+        }
+        let has_same_text = |variant: &Variant<'_>| texts(variant.units[Old]).eq(texts(variant.units[New]));
         !self.is_unchanged && !self.has_changed_directives && self.variants.iter().all(has_same_text)
     }
 

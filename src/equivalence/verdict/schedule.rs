@@ -98,9 +98,10 @@ impl Schedule<'_, '_, '_> {
         self.run_in_parallel(&edited, BUDGET)?;
         // As many start together as can have a whole budget, so no verdict depends on the number of threads.
         let mut rest = &dependent[..];
-        while let Some(batch) = rest.split_off(..rest.len().min((self.shared_steps / BUDGET.steps).max(1) as usize))
-            && !batch.is_empty()
-        {
+        while !rest.is_empty() {
+            let count = (self.shared_steps / BUDGET.steps).max(1) as usize;
+            let batch;
+            (batch, rest) = rest.split_at(count.min(rest.len()));
             self.run_in_parallel(batch, Budget { steps: self.shared_steps.min(BUDGET.steps), ..BUDGET })?;
             let steps = batch.iter().map(|index| self.results[index].steps).sum();
             self.shared_steps = self.shared_steps.saturating_sub(steps);
@@ -111,16 +112,12 @@ impl Schedule<'_, '_, '_> {
     fn run_in_parallel(&mut self, indices: &[usize], budget: Budget) -> anyhow::Result<()> {
         let ResultComparer { driver, assumptions, accepted, .. } = *self.comparer;
         let procedures = self.procedures;
-        let run = |procedure| match budget.steps {
-            0 => {
-                let reason = "so many procedures depend on the edits that their shared budget ran out";
-                let obstacle = Obstacle { is_shortage: true, ..Obstacle::new(Cause::Budget, reason) };
-                Ok(ProcedureResult::untested(
-                    procedure,
-                    obstacle.with_help("name its file as a path, to run fewer of them"),
-                ))
+        let run = |procedure| {
+            if budget.steps == 0 {
+                Ok(without_budget(procedure))
+            } else {
+                judge(procedure, assumptions, budget, accepted)
             }
-            _ => judge(procedure, assumptions, budget, accepted),
         };
         let error = driver.for_each(
             indices,
@@ -135,4 +132,10 @@ impl Schedule<'_, '_, '_> {
         );
         error.map_or(Ok(()), Err)
     }
+}
+
+fn without_budget(procedure: &ChangedProcedure<'_>) -> ProcedureResult {
+    let reason = "the procedures that only depend on an edit have used up their shared budget";
+    let obstacle = Obstacle { is_shortage: true, ..Obstacle::new(Cause::Budget, reason) };
+    ProcedureResult::untested(procedure, obstacle.with_help("name its file as a path, to run fewer of them"))
 }

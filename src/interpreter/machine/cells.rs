@@ -142,7 +142,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.store_at(view, index, view.address(index), value)
     }
 
-    /// Like [`Machine::store`], for a value that is no object, and given the address of the element.
+    /// Like [`Machine::store`], but takes the address of the element. The value must have an intrinsic type.
     #[inline]
     pub(super) fn store_at(&mut self, view: &View, index: usize, address: usize, value: Value) -> Result<()> {
         let Value { data, trace } = match (&value.data, view.type_) {
@@ -224,7 +224,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Converts a value as intrinsic assignment does.
     pub(crate) fn convert(&mut self, data: Data, type_: Type) -> Result<Data> {
-        let zero = Number::ZERO;
         Ok(match (data, type_) {
             (Data::Undefined(_), _) => Data::Undefined(type_),
             (Data::Integer(Integer { value, form }, _), Type::Integer(kind)) => {
@@ -232,7 +231,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             (Data::Integer(integer, _), Type::Real(kind)) => Data::Real(self.integer_as_real(integer, kind), kind),
             (Data::Integer(integer, _), Type::Complex(kind)) => {
-                Data::Complex([Number::from_integer(integer.value, kind), zero], kind)
+                Data::Complex([Number::from_integer(integer.value, kind), Number::ZERO], kind)
             }
             (Data::Real(number, _) | Data::Complex([number, _], _), Type::Integer(kind)) => {
                 to_integer("int", number.float, kind)
@@ -242,7 +241,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 data @ (Data::Real(number, _) | Data::Complex([number, _], _)),
                 Type::Real(kind) | Type::Complex(kind),
             ) => {
-                let imaginary = if let Data::Complex([_, imaginary], _) = data { imaginary } else { zero };
+                let imaginary = if let Data::Complex([_, imaginary], _) = data { imaginary } else { Number::ZERO };
                 let converted = match type_ {
                     Type::Real(_) => Data::Real(number.rounded(kind), kind),
                     _ => Data::Complex([number, imaginary].map(|part| part.rounded(kind)), kind),

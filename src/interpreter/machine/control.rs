@@ -150,7 +150,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 construct.iterations = construct.iterations.saturating_add(1);
                 return Ok(construct.first + 1);
             }
-            open.pop().into_iter().for_each(|construct| self.close(construct));
+            if let Some(construct) = open.pop() {
+                self.close(construct);
+            }
         }
         Ok(finished + 1)
     }

@@ -96,19 +96,21 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Returns the meaning of a variable that the present frame has used before.
     #[inline(always)]
     pub(super) fn binding(&self, variable: &Variable) -> Option<Binding> {
-        let is_current = variable.binding.get().version == self.frames[self.frame].version;
-        (is_current || self.look_up(variable)).then(|| variable.binding.get())
+        if variable.binding.get().version != self.frames[self.frame].version {
+            self.look_up(variable)?;
+        }
+        Some(variable.binding.get())
     }
 
     #[inline(never)]
-    fn look_up(&self, variable: &Variable) -> bool {
+    fn look_up(&self, variable: &Variable) -> Option<()> {
         let Frame { slots, version, .. } = &self.frames[self.frame];
-        let Some(&id) = slots.get(&variable.symbol) else { return false };
+        let &id = slots.get(&variable.symbol)?;
         let slot = &self.memory.slots[id];
         let view = slot.usable_view().filter(|view| slot.storage == Storage::Fixed && view.dimensions.is_empty());
         let view = view.filter(|view| is_numeric(view.type_));
         let scalar = view.map(|view| (view.address(0) as u32, slot.allocation.known_origin()));
         variable.binding.set(Binding { version: *version, slot: id, scalar });
-        true
+        Some(())
     }
 }

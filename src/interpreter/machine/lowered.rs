@@ -165,7 +165,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     fn lower_chain(&self, Operations { first, rest }: &'p Operations) -> NodeKind<'p> {
         let link = |operator, operand, [left, right]: [&Expression; 2]| Link {
             operator,
-            arithmetic: ArithmeticOperation::from_operator(operator).filter(|_| operator != BinaryOperator::Power),
+            arithmetic: if operator == BinaryOperator::Power {
+                None
+            } else {
+                ArithmeticOperation::from_operator(operator)
+            },
             operand: self.lower(operand),
             span: Span::new(left.span.start, right.span.end.max(left.span.start)),
         };
@@ -255,7 +259,7 @@ impl Designator<'_> {
     /// Returns the variable, if the designator is only its name.
     #[inline]
     pub(super) fn as_name(&self) -> Option<&Variable> {
-        self.head.as_ref().filter(|_| self.shape == Shape::Name)
+        if self.shape == Shape::Name { self.head.as_ref() } else { None }
     }
 }
 

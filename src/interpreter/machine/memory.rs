@@ -125,11 +125,13 @@ impl View {
 
     /// Returns the index in array element order of the element at an address.
     pub(crate) fn index_of(&self, address: usize) -> Option<usize> {
-        if self.list.is_none() && !self.may_have_position(address as i64) {
-            return None;
-        }
-        if self.list.is_none() && self.is_contiguous() {
-            return address.checked_sub(self.address(0)).filter(|&index| index < self.length());
+        if self.list.is_none() {
+            if !self.may_have_position(address as i64) {
+                return None;
+            }
+            if self.is_contiguous() {
+                return address.checked_sub(self.address(0)).filter(|&index| index < self.length());
+            }
         }
         (0..self.length()).find(|&index| self.address(index) == address)
     }
@@ -278,7 +280,7 @@ impl Slot<'_> {
     /// Returns the data, unless the variable is absent or not allocated.
     #[inline]
     pub(crate) fn usable_view(&self) -> Option<&Rc<View>> {
-        self.allocated_view().filter(|_| self.presence.holds)
+        if self.presence.holds { self.allocated_view() } else { None }
     }
 
     /// Returns the world's number for the variable's input, unless a statement has given the variable other cells.

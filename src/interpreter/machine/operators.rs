@@ -326,7 +326,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         let mut weighed =
             |side: usize| if slopes[side] == 0.0 { self.traces.outweigh(operands[side]) } else { operands[side] };
-        let (first, second) = (weighed(0), weighed(1));
+        let first = weighed(0);
+        let second = weighed(1);
         self.join(first, second)
     }
 

@@ -162,7 +162,9 @@ impl File {
         let mut contained = index_vec![Vec::new(); tree.units.len()];
         for (id, unit) in tree.units.iter_enumerated().filter(|(_, unit)| unit.kind != UnitKind::InterfaceBody) {
             units_by_path.entry(unit_paths[id].clone()).or_insert(id);
-            unit.parent.into_iter().for_each(|host| contained[host].push(id));
+            if let Some(host) = unit.parent {
+                contained[host].push(id);
+            }
         }
 
         let mut symbols = index_vec![Vec::new(); tree.units.len()];

@@ -99,17 +99,7 @@ impl<'p> ProgramFlow<'p> {
             _ => None,
         };
         let read_targets = order.iter().filter_map(targets).collect();
-        let mut first_test = Vec::from_iter(0..program.nodes.len());
-        for &node in order.iter().filter(|&&node| !always_fails[node]) {
-            let [predecessor] = predecessors[node][..] else { continue };
-            let is_test = match program.nodes[predecessor].kind {
-                NodeKind::Branch(_, first, second) => always_fails[first] || always_fails[second],
-                ref kind => matches!(kind, NodeKind::Pass(_)),
-            };
-            if is_test {
-                first_test[node] = first_test[predecessor];
-            }
-        }
+        let first_test = first_tests(program, &order, &predecessors, &always_fails);
         let mut flow = ProgramFlow {
             program,
             order,
@@ -229,6 +219,27 @@ impl<'p> ProgramFlow<'p> {
         }
         by_read
     }
+}
+
+/// Computes [`ProgramFlow::first_test`].
+fn first_tests(
+    program: &InlinedProgram,
+    order: &[CodeNodeId],
+    predecessors: &[Vec<CodeNodeId>],
+    always_fails: &[bool],
+) -> Vec<CodeNodeId> {
+    let mut first_test = Vec::from_iter(0..program.nodes.len());
+    for &node in order.iter().filter(|&&node| !always_fails[node]) {
+        let [predecessor] = predecessors[node][..] else { continue };
+        let is_test = match program.nodes[predecessor].kind {
+            NodeKind::Branch(_, first, second) => always_fails[first] || always_fails[second],
+            ref kind => matches!(kind, NodeKind::Pass(_)),
+        };
+        if is_test {
+            first_test[node] = first_test[predecessor];
+        }
+    }
+    first_test
 }
 
 /// The backward propagation of conditions from one failure site.
