@@ -55,7 +55,7 @@ pub(super) fn overlapping_arguments(variant: &Variant<'_>) -> Option<Obstacle> {
     let has_changed_loop =
         Side::enumerate(variant.units).any(|(side, unit)| variant.changed_ids(side).any(|id| is_loop(unit.file, id)));
     let is_affected = |names: &[&str; 2]| {
-        has_changed_loop || names.iter().any(|&name| words.iter().any(|words| words.contains(name)))
+        has_changed_loop || with_results(unit, names).iter().any(|name| words.iter().any(|words| words.contains(name)))
     };
 
     let own_names =
@@ -82,6 +82,22 @@ pub(super) fn overlapping_arguments(variant: &Variant<'_>) -> Option<Obstacle> {
         }
     }
     None
+}
+
+/// Returns some names, with those of the variables that may be computed from them. After `t = b; a = 0; u = b`, the runs
+/// cannot tell `t` from `u`, but a call in which `a` is `b` can.
+fn with_results(procedure: ProgramUnit<'_>, names: &[&str]) -> FxHashSet<String> {
+    let file = procedure.file;
+    let mut pending = Vec::from_iter(running_units(procedure).into_iter().flat_map(control_statements).map(|id| {
+        let headers = file.tree.constructs_around(id).flat_map(|construct| &construct.headers);
+        (id, statement_words(file, headers.copied().chain([id])))
+    }));
+    let mut names = FxHashSet::from_iter(names.iter().map(|&name| name.to_owned()));
+    while let Some(position) = pending.iter().position(|(_, words)| !words.is_disjoint(&names)) {
+        let (id, _) = pending.swap_remove(position);
+        file.walk_entities(id, |entity, _, access| names.extend(access.may_define().then(|| entity.name().to_owned())));
+    }
+    names
 }
 
 fn obstacle(call: &Location, [first, second]: [&str; 2]) -> Obstacle {
