@@ -38,11 +38,15 @@ pub(crate) enum Exercise {
     HostUse,
 }
 
-/// Returns the text of a directive, and that of the statement after it.
+/// Returns the text of a directive, and that of the statement after it if that identifies its position.
 pub(crate) fn directive_texts(file: &File, directive: &ParsedDirective) -> [Vec<u8>; 2] {
     let lines = directive.lines.iter().flat_map(|&line| without_layout(file.tree.source.texts.bytes(line)));
-    let next = file.tree.statements.get(directive.next_statement).map(|_| file.source_text(directive.next_statement));
-    [lines.collect(), without_layout(next.unwrap_or_default())]
+    // END PARALLEL DO can only stand at the end of its loop, so an edit of the next statement has not moved it.
+    let ends_loop = directive.is_end && directive.leaves.last().is_some_and(|leaf| leaf.governs_loop());
+    if ends_loop || file.tree.statements.get(directive.next_statement).is_none() {
+        return [lines.collect(), Vec::new()];
+    }
+    [lines.collect(), without_layout(file.source_text(directive.next_statement))]
 }
 
 /// Returns the nests of one standard in a unit, without those of the units that it contains.
