@@ -94,7 +94,8 @@ impl<'p> Machine<'p> {
     /// not apply.
     pub(super) fn invent_state(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
         let name = entity.identity();
-        let source = Source::new(entity.name(), hash_entity(name.clone()));
+        let is_undefined = self.world.excerpt.is_some_and(|excerpt| excerpt.unset_variables.contains(&name));
+        let source = Source { is_undefined, ..Source::new(entity.name(), hash_entity(name.clone())) };
         let mut slot = if matches!(entity.symbol().kind, SymbolKind::Variable) {
             let empty = self.entity_slot(entity, declaration)?;
             let bounds = self.argument_bounds(entity, declaration, None, 0)?;

@@ -88,4 +88,6 @@ pub struct Excerpt {
     pub statements: Range<StatementId>,
     /// The local variables whose values are not used afterwards.
     pub dead_variables: FxHashSet<EntityId>,
+    /// The local scalars that no earlier statement can have given a value.
+    pub unset_variables: FxHashSet<EntityId>,
 }

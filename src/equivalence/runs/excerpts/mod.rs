@@ -29,7 +29,7 @@ use self::split::{Ranges, Splitter};
 use crate::changes::directives::Nest;
 use crate::changes::meaning::Meanings;
 use crate::changes::mentions::{Mention, variable_mentions};
-use crate::changes::structure::{callees_at, running_units, statement_words};
+use crate::changes::structure::{callees_at, running_units, statement_words, with_internal_procedures};
 use crate::changes::variant::Variant;
 
 /// The intrinsic functions that ask for the bounds of an array or the length of a string.
@@ -72,6 +72,7 @@ pub(crate) fn find_excerpts(variant: &Variant<'_>) -> Option<Vec<[Excerpt; 2]>> 
                 unit: units[side].id,
                 statements: ranges[side].clone(),
                 dead_variables: dead_variables.clone(),
+                unset_variables: unset_variables(variant.units[side], units[side], &ranges[side]),
             }));
         }
     }
@@ -91,6 +92,7 @@ pub(crate) fn statement_excerpt(variant: &Variant<'_>, sites: [Site; 2]) -> Opti
         unit: units[side].id,
         statements: ids[side]..ids[side] + 1,
         dead_variables: FxHashSet::default(),
+        unset_variables: FxHashSet::default(),
     });
 
     let [old_names, new_names] = [Old, New].map(|side| Meanings::new(units[side], side, variant.pair).names(ids[side]));
@@ -267,6 +269,46 @@ fn dead_variables(variant: &Variant<'_>, units: [ProgramUnit<'_>; 2], ranges: &R
         }
     }
     &dead - &live
+}
+
+/// See [`Excerpt::unset_variables`]. `unit` has the excerpt, and is the `procedure` or lies inside it.
+fn unset_variables(
+    procedure: ProgramUnit<'_>,
+    unit: ProgramUnit<'_>,
+    range: &Range<StatementId>,
+) -> FxHashSet<EntityId> {
+    let tree = &unit.file.tree;
+    let is_in_loop = tree
+        .constructs_around(range.start)
+        .any(|construct| construct.kind == ConstructKind::Do && construct.headers[0] < range.start);
+    if is_in_loop
+        || Jumps::new(tree, unit.statements())
+            .all()
+            .iter()
+            .any(|jump| jump.to <= range.start && jump.from >= range.start)
+    {
+        return FxHashSet::default();
+    }
+
+    // Any other mention counts, such as that in a NAMELIST statement or in an internal procedure.
+    let may_precede = |&id: &StatementId| {
+        (id < range.start || tree.unit_of[id] != Some(unit.id))
+            && !matches!(tree.statements[id].kind, StatementKind::TypeDeclaration(_))
+    };
+    let statements = with_internal_procedures(procedure).flat_map(ProgramUnit::statements).copied();
+    let earlier_words = statement_words(unit.file, statements.filter(may_precede));
+    let is_unset = |variable: &Entity<'_>| {
+        let symbol = variable.symbol();
+        symbol.scope == unit.scope()
+            && variable.is_temporary()
+            && symbol.is_scalar_variable()
+            && symbol.has_intrinsic_type()
+            && !symbol.is_pointer
+            && !symbol.is_allocatable
+            && !earlier_words.contains(variable.name())
+    };
+    let variables = variable_mentions(unit, range).into_iter().map(|mention| mention.entity);
+    variables.filter(is_unset).map(Entity::identity).collect()
 }
 
 /// Returns the names of the variables that the rest of an excerpt's unit may change, or tests before it enters the
