@@ -114,6 +114,7 @@ impl Step {
     }
 
     /// Returns the effect of each operand on the value of this step.
+    #[inline]
     fn effects(&self) -> [Effect; 2] {
         match *self {
             Step::Operation(_, _, slopes) => {
@@ -137,12 +138,21 @@ impl Step {
 pub struct Traces {
     /// The nodes, starting with one for [`Trace::NONE`]. The list is empty if the run is not traced.
     nodes: Vec<(Step, [Trace; 2])>,
+    /// The latest join. All elements in `u(i-1,j) + u(i+1,j)` need the join of `i` and `j`.
+    latest_join: ([Trace; 2], Trace),
 }
 
 impl Traces {
-    /// Creates a graph that records nodes. The default graph records none.
-    pub(crate) fn recording() -> Traces {
-        Traces { nodes: vec![(Step::Join, [Trace::NONE; 2])] }
+    /// Creates a graph that records nodes, with room for `capacity` nodes. The default graph records none.
+    pub(crate) fn recording(capacity: usize) -> Traces {
+        let mut nodes = Vec::with_capacity(capacity);
+        nodes.push((Step::Join, [Trace::NONE; 2]));
+        Traces { nodes, ..Traces::default() }
+    }
+
+    /// Returns the number of nodes.
+    pub fn node_count(&self) -> usize {
+        self.nodes.len()
     }
 
     #[inline]
@@ -164,7 +174,12 @@ impl Traces {
         match (first, second) {
             (Trace::NONE, only) | (only, Trace::NONE) => only,
             _ if first == second => first,
-            _ => self.add(Step::Join, [first, second]),
+            _ => {
+                if self.latest_join.0 != [first, second] {
+                    self.latest_join = ([first, second], self.add(Step::Join, [first, second]));
+                }
+                self.latest_join.1
+            }
         }
     }
 
@@ -334,23 +349,21 @@ impl Traces {
 
     /// Returns the nodes that have any effect, the youngest first, each with its strongest effect on one of the
     /// `results`. The effect of a path through the graph is that of its weakest edge.
-    pub fn effects(&self, results: &[Trace]) -> Vec<(Trace, Effect)> {
+    pub fn effects(&self, results: &[Trace]) -> impl Iterator<Item = (Trace, Effect)> + use<'_> {
         let mut effects = vec![Effect::None; self.nodes.len()];
         results.iter().for_each(|result| effects[result.0 as usize] = Effect::Exact);
-        let mut found = Vec::with_capacity(self.nodes.len());
-        for (index, (step, operands)) in self.nodes.iter().enumerate().skip(1).rev() {
+        self.nodes.iter().enumerate().skip(1).rev().filter_map(move |(index, (step, operands))| {
             let is_use = matches!(step, Step::Comparison(_) | Step::Outweighed | Step::Statement(_) | Step::Call(..));
             let effect = effects[index].max(if is_use { Effect::Hidden } else { Effect::None });
             if effect == Effect::None {
-                continue;
+                return None;
             }
             for (operand, edge) in operands.iter().zip(step.effects()) {
                 let known = &mut effects[operand.0 as usize];
                 *known = effect.min(edge).max(*known);
             }
-            found.push((Trace(index as u32), effect));
-        }
-        found
+            Some((Trace(index as u32), effect))
+        })
     }
 
     /// Returns the computed reals that affect the `results`, if only through a comparison or a truncation, the youngest

@@ -18,7 +18,12 @@ type Reals = [Vec<(Fingerprint, Trace)>; 2];
 /// Returns a difference if both runs compute a value on which an output depends, and each uses it with bits that the
 /// other does not. `roots` are the origins of the outputs. Unrelated inputs must not be equal in these runs.
 pub(crate) fn absorbed_rounding<'e>(runs: &[Execution; 2], roots: &[Vec<Trace>; 2]) -> Option<Difference<'e>> {
-    let used = one_sided([Old, New].map(|side| runs[side].traces.used_reals(&roots[side])));
+    let used = [Old, New].map(|side| runs[side].traces.used_reals(&roots[side]));
+    // Most edits keep the values of one version in their order, which needs no hashing to see.
+    if [Old, New].into_iter().any(|side| is_subsequence(&used[side], &used[side.other()])) {
+        return None;
+    }
+    let used = one_sided(used);
     // `a + b > c` and `a > c - b` have no value in common but the difference between their operands.
     let tests = |side: Side| {
         let Execution { traces, comparisons, .. } = &runs[side];
@@ -28,6 +33,12 @@ pub(crate) fn absorbed_rounding<'e>(runs: &[Execution; 2], roots: &[Vec<Trace>; 
     };
     let [old, new] = first_common(&used).or_else(|| first_common(&one_sided([Old, New].map(tests))))?;
     Some(Difference::Absorbed([runs[Old].traces.statement_of(old), runs[New].traces.statement_of(new)]))
+}
+
+/// Returns whether all `reals` are among the `others`, in the same order.
+fn is_subsequence(reals: &[(Fingerprint, Trace)], others: &[(Fingerprint, Trace)]) -> bool {
+    let mut others = others.iter();
+    reals.iter().all(|(value, _)| others.any(|(other, _)| other == value))
 }
 
 /// Keeps the reals whose bits the other run lacks.

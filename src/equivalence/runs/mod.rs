@@ -92,6 +92,8 @@ pub(crate) struct Runner<'p> {
     /// The numbers of steps in all runs, and in the longest valid one.
     pub(crate) steps: u64,
     longest_run: u64,
+    /// The size of the largest dependence graph so far.
+    most_nodes: usize,
     /// The present limit on the steps of a run.
     max_steps: u64,
     /// Whether the present scenario may be impossible. If its run fails, the runner then takes no shortcut.
@@ -171,6 +173,7 @@ impl<'p> Runner<'p> {
             budget,
             steps: 0,
             longest_run: 0,
+            most_nodes: 0,
             max_steps: SHORT_RUN_STEPS,
             is_optional: false,
             shortage: None,
@@ -275,8 +278,10 @@ impl<'p> Runner<'p> {
             probes: &self.coverage[side].probes,
             standard: self.variant.standard,
             budget: Budget { steps: limit.min(rest), ..self.budget },
+            expected_nodes: self.most_nodes,
         };
         let mut run = run_procedure(program, self.variant.units[side], trial);
+        self.most_nodes = self.most_nodes.max(run.traces.node_count());
         let mut replacements = FxHashMap::default();
         let mut replaces =
             |site| *replacements.entry(site).or_insert_with(|| replaces_declaration(&self.variant, side, site));

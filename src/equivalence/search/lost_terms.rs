@@ -54,7 +54,7 @@ impl Search<'_> {
             if lost.is_empty() {
                 continue;
             }
-            let used = traces.effects(&roots[side]).into_iter().filter(|&(_, effect)| effect == Effect::Exact);
+            let used = traces.effects(&roots[side]).filter(|&(_, effect)| effect == Effect::Exact);
             let used = FxHashSet::from_iter(used.map(|(trace, _)| trace));
             let first = lost.into_iter().filter(|(result, _)| used.contains(result)).min_by_key(|&(result, _)| result);
             let Some((&result, &lost)) = first else { continue };

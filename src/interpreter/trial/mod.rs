@@ -59,7 +59,18 @@ use crate::trace::Traces;
 /// A run depends only on the code and on the trial. So if the earlier calls come from the same code and inputs, the
 /// two runs are the same.
 pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, trial: Trial<'p>) -> Execution {
-    let Trial { environment, changes, excerpt, inputs, assumptions, earlier_calls, probes, standard, budget } = trial;
+    let Trial {
+        environment,
+        changes,
+        excerpt,
+        inputs,
+        assumptions,
+        earlier_calls,
+        probes,
+        standard,
+        budget,
+        expected_nodes,
+    } = trial;
     let call_count = 1 + u64::from(inputs.scenario.is_called_twice);
     let world = Invention {
         entry: procedure,
@@ -85,7 +96,7 @@ pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, t
         monitor: Monitor::new(standard),
         execution: Execution::default(),
     };
-    let mut machine = Machine::new(program, procedure, world, Traces::recording(), budget);
+    let mut machine = Machine::new(program, procedure, world, Traces::recording(expected_nodes), budget);
     let result = (0..call_count).try_for_each(|call| match excerpt {
         Some(excerpt) => machine.run_excerpt(excerpt, call),
         None => machine.run_with_invented_arguments(procedure, call),

@@ -77,6 +77,8 @@ pub struct Trial<'r> {
     pub standard: Option<DirectiveApi>,
     /// The resources that the run may use.
     pub budget: Budget,
+    /// The likely size of the dependence graph. A graph that has to grow is copied, and needs twice the memory.
+    pub expected_nodes: usize,
 }
 
 /// Consecutive statements and whole constructs, which control enters only at the start, or one header with a condition.

@@ -97,6 +97,7 @@ impl Subject<'_> {
         loop {
             assert!(self.inputs.choose(&self.scenario));
             let trial = Trial {
+                expected_nodes: 0,
                 environment: &self.environment,
                 changes: &KnownChanges::default(),
                 excerpt: None,

@@ -70,7 +70,7 @@ pub fn run_on_files<'p>(
     files: &mut dyn Files,
     budget: Budget,
 ) -> Option<ProgramRun> {
-    let (machine, halt) = run_main(program, file, Console::new(Some(files)), Traces::recording(), budget)?;
+    let (machine, halt) = run_main(program, file, Console::new(Some(files)), Traces::recording(0), budget)?;
     let Machine { world: Console { messages, crash, .. }, traces, .. } = machine;
     let messages = messages.iter().map(|message| (message.control, message.text())).collect();
     let (crash_halt, crash) = crash.unzip();
