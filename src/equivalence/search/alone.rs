@@ -13,6 +13,7 @@ use camfort_project::workspace::Side::{self, New, Old};
 use super::Search;
 use super::limits::SharedWork;
 use crate::cause::Cause;
+use crate::changes::variant::Variant;
 use crate::evidence::flaws::rounded_reduction;
 use crate::obstacle::Obstacle;
 use crate::runs::excerpts::statement_excerpt;
@@ -47,6 +48,13 @@ impl<'p> Search<'p> {
         if !excused.is_empty() {
             self.shortcuts.push("a parallel loop was cleared by its subscripts".to_owned());
         }
+    }
+
+    /// Returns whether all changes of a procedure are edits in place, and each of them is right by itself.
+    pub(crate) fn are_edits_right_alone(variant: Variant<'p>, accepts_rounding: bool) -> bool {
+        let mut search = Search { accepts_rounding, ..Search::new(variant, &[], BUDGET) };
+        search.test_alone(&SharedWork::default());
+        search.runner.needs_no_runs && (accepts_rounding || search.findings.is_empty())
     }
 
     /// Clears a finished search, if each edit that it lacks is right by itself.

@@ -53,6 +53,8 @@ pub(crate) struct ChangedProcedure<'p> {
     pub(crate) has_new_arguments: bool,
     /// A change that no run can test.
     pub(crate) untestable_change: Option<Obstacle>,
+    /// Whether the only reason for that is a call with overlapping arguments.
+    pub(crate) has_overlap: bool,
     /// Whether it, or something that it refers to, has another name, place or layout.
     pub(crate) has_moves: bool,
     /// Whether a statement has another text, but the same normal form.
@@ -181,15 +183,16 @@ fn find_changes<'p>(variants: Vec<Variant<'p>>, runs_unchanged: bool) -> Changed
 
     let is_changed = |variant: &Variant<'p>| variant.tests_directives || variant.has_changed_statements();
     let changed_variants = Vec::from_iter(variants.iter().copied().filter(is_changed));
-    untestable_change = untestable_change
-        .or_else(|| changed_variants.iter().find_map(overlapping_arguments))
-        .or_else(|| changed_variants.iter().find_map(narrower_integer));
+    untestable_change = untestable_change.or_else(|| changed_variants.iter().find_map(narrower_integer));
+    let is_testable = untestable_change.is_none();
+    untestable_change = untestable_change.or_else(|| changed_variants.iter().find_map(overlapping_arguments));
     let has_changed_statements = !changed_variants.is_empty();
     ChangedProcedure {
         variants: if has_changed_statements { changed_variants } else { vec![variants[0]] },
         has_new_arguments,
         has_moves: changes.iter().any(|changes| changes.has_moves),
         is_respelled: changes.iter().any(|changes| changes.is_respelled),
+        has_overlap: is_testable && untestable_change.is_some(),
         untestable_change,
         has_changed_statements: has_changed_statements || runs_unchanged,
         is_unchanged: runs_unchanged && !has_changed_statements,

@@ -129,7 +129,7 @@ fn search_configurations(
         }
     }
 
-    let obstacle = tally.main_obstacle(procedure);
+    let obstacle = tally.main_obstacle(procedure).or_else(|| untestable_change(procedure, accepted));
     let mut result = conclude(result, tally.findings, procedure.variants[0], obstacle);
     if tally.needs_valid_sizes && result.verdict < Verdict::NotCompared {
         let message = format!("The results of '{}' are the same, unless a size is negative", result.name);
@@ -285,11 +285,20 @@ impl<'p> Tally<'p> {
             }
         }
 
-        match obstacle {
-            Some((variant, obstacle)) => Some((variant, obstacle.with_doubt(&variant))),
-            None => Some((procedure.variants[0], procedure.untestable_change.clone()?)),
-        }
+        obstacle.map(|(variant, obstacle)| (variant, obstacle.with_doubt(&variant)))
     }
+}
+
+/// Returns the obstacle for a change that no run of the whole procedure can test.
+fn untestable_change<'p>(procedure: &ChangedProcedure<'p>, accepted: Verdict) -> Option<(Variant<'p>, Obstacle)> {
+    let obstacle = procedure.untestable_change.clone()?;
+    // A formula that gives the same for all operands does so whichever of them share their storage.
+    let is_right =
+        |&variant: &Variant<'p>| Search::are_edits_right_alone(variant, accepted >= Verdict::SameUpToRounding);
+    if procedure.has_overlap && procedure.variants.iter().all(is_right) {
+        return None;
+    }
+    Some((procedure.variants[0], obstacle))
 }
 
 /// Returns the obstacle of a search without a valid run, given the latest reason why a scenario had none.
