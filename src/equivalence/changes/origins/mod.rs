@@ -168,9 +168,15 @@ impl<'p> Origins<'p> {
             (None, Reach::Program) => {
                 for (file, statement) in self.program().changes_of(&variable.id) {
                     let found = self.sources_at(file, statement, variable, 0);
-                    // The READ of a namelist does not name its variables.
-                    let unknown = Source { file, statement, value: None, is_in_callee: false };
-                    sources.extend(if found.is_empty() { vec![unknown] } else { found });
+                    // The READ of a namelist does not name its variables. An assignment to a COMMON block with other
+                    // names counts as a change of all its members, but most likely concerns another one.
+                    let kind = file.tree.statements[statement].kind.executed_statement();
+                    let is_to_other_member =
+                        variable.id.is_in_common() && matches!(kind, StatementKind::Assignment { .. });
+                    if found.is_empty() && !is_to_other_member {
+                        sources.push(Source { file, statement, value: None, is_in_callee: false });
+                    }
+                    sources.extend(found);
                 }
             }
         }
