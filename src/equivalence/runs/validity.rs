@@ -251,8 +251,8 @@ impl Runner<'_> {
             )
         })?;
         let tests = file.extent_statements(header).filter(|&id| id == header || is_jump(file, id));
-        let decision = tests.filter_map(|id| run.decisions.get(&file.site(id))).find(|one| one.is_variable());
-        let values = match decision.and_then(|decision| deciding_variable(run, decision.trace)) {
+        let decision = tests.filter_map(|id| run.decisions.get(&file.site(id))).find(|one| one.is_variable())?;
+        let values = match deciding_variable(run, decision.trace) {
             Some(name) => format!("the invented values of '{name}'"),
             None => "invented values".to_owned(),
         };
