@@ -84,8 +84,8 @@ pub(super) fn overlapping_arguments(variant: &Variant<'_>) -> Option<Obstacle> {
     None
 }
 
-/// Returns some names, with those of the variables that may be computed from them. After `t = b; a = 0; u = b`, the runs
-/// cannot tell `t` from `u`, but a call in which `a` is `b` can.
+/// Returns some names, with those of the variables that may be computed from them. After `t = b; a = 0; u = b`, the
+/// runs cannot tell `t` from `u`, but a call in which `a` is `b` can.
 fn with_results(procedure: ProgramUnit<'_>, names: &[&str]) -> FxHashSet<String> {
     let file = procedure.file;
     let mut pending = Vec::from_iter(running_units(procedure).into_iter().flat_map(control_statements).map(|id| {
