@@ -7,6 +7,7 @@ use std::process::Command;
 use serde_json::Value;
 
 use super::kernel::{Axis, EXTENT, Indices, Kernel, PROBES};
+use super::source::CONSTANTS;
 use crate::common::Folder;
 
 /// Prints a line for each kernel: a checksum of its results, then the probe, the array and the position of each read.
@@ -143,10 +144,13 @@ fn allowed_indices(range: &Value, dimension: usize, origin: i64) -> Option<Vec<i
     Some(interval.filter(|&offset| offset != 0 || offsets[2] == true).map(|offset| origin + offset).collect())
 }
 
-/// Returns the value of a fixed index such as `m-1`.
+/// Returns the value of a fixed index such as `m-1` or `m-one`.
 fn evaluate(index: &str) -> Option<i64> {
     let (name, constant) = index.split_at(index.find(['+', '-']).unwrap_or(index.len()));
     let [ip, jp, kp] = PROBES[0];
     let (_, value) = [("m", EXTENT), ("ip", ip), ("jp", jp), ("kp", kp)].into_iter().find(|pair| pair.0 == name)?;
-    Some(value + if constant.is_empty() { 0 } else { constant.parse().ok()? })
+    let (sign, operand) = constant.split_at_checked(1).unwrap_or(("+", "0"));
+    let named = CONSTANTS.iter().position(|&name| name == operand);
+    let magnitude = named.or_else(|| operand.parse().ok())? as i64;
+    Some(if sign == "-" { value - magnitude } else { value + magnitude })
 }

@@ -6,7 +6,7 @@ use super::kernel::{ARRAYS, Axis, Kernel, Name, Read, Root, Route};
 
 const ARGUMENTS: &str = "m, halo, lo, hi, ip, jp, kp, iw, x, f, g, d, total";
 const VARIABLES: [&str; 3] = ["i", "j", "k"];
-const CONSTANTS: [&str; 5] = ["zero", "one", "two", "three", "four"];
+pub const CONSTANTS: [&str; 5] = ["zero", "one", "two", "three", "four"];
 
 const CALLEE: &str = "\
 contains
