@@ -7,6 +7,8 @@
 //! Subscripts with other texts are taken to differ. Two variables overlap if the caller links them by a pointer
 //! assignment, ASSOCIATE or EQUIVALENCE.
 
+use std::cell::LazyCell;
+
 use camfort_diagnostics::Location;
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
 use camfort_project::program::calls::call_site;
@@ -54,8 +56,12 @@ pub(super) fn overlapping_arguments(variant: &Variant<'_>) -> Option<Obstacle> {
     // A loop that runs in another order may reverse a read and a write in its unchanged body.
     let has_changed_loop =
         Side::enumerate(variant.units).any(|(side, unit)| variant.changed_ids(side).any(|id| is_loop(unit.file, id)));
+    let statements = LazyCell::new(|| controlled_words(unit));
     let is_affected = |names: &[&str; 2]| {
-        has_changed_loop || with_results(unit, names).iter().any(|name| words.iter().any(|words| words.contains(name)))
+        has_changed_loop || {
+            let results = with_results(unit.file, &statements, names);
+            words.iter().any(|words| !words.is_disjoint(&results))
+        }
     };
 
     let own_names =
@@ -84,17 +90,23 @@ pub(super) fn overlapping_arguments(variant: &Variant<'_>) -> Option<Obstacle> {
     None
 }
 
-/// Returns some names, with those of the variables that may be computed from them. After `t = b; a = 0; u = b`, the
-/// runs cannot tell `t` from `u`, but a call in which `a` is `b` can.
-fn with_results(procedure: ProgramUnit<'_>, names: &[&str]) -> FxHashSet<String> {
+/// Returns the statements of a procedure, each with its words and those of the headers around it.
+fn controlled_words(procedure: ProgramUnit<'_>) -> Vec<(StatementId, FxHashSet<String>)> {
     let file = procedure.file;
-    let mut pending = Vec::from_iter(running_units(procedure).into_iter().flat_map(control_statements).map(|id| {
+    let with_words = |id| {
         let headers = file.tree.constructs_around(id).flat_map(|construct| &construct.headers);
         (id, statement_words(file, headers.copied().chain([id])))
-    }));
+    };
+    running_units(procedure).into_iter().flat_map(control_statements).map(with_words).collect()
+}
+
+/// Returns some names, with those of the variables that may be computed from them. After `t = b; a = 0; u = b`, the
+/// runs cannot tell `t` from `u`, but a call in which `a` is `b` can.
+fn with_results(file: &File, statements: &[(StatementId, FxHashSet<String>)], names: &[&str]) -> FxHashSet<String> {
+    let mut pending = Vec::from_iter(statements);
     let mut names = FxHashSet::from_iter(names.iter().map(|&name| name.to_owned()));
     while let Some(position) = pending.iter().position(|(_, words)| !words.is_disjoint(&names)) {
-        let (id, _) = pending.swap_remove(position);
+        let &(id, _) = pending.swap_remove(position);
         file.walk_entities(id, |entity, _, access| names.extend(access.may_define().then(|| entity.name().to_owned())));
     }
     names

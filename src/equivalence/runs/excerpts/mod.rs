@@ -14,7 +14,7 @@ use std::ops::Range;
 use camfort_interpreter::Excerpt;
 use camfort_interpreter::program::{Entity, File, ProgramUnit, Site};
 use camfort_project::workspace::Side::{self, New, Old};
-use camfort_semantics::flow::Jumps;
+use camfort_semantics::flow::{Jump, Jumps};
 use camfort_semantics::identity::EntityId;
 use camfort_semantics::names::{ScopeKind, SymbolKind};
 use camfort_syntax::forms::as_reference;
@@ -281,12 +281,8 @@ fn unset_variables(
     let is_in_loop = tree
         .constructs_around(range.start)
         .any(|construct| construct.kind == ConstructKind::Do && construct.headers[0] < range.start);
-    if is_in_loop
-        || Jumps::new(tree, unit.statements())
-            .all()
-            .iter()
-            .any(|jump| jump.to <= range.start && jump.from >= range.start)
-    {
+    let leads_back = |jump: &Jump| jump.to <= range.start && jump.from >= range.start;
+    if is_in_loop || Jumps::new(tree, unit.statements()).all().iter().any(leads_back) {
         return FxHashSet::default();
     }
 
