@@ -31,8 +31,8 @@ pub struct ParallelRun {
     pub left_on_device: BTreeSet<String>,
 }
 
-/// For each variable of a clause that has copied it, whether it always copied only elements that the run had written on
-/// the side of the source. Such a copy does not depend on the state in which the run starts.
+/// Records for each variable of a clause whether its procedure had written all copied elements on the side of the
+/// source, without a branch. Such a copy does not depend on the state in which the run starts.
 #[derive(Clone, Debug, Default)]
 pub struct Copies(FxHashMap<DirectivePlace, bool>);
 

@@ -13,6 +13,7 @@ use crate::machine::Use;
 use crate::machine::memory::{Referent, View};
 use crate::machine::references::whole_parts;
 use crate::parallel::{FlawKind, Presence};
+use crate::program::Site;
 use crate::program::directives::plan::{DataAction, DataItem, Plan};
 use crate::value::Type;
 
@@ -222,14 +223,16 @@ impl<'p> Machine<'p> {
     }
 
     fn copy_data(&mut self, data: &HeldData<'p>, is_to_device: bool) {
-        let device = &mut self.world.monitor.device;
-        let Some(index) = device.mapping_of(&data.span) else { return };
-        let entries = device.entries(data);
-        let is_from_source = |write: &Touch| !write.is_invented && (write.worker == Worker::Device) != is_to_device;
+        let Some(index) = self.world.monitor.device.mapping_of(&data.span) else { return };
+        let entries = self.world.monitor.device.entries(data);
+        let is_from_source = |write: &Touch| {
+            !write.is_invented && (write.worker == Worker::Device) != is_to_device && self.is_in_this_unit(write.site)
+        };
         let fresh_count = entries.iter().filter_map(|(_, write)| write.filter(is_from_source)).count();
-        let variable = (data.clause.0, data.item.reference.span());
-        self.world.execution.parallel.copies.add(variable, fresh_count == data.view.length());
+        let is_fresh = fresh_count == data.view.length() && !self.has_branched();
+        self.world.execution.parallel.copies.add((data.clause.0, data.item.reference.span()), is_fresh);
 
+        let device = &mut self.world.monitor.device;
         let mapping = &mut device.mappings[index];
         let was_filled = mapping.is_filled;
         mapping.is_filled |= is_to_device && data.view.length() >= mapping.span.len();
@@ -258,6 +261,19 @@ impl<'p> Machine<'p> {
                 self.world.monitor.losses.insert(address, loss);
             }
         }
+    }
+
+    fn is_in_this_unit(&self, site: Site) -> bool {
+        let units = &self.file.tree.unit_of;
+        site.file == self.file.id && units.get(site.statement) == units.get(self.statement)
+    }
+
+    /// Returns whether the present procedure has taken a branch that other inputs may not take.
+    fn has_branched(&self) -> bool {
+        self.world.execution.decisions.iter().any(|(&site, decision)| {
+            let is_counted_loop = || !self.file.tree.statements[site.statement].kind.loop_controls().is_empty();
+            decision.is_variable() && self.is_in_this_unit(site) && !is_counted_loop()
+        })
     }
 
     /// Records that the host gets elements that the device has never set, in place of its inputs.
