@@ -71,7 +71,7 @@ pub use self::rules::RULES;
 use self::selection::ChangedProcedure;
 use self::selection::dependents::{DependentSearch, Dependents};
 use self::selection::paths::PathSelection;
-use self::verdict::{OtherBuild, residence, schedule, unmodelled_options, unpaired};
+use self::verdict::{OtherBuild, Settled, residence, schedule, unmodelled_options, unpaired};
 pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
 
 /// The steps for all runs of one procedure, and the memory for each. A procedure holds two runs at a time. The budget
@@ -106,6 +106,7 @@ pub struct ComparedResults {
 
     /// Whether the changed statements of some procedure have both default reals and reals of a stated kind.
     mixes_kinds: bool,
+    settled: Settled,
     foreign_files: ForeignFiles,
 }
 
@@ -226,7 +227,7 @@ impl ResultComparer<'_> {
         files: &Files,
         progress: &mut dyn FnMut(ResultProgress),
     ) -> anyhow::Result<ComparedResults> {
-        let mut compared = self.compare_files(projects, files, progress)?;
+        let mut compared = self.compare_files(projects, files, &Settled::default(), progress)?;
         if !compared.mixes_kinds && !files.texts.iter().any(ChangedText::may_change_kinds) {
             return Ok(compared);
         }
@@ -236,7 +237,7 @@ impl ResultComparer<'_> {
         }
 
         let promoted = [Old, New].map(|side| promoted[side].as_ref().unwrap_or(&projects[side]).clone());
-        let promoted_results = self.compare_files(&promoted, files, progress)?.results;
+        let promoted_results = self.compare_files(&promoted, files, &compared.settled, progress)?.results;
         compared.reconcile(promoted_results, OtherBuild::PromotedReals, self.accepted);
         Ok(compared)
     }
@@ -245,6 +246,7 @@ impl ResultComparer<'_> {
         &self,
         projects: &[Project; 2],
         files: &Files,
+        earlier: &Settled,
         progress: &mut dyn FnMut(ResultProgress),
     ) -> anyhow::Result<ComparedResults> {
         let driver = self.driver;
@@ -267,7 +269,7 @@ impl ResultComparer<'_> {
         let pairs = Vec::from_iter(programs.map(|programs| ProgramPair::new(programs, &surroundings, files)));
         let tables = Vec::from_iter(pairs.iter().map(ChangeTable::new));
         let procedures = &self.changed_procedures(files, dependents, &tables, selection);
-        let mut results = schedule::run_all(self, procedures, &surroundings, progress)?;
+        let (mut results, settled) = schedule::run_all(self, procedures, files, &surroundings, earlier, progress)?;
 
         verdict::acquit_cleared_procedures(&mut results);
         unpaired::require_callers(procedures, &mut results);
@@ -298,7 +300,7 @@ impl ResultComparer<'_> {
         untested.extend(outside_procedures);
         untested.into_iter().for_each(|change| change.add_to(&mut results));
         let mixes_kinds = procedures.iter().flat_map(|procedure| &procedure.variants).any(Variant::mixes_kinds);
-        Ok(ComparedResults { results, changes, mixes_kinds, ..ComparedResults::default() })
+        Ok(ComparedResults { results, changes, mixes_kinds, settled, ..ComparedResults::default() })
     }
 
     /// Returns the procedures that need a verdict. `tables` has an entry for each build of the `dependents`.

@@ -57,31 +57,36 @@ impl ChangedText {
         };
         let items = [Old, New].into_iter().flat_map(|side| self.changed_items(side));
         let mut words = items.filter(|item| !only_declares(item)).flat_map(Item::words);
-        let [old, new] = [Old, New].map(|side| BTreeSet::from_items(self.changed_literals(side)));
+        let [old, new] = [Old, New].map(|side| BTreeSet::from_items(real_literals(&mut self.changed_items(side))));
         old != new || words.any(|word| KIND_DEPENDENT_WORDS.contains(&word.as_str()))
     }
 
-    /// Returns whether the edit declares a real or a constant, converts a real, or changes the digits or the kind of a
-    /// real literal.
+    /// Returns whether the whole edit [may change kinds](may_change_kinds).
     pub(crate) fn may_change_kinds(&self) -> bool {
-        let mut words = [Old, New].into_iter().flat_map(|side| self.changed_items(side)).flat_map(|item| item.words());
-        // Fixed form has no blank between a type and the first name.
-        let is_kind_word = |word: String| KIND_WORDS.iter().any(|keyword| word.starts_with(keyword));
-        words.any(is_kind_word) || self.changed_literals(Old) != self.changed_literals(New)
+        may_change_kinds(&[Old, New].map(|side| self.changed_items(side).collect()))
     }
+}
 
-    /// Returns the real literals in the changed items of one version, sorted. Fixed form allows blanks in them.
-    fn changed_literals(&self, side: Side) -> Vec<String> {
-        let is_separator = |character: char| !character.is_ascii_alphanumeric() && !"._ ".contains(character);
-        let is_real = |token: &String| {
-            let has_digit = token.split('.').any(|part| part.starts_with(|first: char| first.is_ascii_digit()));
-            has_digit && token.contains(['.', 'd', 'D', 'e', 'E'])
-        };
-        let tokens = self.changed_items(side).flat_map(|item| item.text.split(is_separator));
-        let mut literals = Vec::from_iter(tokens.map(|token| token.replace(' ', "")).filter(is_real));
-        literals.order();
-        literals
-    }
+/// Returns whether replacing some items by others declares a real or a constant, converts a real, or changes the digits
+/// or the kind of a real literal.
+pub(crate) fn may_change_kinds(items: &[Vec<&Item>; 2]) -> bool {
+    // Fixed form has no blank between a type and the first name.
+    let is_kind_word = |word: String| KIND_WORDS.iter().any(|keyword| word.starts_with(keyword));
+    let literals = |side: Side| real_literals(&mut items[side].iter().copied());
+    items.iter().flatten().flat_map(|item| item.words()).any(is_kind_word) || literals(Old) != literals(New)
+}
+
+/// Returns the real literals in some items, sorted. Fixed form allows blanks in them.
+fn real_literals(items: &mut dyn Iterator<Item = &Item>) -> Vec<String> {
+    let is_separator = |character: char| !character.is_ascii_alphanumeric() && !"._ ".contains(character);
+    let is_real = |token: &String| {
+        let has_digit = token.split('.').any(|part| part.starts_with(|first: char| first.is_ascii_digit()));
+        has_digit && token.contains(['.', 'd', 'D', 'e', 'E'])
+    };
+    let tokens = items.flat_map(|item| item.text.split(is_separator));
+    let mut literals = Vec::from_iter(tokens.map(|token| token.replace(' ', "")).filter(is_real));
+    literals.order();
+    literals
 }
 
 /// Returns the words of the type with which a real or complex variable is declared. An implicit type has none.

@@ -4,8 +4,9 @@
 //! its searches. `gaps` explains the untested statements, and `not_compared` writes the finding for an obstacle. The
 //! functions here and in `unpaired` then reconcile the results of callers and callees. `changed_code` records the code
 //! that each finding stands for, `causes` keeps one finding for each edit, and `other_changes` adds the changes that no
-//! run tests. `other_builds` compares the verdicts for two builds, and `unmodelled_options` withdraws those that a
-//! compiler option may change. `residence` adds what a change does to the data on a device, in the whole program.
+//! run tests. `other_builds` compares the verdicts for two builds, and `settled` finds the runs that the second can
+//! skip. `unmodelled_options` withdraws the verdicts that a compiler option may change. `residence` adds what a change
+//! does to the data on a device, in the whole program.
 
 mod causes;
 mod changed_code;
@@ -16,6 +17,7 @@ mod other_builds;
 mod other_changes;
 pub(super) mod residence;
 pub(super) mod schedule;
+mod settled;
 pub(super) mod unmodelled_options;
 pub(super) mod unpaired;
 
@@ -39,6 +41,7 @@ pub(super) use self::changed_code::add_changed_code;
 pub(super) use self::not_compared::OTHER_TEST;
 pub(super) use self::other_builds::{OtherBuild, reconcile, untried_macros};
 pub(super) use self::other_changes::{OtherChange, untested_text};
+pub(super) use self::settled::Settled;
 use super::cause::Cause;
 use super::changes::structure::{called_names, callees_at, running_units};
 use super::obstacle::Obstacle;

@@ -9,8 +9,9 @@ use camfort_source::FromItems;
 use rustc_hash::FxHashMap;
 
 use super::judgement::judge;
-use super::{ProcedureResult, Verdict};
+use super::{ProcedureResult, Settled, Verdict};
 use crate::cause::Cause;
+use crate::changes::files::Files;
 use crate::changes::versions::Surroundings;
 use crate::obstacle::Obstacle;
 use crate::selection::ChangedProcedure;
@@ -33,12 +34,16 @@ struct Schedule<'s, 'c, 'p> {
 /// Runs the procedures whose own statements changed. Then decides for their callers, which need no run unless a changed
 /// callee differs, and for the procedures with new arguments, which only their callers can test. That includes a
 /// procedure that differs although its callers may make up for that.
+///
+/// The procedures that an `earlier` build has settled are not run. Also returns those that this build settles.
 pub(crate) fn run_all(
     comparer: &ResultComparer<'_>,
     procedures: &[ChangedProcedure<'_>],
+    files: &Files,
     surroundings: &Surroundings,
+    earlier: &Settled,
     progress: &mut dyn FnMut(ResultProgress),
-) -> anyhow::Result<Vec<ProcedureResult>> {
+) -> anyhow::Result<(Vec<ProcedureResult>, Settled)> {
     let is_dependent = Vec::from_iter(procedures.iter().map(ChangedProcedure::is_only_dependent));
     let edit_count = is_dependent.iter().filter(|&&is_dependent| !is_dependent).count() as u64;
     let shared_steps = (SHARED_BUDGETS + edit_count) * BUDGET.steps;
@@ -47,7 +52,10 @@ pub(crate) fn run_all(
     let indices = (0..procedures.len()).filter(|&index| !procedures[index].has_new_arguments);
     let (edited, callers): (Vec<usize>, Vec<usize>) =
         indices.partition(|&index| procedures[index].has_changed_statements);
-    schedule.run(&edited)?;
+    schedule.results.extend(edited.iter().filter_map(|&index| Some((index, earlier.get(&procedures[index])?.clone()))));
+    let open = Vec::from_iter(edited.iter().copied().filter(|index| !schedule.results.contains_key(index)));
+    schedule.run(&open)?;
+    let settled = Settled::new(procedures, &schedule.results, files, comparer.accepted);
 
     // If `step(dx)` becomes `step(rdx)`, it differs on equal arguments, but its callers may now pass `1/dx`.
     let results = &mut schedule.results;
@@ -88,7 +96,7 @@ pub(crate) fn run_all(
     let through_callers =
         Vec::from_iter(rest.map(|index| (index, ProcedureResult::from_callers(&procedures[index], results.values()))));
     results.extend(through_callers);
-    Ok(results.into_values().collect())
+    Ok((results.into_values().collect(), settled))
 }
 
 impl Schedule<'_, '_, '_> {
@@ -97,16 +105,10 @@ impl Schedule<'_, '_, '_> {
         let (dependent, edited): (Vec<usize>, Vec<usize>) =
             indices.iter().partition(|&&index| self.is_dependent[index]);
         self.run_in_parallel(&edited, BUDGET)?;
-        // As many start together as can have a whole budget, so no verdict depends on the number of threads.
-        let mut rest = &dependent[..];
-        while !rest.is_empty() {
-            let count = (self.shared_steps / BUDGET.steps).max(1) as usize;
-            let batch;
-            (batch, rest) = rest.split_at(count.min(rest.len()));
-            self.run_in_parallel(batch, Budget { steps: self.shared_steps.min(BUDGET.steps), ..BUDGET })?;
-            let steps = batch.iter().map(|index| self.results[index].steps).sum();
-            self.shared_steps = self.shared_steps.saturating_sub(steps);
-        }
+        self.shared_steps = share_steps(self.shared_steps, &dependent, &mut |batch, steps| {
+            self.run_in_parallel(batch, Budget { steps, ..BUDGET })?;
+            Ok(batch.iter().map(|index| self.results[index].steps).sum())
+        })?;
         Ok(())
     }
 
@@ -135,8 +137,42 @@ impl Schedule<'_, '_, '_> {
     }
 }
 
+/// Runs some procedures on the steps that they share, and returns the steps that remain. `run` gets a batch and the
+/// budget of each of its procedures, and returns the steps that they took.
+fn share_steps(
+    mut steps: u64,
+    mut indices: &[usize],
+    run: &mut dyn FnMut(&[usize], u64) -> anyhow::Result<u64>,
+) -> anyhow::Result<u64> {
+    while !indices.is_empty() {
+        // As many start together as can have a whole budget, so no verdict depends on the number of threads.
+        let count = (steps / BUDGET.steps).max(1) as usize;
+        let batch;
+        (batch, indices) = indices.split_at(count.min(indices.len()));
+        steps = steps.saturating_sub(run(batch, steps.min(BUDGET.steps))?);
+    }
+    Ok(steps)
+}
+
 fn without_budget(procedure: &ChangedProcedure<'_>) -> ProcedureResult {
     let reason = "the procedures that only depend on an edit have used up their shared budget";
     let obstacle = Obstacle { is_shortage: true, ..Obstacle::new(Cause::Budget, reason) };
     ProcedureResult::untested(procedure, obstacle.with_help("name its file as a path, to run fewer of them"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn dependents_get_whole_budgets_then_the_rest_and_then_none() {
+        let unit = BUDGET.steps / 4;
+        let mut batches = Vec::new();
+        let rest = share_steps(10 * unit, &[0, 1, 2, 3, 4], &mut |batch, steps| {
+            batches.push((batch.to_vec(), steps / unit));
+            Ok(batch.len() as u64 * steps.min(3 * unit))
+        });
+        assert_eq!(rest.ok(), Some(0));
+        assert_eq!(batches, [(vec![0, 1], 4), (vec![2], 4), (vec![3], 1), (vec![4], 0)]);
+    }
 }

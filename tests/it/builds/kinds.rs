@@ -55,6 +55,31 @@ fn a_kind_may_change_through_a_constant_and_digits_on_a_continuation_line() {
 }
 
 #[test]
+fn only_the_procedures_that_an_edit_of_kinds_concerns_are_run_twice() {
+    let text = format!("{AREA}subroutine twice(x)\n  x = 2*(x + 1)\nend\n");
+    let folder = committed(&[("a.f90", &text)]);
+    edit(&folder, "a.f90", "3.14159265358979*radius**2", "3.1415927*radius**2*2/2");
+    edit(&folder, "a.f90", "2*(x + 1)", "2*x + 2");
+    let runs = |options: &[&str]| {
+        let arguments = [&["guard", "--same-results=algebraic", "--no-cache"], options].concat();
+        let log = folder.command(&arguments).env("CAMFORT_LOG", "debug").output().unwrap().stderr;
+        ["area", "twice"].map(|name| String::from_utf8_lossy(&log).matches(&format!("old version of {name},")).count())
+    };
+    let ([area, twice], [area_once, twice_once]) = (runs(&[]), runs(&["--config", "default-real=4"]));
+    assert!(area > area_once && twice == twice_once && twice > 0, "{area} {area_once} {twice} {twice_once}");
+}
+
+#[test]
+fn a_kind_that_a_module_takes_from_elsewhere_concerns_its_users() {
+    let kinds =
+        "module usual\n  integer, parameter :: k = kind(1.0)\nend\nmodule single\n  integer, parameter :: k = 4\nend\n";
+    let user = "subroutine third(x)\n  use chosen\n  real(k) :: t\n  t = x/3\n  x = t\nend\n";
+    let folder = committed(&[("a.f90", kinds), ("b.f90", "module chosen\n  use usual\nend\n"), ("c.f90", user)]);
+    edit(&folder, "b.f90", "usual", "single");
+    expect(&folder, ".", "guard --same-results", 3, "`default-real = 4`");
+}
+
+#[test]
 fn a_new_default_real_beside_a_stated_kind_needs_a_review() {
     let folder = committed(&[("a.f90", "subroutine s(a, b)\n  real(8) :: a, b\n  b = a*a + 1\nend\n")]);
     edit(&folder, "a.f90", "b = a*a + 1", "t = a*a\n  b = t + 1");
