@@ -73,6 +73,7 @@ pub(crate) struct Constraint {
 pub(crate) struct Forms(Vec<Terms>);
 
 impl Forms {
+    #[inline(always)]
     pub(crate) fn terms(&self, form: Form) -> &[(InputId, i64)] {
         form.index.checked_sub(1).map_or(&[], |index| &self.0[index as usize])
     }

@@ -3,6 +3,7 @@
 use camfort_semantics::identity::EntityPath;
 
 /// Combines two hashes. The result depends on their order.
+#[inline]
 pub fn mix(first: u64, second: u64) -> u64 {
     let scramble = |value: u64| {
         let value = (value ^ (value >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);

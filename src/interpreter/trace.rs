@@ -1,9 +1,8 @@
 //! The dynamic dependence graph of a run: the inputs, operations and statements from which each value comes.
 
-use std::collections::BTreeSet;
-
 use std::cmp::Reverse;
-use std::collections::BinaryHeap;
+use std::collections::{BTreeSet, BinaryHeap};
+use std::ops::BitOrAssign;
 
 use camfort_source::limits::Cutoff;
 use camfort_source::{FromItems, Span};
@@ -26,6 +25,7 @@ impl Trace {
 pub struct Slope(pub(crate) f32);
 
 impl Slope {
+    #[inline]
     pub(crate) fn new(slope: f64) -> Slope {
         let magnitude = (slope.abs() as f32).clamp(f32::MIN_POSITIVE, f32::MAX);
         Slope(if slope == 0.0 { 0.0 } else { magnitude.copysign(slope as f32) })
@@ -55,6 +55,35 @@ pub enum Effect {
     Discrete,
     /// Any other value would have given another result.
     Exact,
+}
+
+/// The effects of a value on up to five sets of results. Each set has three bits, of which a stronger effect sets more.
+/// So `|` gives the stronger effects, and `&` the weaker ones.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Influence(u16);
+
+impl Influence {
+    const fn on_all(effect: Effect) -> Influence {
+        Influence(((1 << effect as u16) - 1) * 0o11111)
+    }
+
+    /// Returns the effect on the set with an index.
+    #[inline]
+    pub fn on(self, set: usize) -> Effect {
+        match (self.0 >> (3 * set)) & 0o7 {
+            0 => Effect::None,
+            1 => Effect::Hidden,
+            3 => Effect::Discrete,
+            _ => Effect::Exact,
+        }
+    }
+}
+
+impl BitOrAssign for Influence {
+    #[inline]
+    fn bitor_assign(&mut self, other: Influence) {
+        self.0 |= other.0;
+    }
 }
 
 /// The meaning of a node.
@@ -91,6 +120,7 @@ pub enum Step {
 
 impl Step {
     /// Returns the statement that this step executes, if it is one.
+    #[inline(always)]
     pub fn site(&self) -> Option<Site> {
         match *self {
             Step::RealStore(site, ..) | Step::Store(site, _) | Step::Statement(site) | Step::Call(site, _) => {
@@ -109,28 +139,34 @@ impl Step {
     }
 
     /// Returns the real that this step computes or assigns, if any.
+    #[inline(always)]
     pub fn value(&self) -> Option<Fingerprint> {
         if let Step::Operation(_, value, _) | Step::RealStore(_, value, _) = *self { Some(value) } else { None }
     }
 
     /// Returns the effect of each operand on the value of this step.
-    #[inline]
-    fn effects(&self) -> [Effect; 2] {
+    #[inline(always)]
+    fn effects(&self) -> [Influence; 2] {
+        const HIDDEN: Influence = Influence::on_all(Effect::Hidden);
+        const DISCRETE: Influence = Influence::on_all(Effect::Discrete);
+        const EXACT: Influence = Influence::on_all(Effect::Exact);
         match *self {
-            Step::Operation(_, _, slopes) => {
-                let effect = |slope: Slope| if slope.0 == 0.0 { Effect::Hidden } else { Effect::Exact };
-                [effect(slopes[0]), effect(slopes[1])]
+            Step::Operation(_, _, [first, second]) => {
+                let effect = |slope: Slope| if slope.0 == 0.0 { HIDDEN } else { EXACT };
+                [effect(first), effect(second)]
             }
-            Step::Arguments => [Effect::Exact; 2],
+            Step::Arguments => [EXACT; 2],
             Step::Real(_) | Step::RealStore(..) | Step::Selection | Step::Operand(..) | Step::Call(..) => {
-                [Effect::Exact, Effect::Discrete]
+                [EXACT, DISCRETE]
             }
-            Step::Join | Step::Input(_) | Step::Store(..) | Step::Statement(_) | Step::Comparison(_) => {
-                [Effect::Discrete; 2]
-            }
-            Step::Outweighed => [Effect::Hidden; 2],
+            Step::Join | Step::Input(_) | Step::Store(..) | Step::Statement(_) | Step::Comparison(_) => [DISCRETE; 2],
+            Step::Outweighed => [HIDDEN; 2],
         }
     }
+}
+
+fn stores_constant(node: &(Step, [Trace; 2])) -> bool {
+    matches!(node, (Step::RealStore(..), [Trace::NONE, _]))
 }
 
 /// The graph of one run. A node's operands are older than the node.
@@ -138,8 +174,8 @@ impl Step {
 pub struct Traces {
     /// The nodes, starting with one for [`Trace::NONE`]. The list is empty if the run is not traced.
     nodes: Vec<(Step, [Trace; 2])>,
-    /// The latest join. All elements in `u(i-1,j) + u(i+1,j)` need the join of `i` and `j`.
-    latest_join: ([Trace; 2], Trace),
+    /// Some recent joins, by a hash of their operands. All elements in `u(i-1,j) + u(i+1,j)` need that of `i` and `j`.
+    recent_joins: [([Trace; 2], Trace); 16],
 }
 
 impl Traces {
@@ -169,21 +205,28 @@ impl Traces {
         Trace(self.nodes.len() as u32 - 1)
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn join(&mut self, first: Trace, second: Trace) -> Trace {
         match (first, second) {
             (Trace::NONE, only) | (only, Trace::NONE) => only,
             _ if first == second => first,
             _ => {
-                if self.latest_join.0 != [first, second] {
-                    self.latest_join = ([first, second], self.add(Step::Join, [first, second]));
+                let place = (first.0 ^ (second.0 << 1)) as usize % self.recent_joins.len();
+                if self.recent_joins[place].0 != [first, second] {
+                    self.add_join(place, [first, second]);
                 }
-                self.latest_join.1
+                self.recent_joins[place].1
             }
         }
     }
 
+    #[inline(never)]
+    fn add_join(&mut self, place: usize, operands: [Trace; 2]) {
+        self.recent_joins[place] = (operands, self.add(Step::Join, operands));
+    }
+
     /// Returns the origin of a value that a mask or a subscript selected.
+    #[inline(always)]
     pub(crate) fn select(&mut self, value: Trace, mask: Trace) -> Trace {
         if mask == Trace::NONE { value } else { self.add(Step::Selection, [value, mask]) }
     }
@@ -192,7 +235,7 @@ impl Traces {
     pub(crate) fn constant_store(&self, value: Trace) -> Trace {
         match self.nodes.get(value.0 as usize) {
             Some(&(Step::Operand(..), [inner, _])) => self.constant_store(inner),
-            Some((Step::RealStore(..), [Trace::NONE, _])) => value,
+            Some(node) if stores_constant(node) => value,
             _ => Trace::NONE,
         }
     }
@@ -216,10 +259,12 @@ impl Traces {
         if operands.iter().all(|&operand| self.is_constant(operand)) { Trace::NONE } else { self.add(step, operands) }
     }
 
+    #[inline]
     pub(crate) fn bytes(&self) -> usize {
         size_of_val(&self.nodes[..])
     }
 
+    #[inline(always)]
     pub(crate) fn node(&self, trace: Trace) -> &(Step, [Trace; 2]) {
         &self.nodes[trace.0 as usize]
     }
@@ -274,12 +319,13 @@ impl Traces {
     }
 
     /// Returns whether a value is a constant, which may be a watched operand.
+    #[inline(always)]
     pub(crate) fn is_constant(&self, trace: Trace) -> bool {
         trace == Trace::NONE || matches!(self.nodes[trace.0 as usize], (Step::Operand(..), [Trace::NONE, _]))
     }
 
     /// Returns the meaning of a node.
-    #[inline]
+    #[inline(always)]
     pub fn step(&self, trace: Trace) -> &Step {
         &self.nodes[trace.0 as usize].0
     }
@@ -347,23 +393,30 @@ impl Traces {
         slice
     }
 
-    /// Returns the nodes that have any effect, the youngest first, each with its strongest effect on one of the
+    /// Visits the nodes that have any effect, the youngest first, each with its strongest effect on each set of
     /// `results`. The effect of a path through the graph is that of its weakest edge.
-    pub fn effects(&self, results: &[Trace]) -> impl Iterator<Item = (Trace, Effect)> + use<'_> {
-        let mut effects = vec![Effect::None; self.nodes.len()];
-        results.iter().for_each(|result| effects[result.0 as usize] = Effect::Exact);
-        self.nodes.iter().enumerate().skip(1).rev().filter_map(move |(index, (step, operands))| {
-            let is_use = matches!(step, Step::Comparison(_) | Step::Outweighed | Step::Statement(_) | Step::Call(..));
-            let effect = effects[index].max(if is_use { Effect::Hidden } else { Effect::None });
-            if effect == Effect::None {
-                return None;
+    #[inline]
+    pub fn visit_effects(&self, results: &[&[Trace]], mut visit: impl FnMut(Trace, &Step, Influence)) {
+        debug_assert!(results.len() <= 5);
+        let mut influences = vec![Influence::default(); self.nodes.len()];
+        let mut hidden = Influence::default();
+        for (set, results) in results.iter().enumerate() {
+            results.iter().for_each(|result| influences[result.0 as usize] |= Influence(0o7 << (3 * set)));
+            hidden |= Influence(1 << (3 * set));
+        }
+        for index in (1..self.nodes.len()).rev() {
+            let (step, [first, second]) = &self.nodes[index];
+            let mut influence = influences[index];
+            if matches!(step, Step::Comparison(_) | Step::Outweighed | Step::Statement(_) | Step::Call(..)) {
+                influence |= hidden;
             }
-            for (operand, edge) in operands.iter().zip(step.effects()) {
-                let known = &mut effects[operand.0 as usize];
-                *known = effect.min(edge).max(*known);
+            if influence != Influence::default() {
+                let edges = step.effects();
+                influences[first.0 as usize] |= Influence(influence.0 & edges[0].0);
+                influences[second.0 as usize] |= Influence(influence.0 & edges[1].0);
+                visit(Trace(index as u32), step, influence);
             }
-            Some((Trace(index as u32), effect))
-        })
+        }
     }
 
     /// Returns the computed reals that affect the `results`, if only through a comparison or a truncation, the youngest
@@ -373,25 +426,30 @@ impl Traces {
         let mut is_used = vec![false; self.nodes.len()];
         results.iter().for_each(|&result| is_used[self.source(result).0 as usize] = true);
         let mut reals = Vec::new();
-        for (trace, effect) in self.effects(results) {
-            let (step, operands) = self.node(trace);
-            if effect < Effect::Discrete || matches!(step, Step::Operand(..) | Step::Selection) {
-                continue;
+        self.visit_effects(&[results], |trace, step, influence| {
+            if matches!(step, Step::Operand(..) | Step::Selection) || influence.on(0) < Effect::Discrete {
+                return;
             }
             let exact = step.value().map(|value| value.exact);
-            for &operand in operands {
+            for &operand in &self.node(trace).1 {
                 let source = self.source(operand);
-                is_used[source.0 as usize] |= self.step(source).value().is_some_and(|used| Some(used.exact) != exact);
+                if self.step(source).value().is_some_and(|used| Some(used.exact) != exact) {
+                    is_used[source.0 as usize] = true;
+                }
             }
             // A constant has no node where it is written in place, so its assignment must not count either.
-            if is_used[trace.0 as usize] && self.constant_store(trace) == Trace::NONE {
-                reals.extend(step.value().map(|value| (value, trace)));
+            if let Some(value) = step.value()
+                && is_used[trace.0 as usize]
+                && !stores_constant(self.node(trace))
+            {
+                reals.push((value, trace));
             }
-        }
+        });
         reals
     }
 
     /// Returns the node that gives a value, without the steps that only watch or select it.
+    #[inline(always)]
     pub fn source(&self, mut value: Trace) -> Trace {
         while let (Step::Operand(..) | Step::Selection, [inner, _]) = *self.node(value) {
             value = inner;

@@ -41,6 +41,7 @@ pub enum Type {
 
 impl Type {
     /// Returns whether the type is real or complex.
+    #[inline]
     pub fn is_floating(self) -> bool {
         matches!(self, Type::Real(_) | Type::Complex(_))
     }
@@ -68,6 +69,7 @@ impl Number {
         Number { float, exact: Exact::from_float(float) }
     }
 
+    #[inline]
     pub(crate) fn from_integer(value: i64, kind: u8) -> Number {
         Number { float: integer_to_real(value.into(), kind), exact: Exact::from_integer(value) }
     }
@@ -93,6 +95,7 @@ impl Number {
         Number { float: operation.apply_to_reals(self.float, other.float, kind), exact }
     }
 
+    #[inline]
     pub(crate) fn fingerprint(self) -> Fingerprint {
         // Adding 0 removes the sign of a zero, which `t = 0; t = t + x` and `t = x` do not agree on.
         let bits = if self.float.is_nan() { u64::MAX } else { (self.float + 0.0).to_bits() };
@@ -128,12 +131,14 @@ impl Data {
     }
 
     /// Returns an integer with as many low bits of a value as its kind has. It is undefined if there is no value.
+    #[inline]
     pub(crate) fn wrapped_integer(value: Option<i64>, form: Form, kind: u8) -> Data {
         let Some(value) = value else { return Data::Undefined(Type::Integer(kind)) };
         Data::Integer(Integer { value: wrap_to_kind(value.into(), kind) as i64, form }, kind)
     }
 
     /// Returns the type, with its kind or length.
+    #[inline]
     pub fn type_(&self) -> Type {
         match self {
             Data::Undefined(type_) => *type_,
@@ -148,6 +153,7 @@ impl Data {
     }
 
     /// Returns the hashes of a value that is not a record. Trailing blanks do not count.
+    #[inline(always)]
     pub fn fingerprint(&self) -> Fingerprint {
         match self {
             Data::Undefined(_) | Data::Record(..) => Fingerprint::UNDEFINED,
@@ -161,6 +167,7 @@ impl Data {
     }
 
     /// Returns the value of a real or an integer.
+    #[inline]
     pub fn to_float(&self) -> Option<f64> {
         match self {
             Data::Integer(integer, _) => Some(integer.value as f64),
@@ -170,6 +177,7 @@ impl Data {
     }
 
     /// Returns whether the value is a defined integer, real or complex number.
+    #[inline]
     pub(crate) fn is_number(&self) -> bool {
         matches!(self, Data::Integer(..) | Data::Real(..) | Data::Complex(..))
     }
@@ -185,6 +193,7 @@ impl Data {
     }
 
     /// Returns whether a program can rely on the value: it is defined, and neither infinite nor NaN.
+    #[inline]
     pub fn is_usable(&self) -> bool {
         match self {
             Data::Undefined(_) => false,
@@ -228,6 +237,25 @@ pub struct Value {
     pub trace: Trace,
 }
 
+impl Value {
+    /// Replaces the value. A plain assignment would call a destructor, which only a string needs.
+    #[inline(always)]
+    pub(crate) fn set(&mut self, data: Data, trace: Trace) {
+        match self.data {
+            Data::Text(_) => self.data = Data::Logical(false),
+            Data::Undefined(_)
+            | Data::Integer(..)
+            | Data::Real(..)
+            | Data::Complex(..)
+            | Data::Logical(_)
+            | Data::Record(..)
+            | Data::Token(_) => {}
+        }
+        std::mem::forget(std::mem::replace(&mut self.data, data));
+        self.trace = trace;
+    }
+}
+
 impl From<Data> for Value {
     fn from(data: Data) -> Value {
         Value { data, trace: Trace::NONE }
@@ -263,12 +291,8 @@ impl Operand {
     #[inline(always)]
     pub(crate) fn set(&mut self, data: &Data, trace: Trace) {
         match (self, data) {
-            (Operand::Scalar(value), &Data::Real(number, kind)) => {
-                *value = Value { data: Data::Real(number, kind), trace }
-            }
-            (Operand::Scalar(value), &Data::Integer(integer, kind)) => {
-                *value = Value { data: Data::Integer(integer, kind), trace }
-            }
+            (Operand::Scalar(value), &Data::Real(number, kind)) => value.set(Data::Real(number, kind), trace),
+            (Operand::Scalar(value), &Data::Integer(integer, kind)) => value.set(Data::Integer(integer, kind), trace),
             (operand, _) => *operand = Operand::Scalar(Value { data: data.clone(), trace }),
         }
     }

@@ -100,9 +100,7 @@ impl<'m> Normaliser<'_, 'm> {
         let Some((component, owner)) = self.last_component(reference) else { return Some(type_) };
         let key = Declared::Component(owner.module.clone(), owner.identity().component(&component.name));
         Some(self.with_default_kind(type_, key, || {
-            let definition = self.definition(self.file, owner)?;
-            let declared = definition.own_components().into_iter().find(|declared| declared.name == component.name)?;
-            Some(declared.declaration)
+            Some(self.definition(self.file, owner)?.own_component(&component.name)?.declaration)
         }))
     }
 

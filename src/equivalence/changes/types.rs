@@ -33,7 +33,7 @@ impl<'m> Normaliser<'_, 'm> {
         let identity = owner.identity().component(&component.name);
         self.cached(Declared::Component(owner.module.clone(), identity.clone()), || {
             let Some(type_) = self.definition(file, owner) else { return 0 };
-            let declared = type_.own_components().into_iter().find(|declared| declared.name == component.name);
+            let declared = type_.own_component(&component.name);
             let declaration = declared.map(|declared| declared.declaration).unwrap_or_default();
             let layout =
                 self.meanings.pair.surroundings.layouts.get(self.meanings.side, &identity, || Some(type_.file));

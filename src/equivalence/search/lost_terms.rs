@@ -7,6 +7,7 @@ use camfort_interpreter::inputs::{Comparisons, Reals, Scenario};
 use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::{Effect, Trace};
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_source::SliceOrder;
 use camfort_source::limits::Cutoff;
 use rustc_hash::FxHashSet;
 
@@ -54,9 +55,15 @@ impl Search<'_> {
             if lost.is_empty() {
                 continue;
             }
-            let used = traces.effects(&roots[side]).filter(|&(_, effect)| effect == Effect::Exact);
-            let used = FxHashSet::from_iter(used.map(|(trace, _)| trace));
-            let first = lost.into_iter().filter(|(result, _)| used.contains(result)).min_by_key(|&(result, _)| result);
+            lost.order_by_key(|&(result, _)| result);
+            let mut first = None;
+            traces.visit_effects(&[&roots[side]], |trace, _, influence| {
+                while let Some(next) = lost.pop_if(|(result, _)| **result >= trace) {
+                    if *next.0 == trace && influence.on(0) == Effect::Exact {
+                        first = Some(next);
+                    }
+                }
+            });
             let Some((&result, &lost)) = first else { continue };
             let Some(site) = traces.step(traces.statement_of(result)).site() else { continue };
 

@@ -8,6 +8,7 @@ use camfort_syntax::*;
 use super::actual::Actual;
 use super::callee::Callee;
 use super::flow::Indices;
+use super::lowered::{Designator, Node, NodeKind};
 use super::memory::{Referent, SlotId, Storage, View, bounds_from_one};
 use super::operators::is_numeric;
 use super::records::Copying;
@@ -20,7 +21,8 @@ use crate::value::{Data, Operand, Type, Value};
 impl<'p, W: World<'p>> Machine<'p, W> {
     /// Executes an assignment statement.
     pub(crate) fn assign(&mut self, target: &'p Reference, value: &'p Expression) -> Result<()> {
-        let target = self.designator(&target.parts, false);
+        let assignment = self.assignment(target, value);
+        let target = &assignment.target;
         let symbol = target.head.as_ref().map(|head| self.file.names.symbol(head.symbol));
         if let Some(symbol) = symbol
             && (symbol.is_doubtful
@@ -29,8 +31,45 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let name = self.file.text(symbol.name);
             return self.not_modelled(format!("an assignment to '{name}', whose declaration is missing,"));
         }
-        let source = self.refer_expression(value)?;
-        let (target, source) = match (self.designate(&target)?, source) {
+        let mut operand = Operand::NONE;
+        let variable = self.evaluate_source(&assignment.value, &mut operand)?;
+        if let (None, Operand::Scalar(number)) = (&variable, &operand)
+            && number.data.is_number()
+            && let Some(location) = self.locate(target)?
+            && is_numeric(location.view.type_)
+        {
+            self.accept(&location)?;
+            return self.store_at(&location.view, 0, location.address(), number.clone());
+        }
+        self.assign_source(target, variable.unwrap_or(Referent::Value(operand)), value)
+    }
+
+    /// Evaluates the right side of an assignment into `result`, or else returns the variable that it denotes.
+    #[inline(always)]
+    fn evaluate_source(&mut self, source: &Node<'p>, result: &mut Operand) -> Result<Option<Referent<'p>>> {
+        let NodeKind::Reference(designator) = &source.kind else {
+            return self.evaluate_into(source, result).map(|()| None);
+        };
+        if !source.is_watched
+            && let Some(location) = self.locate(designator)?
+            && is_numeric(location.view.type_)
+            && self.memory.cell(location.address()).is_some_and(|cell| cell.value.data.is_number())
+        {
+            self.accept(&location)?;
+            *result = Operand::Scalar(self.load_at(&location.view, location.address())?);
+            return Ok(None);
+        }
+        match self.refer_node(source)? {
+            Referent::Value(value) => *result = value,
+            variable => return Ok(Some(variable)),
+        }
+        Ok(None)
+    }
+
+    /// Completes an assignment of any kind, after its right side has been evaluated.
+    #[inline(never)]
+    fn assign_source(&mut self, target: &Designator<'p>, source: Referent<'p>, value: &'p Expression) -> Result<()> {
+        let (target, source) = match (self.designate(target)?, source) {
             (Designated::Element(array, position), Referent::Value(Operand::Scalar(value)))
                 if is_numeric(array.type_) && value.data.is_number() =>
             {

@@ -45,14 +45,14 @@ impl<'p> Dummy<'p> {
     /// Describes a dummy argument of a procedure with a body. Without `effects`, only its declaration limits its use.
     fn from_entity(entity: Entity<'p>, effects: Option<&EffectSummary>) -> Self {
         let symbol = entity.symbol();
-        let is_changed = effects.is_none_or(|effects| effects.may_change(&entity.storage()));
+        let is_changed = || effects.is_none_or(|effects| effects.may_change(&entity.storage()));
         let is_definable = !symbol.is_value && symbol.intent != Some(Intent::In);
         Dummy {
             name: entity.name(),
             intent: symbol.intent,
             is_array: symbol.shape.is_some(),
             is_used: effects.is_none_or(|effects| effects.is_incomplete || effects.used.contains(&entity.id)),
-            may_change: is_definable && (is_changed || symbol.intent == Some(Intent::Out)),
+            may_change: is_definable && (symbol.intent == Some(Intent::Out) || is_changed()),
             may_be_allocated: symbol.is_allocatable || symbol.is_pointer,
         }
     }

@@ -154,7 +154,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             _ => self.assignable(view, address, value)?,
         };
         let trace = if self.traces.is_recording() { self.record_store(index, address, &data, trace) } else { trace };
-        *self.memory.cell_mut(address) = Some(Cell { value: Value { data, trace }, is_written: true });
+        match self.memory.cell_mut(address) {
+            Some(cell) => {
+                cell.value.set(data, trace);
+                cell.is_written = true;
+            }
+            empty => *empty = Some(Cell { value: Value { data, trace }, is_written: true }),
+        }
         self.reserve(0)
     }
 

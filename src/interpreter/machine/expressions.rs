@@ -26,7 +26,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Evaluates in place, because moving a value costs more than most operations on it.
     #[inline(always)]
-    fn evaluate_into(&mut self, node: &Node<'p>, result: &mut Operand) -> Result<()> {
+    pub(super) fn evaluate_into(&mut self, node: &Node<'p>, result: &mut Operand) -> Result<()> {
         self.spend(1)?;
         match &node.kind {
             NodeKind::Reference(designator) => self.load_reference(designator, result)?,

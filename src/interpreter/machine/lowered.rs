@@ -59,17 +59,16 @@ pub(crate) struct Designator<'p> {
     pub(super) head: Option<Variable>,
     /// Whether that name denotes data, and not a procedure.
     pub(super) is_data: bool,
-    pub(super) shape: Shape,
+    is_name: bool,
+    /// The steps for its subscripts, if it may be [located](Machine::locate).
+    pub(super) common_steps: Option<u8>,
     pub(super) parts: Box<[Selector<'p>]>,
 }
 
-/// The forms of a designator that have a short path.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Shape {
-    Name,
-    /// The name of some data, with one list.
-    Subscripted,
-    Other,
+/// An assignment statement.
+pub(super) struct Assignment<'p> {
+    pub(super) target: Designator<'p>,
+    pub(super) value: Node<'p>,
 }
 
 /// A symbol, with the meaning that it had at its latest use.
@@ -91,7 +90,6 @@ pub(super) struct Selector<'p> {
 pub(crate) struct List<'p> {
     pub(super) syntax: &'p ArgumentList,
     pub(super) items: Box<[Item<'p>]>,
-    pub(super) has_range: bool,
 }
 
 #[repr(u8)]
@@ -110,11 +108,12 @@ pub(super) struct Offset {
     pub(super) steps: u8,
 }
 
-/// The expressions and designators that a run has lowered, by their addresses and the scopes of their names.
+/// The code that a run has lowered, by its address and the scope of its names.
 #[derive(Default)]
 pub(super) struct Lowered<'p> {
     nodes: FxHashMap<(ExpressionId, ScopeId), Rc<Node<'p>>>,
     designators: FxHashMap<(*const [Part], bool, ScopeId), Rc<Designator<'p>>>,
+    assignments: FxHashMap<(ExpressionId, ScopeId), Rc<Assignment<'p>>>,
 }
 
 impl<'p, W: World<'p>> Machine<'p, W> {
@@ -138,6 +137,19 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let designator = Rc::new(self.lower_designator(parts, omits_last_lists));
         self.lowered.designators.insert(key, Rc::clone(&designator));
         designator
+    }
+
+    /// Returns an assignment in the present statement.
+    #[inline]
+    pub(super) fn assignment(&mut self, target: &'p Reference, value: &'p Expression) -> Rc<Assignment<'p>> {
+        let key = (ExpressionId::from(value), self.scope());
+        if let Some(assignment) = self.lowered.assignments.get(&key) {
+            return Rc::clone(assignment);
+        }
+        let target = self.lower_designator(&target.parts, false);
+        let assignment = Rc::new(Assignment { target, value: self.lower(value) });
+        self.lowered.assignments.insert(key, Rc::clone(&assignment));
+        assignment
     }
 
     fn lower(&self, syntax: &'p Expression) -> Node<'p> {
@@ -195,12 +207,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let symbol = parts.first().and_then(|first| self.file.names.symbol_at(self.statement, first.name.name));
         let parts: Box<[Selector<'p>]> = parts.iter().enumerate().map(selector).collect();
         let is_data = symbol.is_some_and(|id| denotes_data(Entity { file: self.file, id }, parts[0].lists.first()));
-        let shape = match &parts[..] {
-            [Selector { lists, has_image: false, .. }] if lists.is_empty() => Shape::Name,
-            [Selector { lists, has_image: false, .. }] if lists.len() == 1 && is_data => Shape::Subscripted,
-            _ => Shape::Other,
-        };
-        Designator { head: symbol.map(Variable::new), is_data, shape, parts }
+        let is_name = matches!(&parts[..], [Selector { lists, has_image: false, .. }] if lists.is_empty());
+        let common_steps = if is_data { common_steps(&parts) } else { None };
+        Designator { head: symbol.map(Variable::new), is_data, is_name, common_steps, parts }
     }
 
     fn lower_list(&self, syntax: &'p ArgumentList) -> List<'p> {
@@ -217,8 +226,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 Item::NotModelled
             }
         };
-        let items: Box<[Item<'p>]> = syntax.items.iter().map(item).collect();
-        List { syntax, has_range: items.iter().any(|item| matches!(item, Item::Range(_))), items }
+        List { syntax, items: syntax.items.iter().map(item).collect() }
     }
 
     fn offset(&self, node: &Node<'p>) -> Option<Offset> {
@@ -259,7 +267,23 @@ impl Designator<'_> {
     /// Returns the variable, if the designator is only its name.
     #[inline]
     pub(super) fn as_name(&self) -> Option<&Variable> {
-        if self.shape == Shape::Name { self.head.as_ref() } else { None }
+        if self.is_name { self.head.as_ref() } else { None }
+    }
+}
+
+/// Returns the steps for the subscripts of a designator, if only its last part has any, and all are common.
+fn common_steps(parts: &[Selector<'_>]) -> Option<u8> {
+    let (last, objects) = parts.split_last()?;
+    if parts.iter().any(|part| part.has_image) || objects.iter().any(|object| !object.lists.is_empty()) {
+        return None;
+    }
+    match &last.lists[..] {
+        [] => Some(0),
+        [list] if !list.items.is_empty() => list.items.iter().try_fold(0_u8, |steps, item| match item {
+            Item::Value(_, Some(offset)) => steps.checked_add(offset.steps),
+            _ => None,
+        }),
+        _ => None,
     }
 }
 

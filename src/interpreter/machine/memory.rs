@@ -144,7 +144,7 @@ impl View {
     }
 
     /// Returns the address of a position.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn address_at(&self, position: i64) -> usize {
         let position = usize::try_from(position).ok().filter(|&position| position < MAX_ADDRESSES);
         position
@@ -152,14 +152,15 @@ impl View {
             .unwrap_or(0)
     }
 
+    #[inline(always)]
     pub(crate) fn subscripts(&self, mut index: usize) -> SmallVec<i64, 4> {
-        let subscript = |dimension: &Dimension| {
+        let mut subscripts = SmallVec::new();
+        for dimension in &self.dimensions {
             let length = dimension.length().max(1) as usize;
-            let subscript = dimension.lower.value + (index % length) as i64;
+            subscripts.push(dimension.lower.value + (index % length) as i64);
             index /= length;
-            subscript
-        };
-        self.dimensions.iter().map(subscript).collect()
+        }
+        subscripts
     }
 
     /// Returns the part of a cell's value that the view has: a substring, or the parent of an extended object.
@@ -195,6 +196,12 @@ impl View {
 /// Returns an address that no cell has, and that stands for the association of a pointer or an allocatable variable.
 pub(crate) fn association_address(slot: SlotId) -> usize {
     MAX_ADDRESSES + slot.index()
+}
+
+/// Returns whether an address is [that of an association](association_address).
+#[inline]
+pub(crate) fn is_association(address: usize) -> bool {
+    address >= MAX_ADDRESSES
 }
 
 pub(crate) fn bounds_from_one(shape: &[Integer]) -> Vec<(Integer, Integer)> {
@@ -278,7 +285,7 @@ impl Slot<'_> {
     }
 
     /// Returns the data, unless the variable is absent or not allocated.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn usable_view(&self) -> Option<&Rc<View>> {
         if self.presence.holds { self.allocated_view() } else { None }
     }
@@ -349,7 +356,7 @@ impl Memory<'_> {
         self.bytes = self.bytes.saturating_add(bytes);
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn cell(&self, address: usize) -> Option<&Cell> {
         self.pages.get(address / PAGE)?.as_ref()?[address % PAGE].as_ref()
     }

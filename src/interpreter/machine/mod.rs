@@ -6,8 +6,8 @@
 //! - *frame*: one activation of a procedure, which maps its symbols to slots.
 //!
 //! `memory`, `callee`, `actual` and `flow` define the data, and do not know the machine. `frames`, `cells`,
-//! `variables` and `records` create it. `lowered` prepares expressions, which `references`, `subscripts`, `selectors`,
-//! `referents`, `expressions`, `operators`, `complex`, `intrinsics` and `algorithms` evaluate. `control`,
+//! `variables` and `records` create it. `lowered` prepares expressions, which `locations`, `references`, `subscripts`,
+//! `selectors`, `referents`, `expressions`, `operators`, `complex`, `intrinsics` and `algorithms` evaluate. `control`,
 //! `associations`, `loops`, `assignment`, `allocation`, `calls`, `arguments`, `keywords`, `overloads` and `io` execute.
 //! These methods call each other as the language does: an expression has calls, and a call runs statements.
 //!
@@ -30,6 +30,7 @@ mod frames;
 mod intrinsics;
 mod io;
 mod keywords;
+mod locations;
 pub(crate) mod loops;
 mod lowered;
 pub(crate) mod memory;
@@ -144,10 +145,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
     }
 
+    #[inline]
     pub(crate) fn site(&self) -> Site {
         self.file.site(self.statement)
     }
 
+    #[inline]
     pub(crate) fn scope(&self) -> ScopeId {
         self.file.names.scope_of(self.statement)
     }
@@ -221,6 +224,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         })
     }
 
+    #[inline]
     pub(crate) fn join(&mut self, first: Trace, second: Trace) -> Trace {
         self.traces.join(first, second)
     }

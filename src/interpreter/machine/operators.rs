@@ -236,10 +236,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             _ => return self.other_arithmetic(operation, left, right, span).map(|result| *left = result),
         };
         let number = first.apply(operation, second, kind);
-        if self.traces.is_recording() {
-            left.trace = self.record_operation(operation, [left, right], &Data::Real(number, kind), span);
-        }
-        left.data = Data::Real(number, kind);
+        let trace = if self.traces.is_recording() {
+            self.record_real_operation(operation, [left, right], number, kind, span)
+        } else {
+            Trace::NONE
+        };
+        left.set(Data::Real(number, kind), trace);
         Ok(())
     }
 
@@ -281,8 +283,27 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Ok(Value { trace: self.record_operation(operation, [left, right], &data, span), data })
     }
 
-    /// Reports an operation, and returns the origin of its result.
+    /// Records an operation with a real result. Each arm inlines a specialised copy.
     #[inline(never)]
+    fn record_real_operation(
+        &mut self,
+        operation: ArithmeticOperation,
+        operands: [&Value; 2],
+        number: Number,
+        kind: u8,
+        span: Span,
+    ) -> Trace {
+        let result = Data::Real(number, kind);
+        match operation {
+            Add => self.record_operation(Add, operands, &result, span),
+            Subtract => self.record_operation(Subtract, operands, &result, span),
+            Multiply => self.record_operation(Multiply, operands, &result, span),
+            Divide | Power => self.record_operation(operation, operands, &result, span),
+        }
+    }
+
+    /// Reports an operation, and returns the origin of its result.
+    #[inline(always)]
     fn record_operation(
         &mut self,
         operation: ArithmeticOperation,
@@ -290,7 +311,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         data: &Data,
         span: Span,
     ) -> Trace {
-        let float = |data: &Data| data.to_float().unwrap_or(f64::from(u8::from(!data.is_zero())));
+        let float = |data: &Data| data.to_float().unwrap_or_else(|| f64::from(u8::from(!data.is_zero())));
         let (x, y) = (float(&left.data), float(&right.data));
         let slopes = match operation {
             Add => [1.0; 2],
@@ -450,7 +471,7 @@ fn is_intrinsic_operation(operator: BinaryOperator, left: Type, right: Type) -> 
 }
 
 /// Returns the term that an operation on reals has absorbed, or its result if that has underflowed.
-#[inline]
+#[inline(always)]
 fn lost_term(
     operation: ArithmeticOperation,
     operands: [(f64, &Value); 2],
@@ -458,23 +479,32 @@ fn lost_term(
     origin: Trace,
 ) -> Option<LostTerm> {
     let &Data::Real(Number { float, exact }, kind) = result else { return None };
+    let least = if kind == 4 { f32::MIN_POSITIVE.into() } else { f64::MIN_POSITIVE };
+    let is_suspect = match operation {
+        Add | Subtract => float.abs() == operands[0].0.abs() || float.abs() == operands[1].0.abs(),
+        Multiply | Divide | Power => float.abs() < least,
+    };
+    if !is_suspect {
+        return None;
+    }
     let [larger, smaller] =
         if operands[0].0.abs() < operands[1].0.abs() { [operands[1], operands[0]] } else { operands };
-    let least = if kind == 4 { f32::MIN_POSITIVE.into() } else { f64::MIN_POSITIVE };
     let (term, increase, is_underflow) = match operation {
         _ if !larger.0.is_finite() => return None,
         Add | Subtract if smaller.0 != 0.0 && float.abs() == larger.0.abs() => {
             (smaller.1.trace, larger.0.copysign(smaller.0), false)
         }
         // After an underflow, the further factors may come in any order.
-        Multiply | Divide | Power if float.abs() < least && exact != Exact::ZERO => {
-            (origin, (1e3 * least).copysign(float), smaller.0 != 0.0)
-        }
+        Multiply | Divide | Power if exact != Exact::ZERO => (origin, (1e3 * least).copysign(float), smaller.0 != 0.0),
         Add | Subtract | Multiply | Divide | Power => return None,
     };
-    let [first, second] =
-        operands.map(|(_, operand)| operand.data.fingerprint()).map(|hash| mix(hash.exact, hash.bits));
-    Some(LostTerm { term, increase, is_underflow, operands: first.wrapping_add(second) })
+    Some(LostTerm { term, increase, is_underflow, operands: unordered_hash([operands[0].1, operands[1].1]) })
+}
+
+#[cold]
+fn unordered_hash(values: [&Value; 2]) -> u64 {
+    let [first, second] = values.map(|value| value.data.fingerprint()).map(|hash| mix(hash.exact, hash.bits));
+    first.wrapping_add(second)
 }
 
 /// Returns the change of `left - right` that gives their comparison the other outcome, with a margin.

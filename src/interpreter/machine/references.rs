@@ -5,7 +5,8 @@ use std::rc::Rc;
 use camfort_syntax::{Expression, Part};
 
 use super::frames::Binding;
-use super::lowered::{Designator, List, Node, NodeKind, Selector, Shape, Variable};
+use super::locations::Location;
+use super::lowered::{Designator, List, Node, NodeKind, Selector, Variable};
 use super::memory::{Referent, Slot, SlotId, Status, Storage, View, bounds_from_one};
 use super::operators::is_numeric;
 use super::subscripts::Selected;
@@ -65,8 +66,32 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     #[inline(never)]
     fn load_designator(&mut self, designator: &Designator<'p>, result: &mut Operand) -> Result<()> {
+        let location = self.locate(designator)?;
+        // A world that watches the read needs its selectors too.
+        if let Some(location) = &location
+            && !W::watches_accesses(self)
+            && is_numeric(location.view.type_)
+            && self.load_number(location.address(), result)?
+        {
+            self.select_elements(result, location.selector);
+            return self.spend(location.steps.into());
+        }
+        self.load_with_selectors(designator, location, result)
+    }
+
+    #[inline(never)]
+    fn load_with_selectors(
+        &mut self,
+        designator: &Designator<'p>,
+        location: Option<Location>,
+        result: &mut Operand,
+    ) -> Result<()> {
         let outer = self.selectors.interrupt();
-        let outcome = match self.designate(designator) {
+        let designated = match location {
+            Some(location) => self.accepted(location),
+            None => self.designate_parts(designator, &designator.parts),
+        };
+        let outcome = match designated {
             Ok(Designated::Element(array, position)) => self.load_element(&array, position, result),
             Ok(Designated::Other(referent)) => self.load_referent(referent, designator).map(|value| *result = value),
             Err(halt) => Err(halt),
@@ -75,6 +100,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.selectors.resume(outer);
         self.select_elements(result, selector);
         outcome
+    }
+
+    #[inline(always)]
+    fn accepted(&mut self, location: Location) -> Result<Designated<'p>> {
+        self.accept(&location).map(|()| Designated::Element(location.view, location.position))
     }
 
     #[inline(always)]
@@ -98,12 +128,19 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Records the use of the data of a variable that is present and allocated.
     #[inline(always)]
     pub(super) fn note_use(&mut self, id: SlotId) {
+        let origin = self.use_data(id);
+        self.note_selector(origin);
+    }
+
+    /// Like [`Machine::note_use`], but returns the origin of the variable's association.
+    #[inline(always)]
+    pub(super) fn use_data(&mut self, id: SlotId) -> Trace {
         self.observe_dereference(id);
-        self.note_selector(self.memory.slots[id].allocation.known_origin());
+        self.memory.slots[id].allocation.known_origin()
     }
 
     /// Reports the use of a variable's association, if it is a pointer.
-    #[inline]
+    #[inline(always)]
     pub(super) fn observe_dereference(&mut self, id: SlotId) {
         if self.memory.slots[id].storage == Storage::Pointer {
             W::observe(self, Event::Dereference(id));
@@ -142,17 +179,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.designate(designator).map(Referent::from)
     }
 
-    #[inline(always)]
     pub(super) fn designate(&mut self, designator: &Designator<'p>) -> Result<Designated<'p>> {
-        // Most designators are an element of an array that has been used before.
-        if designator.shape == Shape::Subscripted
-            && let Some(variable) = &designator.head
-            && let Some(Binding { slot, .. }) = self.binding(variable)
-            && let Some(array) = self.memory.slots[slot].usable_view().filter(|view| !view.dimensions.is_empty())
+        // Designating a whole variable does not use its data, and gives its slot.
+        if designator.parts.last().is_some_and(|last| !last.lists.is_empty())
+            && let Some(location) = self.locate(designator)?
         {
-            let array = Rc::clone(array);
-            self.note_use(slot);
-            return self.subscript(array, &designator.parts[0].lists[0], designator.parts[0].name);
+            return self.accepted(location);
         }
         self.designate_parts(designator, &designator.parts)
     }
@@ -191,7 +223,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         designated.map_or_else(|| self.not_modelled("an empty reference"), Ok)
     }
 
-    #[inline(always)]
     fn subscript(&mut self, array: Rc<View>, list: &List<'p>, name: &str) -> Result<Designated<'p>> {
         Ok(match self.select_part(&array, list, name)? {
             Selected::Element(position) => Designated::Element(array, position),

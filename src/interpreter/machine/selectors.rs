@@ -71,8 +71,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// `a(k)` has.
     #[inline(always)]
     pub(crate) fn select_elements(&mut self, operand: &mut Operand, selector: Trace) {
-        if selector != Trace::NONE {
-            self.add_selection(operand, selector);
+        match operand {
+            _ if selector == Trace::NONE => {}
+            Operand::Scalar(value) if !self.traces.is_constant(value.trace) => {
+                value.trace = self.traces.select(value.trace, selector)
+            }
+            _ => self.add_selection(operand, selector),
         }
     }
 

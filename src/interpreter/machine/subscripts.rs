@@ -2,14 +2,13 @@
 
 use std::rc::Rc;
 
-use super::frames::Binding;
-use super::lowered::{Item, List, Offset};
-use super::memory::{Cell, Dimension, View};
+use super::lowered::{Item, List};
+use super::memory::{Dimension, View};
 use super::world::Event;
 use super::{Machine, Result, World};
 use crate::execution::Fault;
 use crate::forms::Form;
-use crate::value::{Data, Integer, Type, Value};
+use crate::value::{Integer, Type};
 
 /// The part of one dimension that a subscript selects.
 enum Selection {
@@ -65,40 +64,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Ok(is_unbounded || self.require_order(index, upper, message)?)
     }
 
-    /// Evaluates a subscript of the common kind, if it is a defined integer within the bounds. Otherwise nothing has
-    /// happened, and the subscript needs a [selection](Machine::selection).
-    #[inline(always)]
-    fn common_index(&mut self, item: &Item<'p>, bounds: &Dimension) -> Result<Option<i64>> {
-        let &Item::Value(_, Some(Offset { ref variable, constant, steps })) = item else { return Ok(None) };
-        // A larger index could have overflowed its kind.
-        let is_valid =
-            |index: i64| bounds.lower.value <= index && index <= bounds.upper.value && i32::try_from(index).is_ok();
-        let Some(variable) = variable else {
-            return if is_valid(constant.into()) {
-                self.spend(steps.into()).map(|()| Some(constant.into()))
-            } else {
-                Ok(None)
-            };
-        };
-        let Some(Binding { scalar: Some((address, origin)), .. }) = self.binding(variable) else { return Ok(None) };
-        let Some(&Cell { value: Value { data: Data::Integer(integer, _), trace }, is_written }) =
-            self.memory.cell(address as usize)
-        else {
-            return Ok(None);
-        };
-        let index = Integer { value: integer.value.wrapping_add(constant.into()), ..integer };
-        if !is_valid(index.value) {
-            return Ok(None);
-        }
-
-        self.spend(steps.into())?;
-        self.note_selector(origin);
-        self.note_read(address as usize, is_written)?;
-        self.note_selector(trace);
-        W::observe(self, Event::Subscript(index));
-        Ok(Some(index.value))
-    }
-
     /// Evaluates any subscript. Also returns whether it is within the bounds.
     fn selection(&mut self, view: &View, dimension: usize, item: &Item<'p>, name: &str) -> Result<(Selection, bool)> {
         let bounds = view.dimensions[dimension];
@@ -141,52 +106,31 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     /// Returns the element or section of an array that a list of subscripts selects.
-    #[inline(always)]
     pub(super) fn select_part(&mut self, view: &View, list: &List<'p>, name: &str) -> Result<Selected> {
-        let mut offset = view.offset;
-        let mut count = 0;
-        if list.items.len() == view.dimensions.len() && !list.has_range && view.assumed_size.is_none() {
-            for (item, bounds) in list.items.iter().zip(&view.dimensions) {
-                let Some(index) = self.common_index(item, bounds)? else { break };
-                offset = offset.saturating_add(bounds.distance(index));
-                count += 1;
-            }
-            if count == view.dimensions.len() {
-                return Ok(Selected::Element(offset));
-            }
-        }
-        self.select_rest(view, list, name, count, offset)
-    }
-
-    /// Continues a selection after `count` subscripts have led to the position `offset`.
-    #[inline(never)]
-    fn select_rest(
-        &mut self,
-        view: &View,
-        list: &List<'p>,
-        name: &str,
-        count: usize,
-        mut offset: i64,
-    ) -> Result<Selected> {
         if list.items.len() != view.dimensions.len() {
             let message = format!("'{name}' has {} subscripts but rank {}", list.items.len(), view.dimensions.len());
             return self.fault(Fault::about(name, message));
         }
 
+        let mut offset = view.offset;
         let mut dimensions = Vec::new();
         let mut vectors = Vec::new();
         let mut is_valid = true;
         // `a(:,k)` refers to no element if the first dimension is empty, so compilers accept any `k`.
         let is_empty = |(item, bounds): (&Item<'p>, &Dimension)| matches!(item, Item::Range(_)) && bounds.length() == 0;
         let is_checked = W::CHECKS_ARGUMENT_SIZES || !list.items.iter().zip(&view.dimensions).any(is_empty);
-        for (position, (item, bounds)) in list.items.iter().zip(&view.dimensions).enumerate().skip(count) {
+        for (position, (item, bounds)) in list.items.iter().zip(&view.dimensions).enumerate() {
             if let Item::Value(index, _) = item
                 && !is_checked
                 && !self.file.context(self.statement).is_array(index.syntax)
             {
                 continue;
             }
-            if let Some(index) = self.common_index(item, bounds)? {
+            if let Item::Value(_, Some(common)) = item
+                && let Some((index, origin)) = self.common_index(common, bounds)?
+            {
+                self.spend(common.steps.into())?;
+                self.note_selector(origin);
                 offset = offset.saturating_add(bounds.distance(index));
                 continue;
             }

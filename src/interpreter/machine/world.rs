@@ -94,6 +94,11 @@ pub(crate) trait World<'p>: Sized {
 
     fn observe(machine: &mut Machine<'p, Self>, event: Event<'_>);
 
+    /// Returns whether the world now reacts to [accesses](World::access).
+    fn watches_accesses(_: &Machine<'p, Self>) -> bool {
+        false
+    }
+
     /// Reacts to an access to the cell at an address, before it takes place.
     fn access(_: &mut Machine<'p, Self>, _address: usize, _: Use) {}
 

@@ -96,12 +96,22 @@ impl<'p> DerivedType<'p> {
 
     /// Returns the components that the type does not inherit.
     pub fn own_components(self) -> Vec<Component<'p>> {
+        self.components_where(&|_| true)
+    }
+
+    /// Returns the component with a lower-case name, unless it is inherited.
+    pub fn own_component(self, name: &str) -> Option<Component<'p>> {
+        let name = self.file.tree.names.get(name)?;
+        self.components_where(&|other| other == name).into_iter().next()
+    }
+
+    fn components_where(self, is_wanted: &dyn Fn(camfort_syntax::Name) -> bool) -> Vec<Component<'p>> {
         let mut components = Vec::new();
         for (id, kind) in self.statements() {
             if !matches!(kind, StatementKind::TypeDeclaration(_) | StatementKind::ProcedureDeclaration { .. }) {
                 continue;
             }
-            for entity in declared_entities(kind).1 {
+            for entity in declared_entities(kind).1.iter().filter(|entity| is_wanted(entity.name.name)) {
                 let mut declaration = Declaration { statement: Some(id), ..Declaration::default() };
                 declaration.add_entity(kind, entity);
                 components.push(Component { owner: self, name: self.file.text(entity.name.name), declaration });

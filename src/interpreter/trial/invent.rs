@@ -36,8 +36,8 @@ const STEPS_PER_INPUT: usize = 2;
 impl<'p> Machine<'p> {
     pub(super) fn region_at(&self, address: usize) -> Option<usize> {
         let regions = &self.world.regions;
-        let index = regions.partition_point(|region| region.view.offset as usize <= address).checked_sub(1)?;
-        (address < regions[index].view.offset as usize + regions[index].view.length()).then_some(index)
+        let index = regions.partition_point(|region| region.addresses.start <= address).checked_sub(1)?;
+        (address < regions[index].addresses.end).then_some(index)
     }
 
     pub(super) fn run_with_invented_arguments(&mut self, procedure: ProgramUnit<'p>, call: u64) -> Result<()> {
@@ -331,6 +331,7 @@ impl<'p> Machine<'p> {
         slot.input = Some((self.world.regions.len(), slot.allocation.holds));
         self.world.execution.unshared.extend(source.unshared);
         let region = Region {
+            addresses: view.offset as usize..view.offset as usize + view.length(),
             view: Rc::clone(&view),
             source: source.clone(),
             is_written: false,
@@ -491,6 +492,15 @@ impl<'p> Machine<'p> {
             _ => Data::Logical(self.world.inputs.value(id) > 0),
         };
         (data, Some(id))
+    }
+
+    /// Ends the evaluation of a relation if it reads an input that has been assigned.
+    #[cold]
+    pub(super) fn refuse_changed_input(&self, address: usize) -> Result<()> {
+        match self.region_at(address) {
+            Some(_) => self.not_modelled("a relation with a variable that has already changed"),
+            None => Ok(()),
+        }
     }
 
     /// Evaluates a relation between inputs. Returns `None` if it is circular or cannot be evaluated.

@@ -50,8 +50,8 @@ impl Machine<'_> {
             Event::ShortLoop(extent) => inputs.observe_short_loop(self.forms.terms(extent.form), extent.value),
             Event::Subscript(index) => {
                 // Only a plain index counts, such as the time level in `u(i,now)`.
-                if let &[(input, 1)] = self.forms.terms(index.form)
-                    && index.form.is_exact
+                if index.form.is_exact
+                    && let &[(input, 1)] = self.forms.terms(index.form)
                 {
                     inputs.observe_subscript(input);
                 }

@@ -7,7 +7,7 @@ use super::state::Root;
 use super::{Machine, Result};
 use crate::execution::{Output, Surplus};
 use crate::hash::mix;
-use crate::machine::memory::{Slot, SlotId, Storage, View};
+use crate::machine::memory::{Cell, Slot, SlotId, Storage, View};
 use crate::trace::Trace;
 use crate::value::{Data, RecordId, Type, Value};
 
@@ -143,16 +143,19 @@ impl Machine<'_> {
     fn observe_input(&mut self, region: usize, source: &Source, observation: &mut Observation) -> Result<()> {
         let view = self.world.regions[region].view.clone();
         let input_source = self.world.regions[region].source.clone();
-        for address in self.memory.filled_addresses(&self.world.regions[region].view) {
-            let Some(cell) = self.memory.cell(address).cloned() else { continue };
+        let has_same_keys = source.key == input_source.key && source.layout.is_none() && input_source.layout.is_none();
+        for address in self.memory.filled_addresses(&view) {
+            let may_have_changed = |cell: &&Cell| cell.is_written || matches!(cell.value.data, Data::Record(..));
+            let Some(cell) = self.memory.cell(address).filter(may_have_changed).cloned() else { continue };
             let index = address - view.offset as usize;
             if let Data::Record(record, _) = cell.value.data {
                 self.observe_record(record, &source.object(&source.element(&view, index)), observation)?;
-            } else if cell.is_written {
+            } else {
                 self.spend(1)?;
                 // If the other version does not assign the element, its input is the value to compare with.
-                let (initial, _) = self.invent_data(&input_source, &input_source.element(&view, index), view.type_);
                 let element = source.element(&view, index);
+                let input = (!has_same_keys).then(|| input_source.element(&view, index));
+                let (initial, _) = self.invent_data(&input_source, input.as_ref().unwrap_or(&element), view.type_);
                 observation.push(Output { element, value: cell.value, initial: Some(initial) });
             }
         }

@@ -21,6 +21,7 @@ use crate::value::{Data, Integer, Number, Operand, Type, Value};
 const MAX_CONSTANT_NODES: Hint = 50;
 
 impl<'p> Machine<'p> {
+    #[inline]
     fn probe_at(&self, id: ExpressionId) -> Option<Probe> {
         // A relation between inputs may consist of the same syntax as a changed statement.
         if !self.world.defining.is_empty() {
@@ -30,6 +31,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Adds a hash to the present statement's digest, if the statement is watched.
+    #[inline]
     pub(super) fn add_to_digest(&mut self, hash: u64) {
         let site = self.site();
         if self.world.probes.is_some_and(|probes| probes.statements.contains(&site)) {

@@ -1,6 +1,7 @@
 //! The state of a run on invented inputs.
 
 use std::cell::RefCell;
+use std::ops::Range;
 use std::rc::Rc;
 
 use camfort_semantics::identity::EntityId;
@@ -75,6 +76,7 @@ pub(super) struct Counterpart {
 /// The addresses of one input variable.
 #[derive(Debug)]
 pub(super) struct Region {
+    pub(super) addresses: Range<usize>,
     pub(super) view: Rc<View>,
     pub(super) source: Source,
     pub(super) is_written: bool,

@@ -35,13 +35,19 @@ impl<'p> World<'p> for Invention<'p> {
         machine.learn(event);
     }
 
-    #[inline]
+    #[inline(always)]
+    fn watches_accesses(machine: &Machine<'p>) -> bool {
+        machine.world.monitor.is_watching()
+    }
+
+    #[inline(always)]
     fn access(machine: &mut Machine<'p>, address: usize, kind: Use) {
-        if machine.world.monitor.is_watching() {
+        if Self::watches_accesses(machine) {
             machine.watch_access(address, kind);
         }
     }
 
+    #[inline]
     fn arrive(machine: &mut Machine<'p>, next: StatementId, has_jumped: bool) -> Result<()> {
         machine.watch_arrival(next, has_jumped)
     }
@@ -159,11 +165,9 @@ impl<'p> World<'p> for Invention<'p> {
         machine.region_at(address).map(|region| machine.invent_element(region, address)).transpose()
     }
 
+    #[inline(always)]
     fn check_load(machine: &Machine<'p>, address: usize) -> Result<()> {
-        if !machine.world.defining.is_empty() && machine.region_at(address).is_some() {
-            return machine.not_modelled("a relation with a variable that has already changed");
-        }
-        Ok(())
+        if machine.world.defining.is_empty() { Ok(()) } else { machine.refuse_changed_input(address) }
     }
 
     fn takes_initial_value(machine: &Machine<'p>, address: usize) -> bool {
@@ -275,7 +279,7 @@ impl<'p> World<'p> for Invention<'p> {
         machine.world.probes.is_none_or(|probes| probes.operands.contains_key(&expression))
     }
 
-    #[inline]
+    #[inline(always)]
     fn evaluated(machine: &mut Machine<'p>, watched: Option<&Expression>, operand: &mut Operand) -> Result<()> {
         if !machine.world.changes.rounded_literals.is_empty() {
             machine.identify_with_literal(operand);

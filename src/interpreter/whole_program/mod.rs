@@ -246,6 +246,7 @@ impl<'p> World<'p> for Console<'_> {
     }
 
     /// Ends the run after a division by zero.
+    #[inline]
     fn replace_statement(machine: &mut Machine<'p, Self>) -> Result<Option<Flow>> {
         machine.world.crash.as_ref().map_or(Ok(None), |(halt, _)| Err(Box::new(halt.clone())))
     }

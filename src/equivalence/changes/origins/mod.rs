@@ -179,9 +179,7 @@ impl<'p> Origins<'p> {
             .owning_type()
             .zip(owner)
             .and_then(|(type_, owner)| self.program().derived_type(owner.file, owner.scope(), &type_.name));
-        for component in
-            type_.into_iter().flat_map(|type_| type_.own_components()).filter(|one| one.name == variable.id.name())
-        {
+        for component in type_.into_iter().filter_map(|type_| type_.own_component(variable.id.name())) {
             sources.extend(initial_values(component.owner.file, component.declaration, &[]));
         }
         let sources = Rc::from(sources);

@@ -78,7 +78,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             ("maxloc" | "minloc" | "findloc", ..) => {
                 let is_backward = named("back").is_some_and(|back| matches!(back.element(0).data, Data::Logical(true)));
-                self.locate(name, array, [named("value"), named("mask")], dimension, is_backward, kind)
+                self.find_position(name, array, [named("value"), named("mask")], dimension, is_backward, kind)
             }
             ("dot_product" | "matmul", Some(other), _) => self.multiply_matrices(name, array, other),
             ("transpose", ..) if rank == 2 => {
@@ -229,7 +229,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     /// Evaluates MAXLOC, MINLOC, or FINDLOC of the `wanted` value.
-    fn locate(
+    fn find_position(
         &mut self,
         name: &str,
         array: &Operand,

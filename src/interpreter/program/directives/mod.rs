@@ -56,7 +56,16 @@ pub fn concerns_device(directive: &ParsedDirective) -> bool {
 pub fn may_use_device(text: &[u8], standard: DirectiveApi) -> bool {
     match standard {
         OpenAcc => contains_word(text, b"$acc"),
-        OpenMp => contains_word(text, b"$omp") && contains_word(text, b"target"),
+        // TARGET is an attribute too, so it must follow the sentinel, unless a macro may put it there.
+        OpenMp => {
+            let may_give_target = |line: &[u8]| match line.trim_ascii_start() {
+                [b'#', rest @ ..] => contains_word(rest, b"define") || rest.starts_with(b":"),
+                _ => contains_word(line, b"$omp") && contains_word(line, b"target"),
+            };
+            contains_word(text, b"$omp")
+                && contains_word(text, b"target")
+                && text.split(|&byte| byte == b'\n').any(may_give_target)
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use camfort_semantics::names::SymbolId;
-use camfort_source::{FromItems, SliceOrder};
+use camfort_source::SliceOrder;
 use camfort_syntax::Intent;
 use camfort_syntax::directives::DirectiveApi;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -60,15 +60,15 @@ impl<'p> Machine<'p> {
             if variable.sharing == Sharing::Implicit && self.home_of(variable.symbol).is_declared_on_device() {
                 continue;
             }
-            let parts = BTreeMap::from_items(self.copied_parts(slot, slot, false));
+            let parts = self.copied_parts(slot, slot, false);
             let is_unset = |&part: &SlotId| {
                 let Slot { storage, allocation, .. } = self.memory.slots[part];
                 let starts_unset = matches!(variable.sharing, Sharing::Listed { is_first: false, .. });
                 starts_unset && part != slot && storage == Storage::Pointer && allocation.holds
             };
             let associations = parts
-                .values()
-                .filter_map(|part| if let CopiedPart::Association(slot) = *part { Some(slot) } else { None });
+                .iter()
+                .filter_map(|(_, part)| if let CopiedPart::Association(slot) = *part { Some(slot) } else { None });
             let unset_pointers = associations.filter(is_unset).collect();
             // The teams of an OpenMP kernel share the scalars that it gets.
             let is_shared =
@@ -77,7 +77,8 @@ impl<'p> Machine<'p> {
                 variable,
                 slot,
                 place: (region.file.id, variable.span),
-                parts,
+                parts: BTreeMap::new(),
+                hull: 0..0,
                 unset_pointers,
                 aims: FxHashMap::default(),
                 depth: if is_shared { region.outer_depth } else { region.depth },
@@ -86,6 +87,7 @@ impl<'p> Machine<'p> {
                 is_initialised: false,
                 partial: None,
             };
+            copy.add_parts(parts);
             self.start_reduction(&mut copy)?;
             copies.push(copy);
         }

@@ -360,6 +360,10 @@ impl<'p> Machine<'p> {
         let is_tracked = if is_on_device { mapping.is_some() } else { device.concurrent_frame.is_none() };
         if touch.is_write() {
             device.latest.insert(address, is_tracked.then_some(touch));
+            device.has_written |= is_on_device;
+        }
+        if !is_on_device && !device.has_written {
+            return;
         }
         let suspicion =
             |kind, touches, directive, remedy, doubt| Suspicion { kind, address, touches, directive, remedy, doubt };

@@ -13,7 +13,7 @@ use smallvec::SmallVec;
 
 use super::touch::{Touch, Worker};
 use crate::machine::Use;
-use crate::machine::memory::{SlotId, View};
+use crate::machine::memory::{SlotId, View, is_association};
 use crate::parallel::{DirectivePlace, Presence};
 use crate::program::directives::plan::{DataItem, Division, Plan, PrivateVariable, Reduction};
 use crate::program::{File, Site};
@@ -94,6 +94,8 @@ pub(super) struct PrivateCopy<'p> {
     pub(super) place: DirectivePlace,
     /// The variable or its components, by their first addresses.
     pub(super) parts: BTreeMap<usize, CopiedPart>,
+    /// The smallest range that has all their cells. Most accesses lie outside it, and need no search.
+    pub(super) hull: Range<usize>,
     /// The pointer components that the original has associated, and that the region has not.
     pub(super) unset_pointers: Vec<SlotId>,
     /// The latest statement that has given each part a target, by the address of its association.
@@ -109,7 +111,21 @@ pub(super) struct PrivateCopy<'p> {
 }
 
 impl PrivateCopy<'_> {
+    pub(super) fn add_parts(&mut self, parts: Vec<(usize, CopiedPart)>) {
+        for (start, part) in parts {
+            if let CopiedPart::Cells(cells) = part {
+                let hull = if self.hull.is_empty() { start..start } else { self.hull.clone() };
+                self.hull = hull.start.min(start)..hull.end.max(start + cells.length);
+            }
+            self.parts.insert(start, part);
+        }
+    }
+
+    #[inline]
     pub(super) fn part_at(&self, address: usize) -> Option<CopiedPart> {
+        if !self.hull.contains(&address) && !is_association(address) {
+            return None;
+        }
         let (&start, &part) = self.parts.range(..=address).next_back()?;
         let length = if let CopiedPart::Cells(cells) = part { cells.length } else { 1 };
         (address < start + length).then_some(part)
@@ -256,6 +272,8 @@ pub(super) struct Device {
     pub(super) latest: BTreeMap<usize, Option<Touch>>,
     /// The state at the start of the run of each input that a directive has named, by its index among the regions.
     pub(super) first_presences: FxHashMap<usize, Presence>,
+    /// Whether the device has written any element. Until then, the host cannot read a stale one.
+    pub(super) has_written: bool,
     /// Whether code that was not executed may have moved data.
     pub(super) is_reset: bool,
     /// The frame that is in a DO CONCURRENT loop outside a kernel. A compiler may run that on either side.

@@ -75,7 +75,7 @@ impl<'p> Machine<'p> {
         let own = self.world.monitor.in_copy(id, touch);
         self.check_loss(association_address(slot), touch);
         let copy = &mut self.world.monitor.regions[region].copies[position];
-        copy.parts.extend(parts);
+        copy.add_parts(parts);
         copy.unset_pointers.retain(|&pointer| pointer != slot);
         copy.aims.insert(association_address(slot), own);
     }
