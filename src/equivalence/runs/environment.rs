@@ -303,8 +303,9 @@ impl Environment for OtherVersion<'_> {
             let type_ = unit.and_then(|unit| program.derived_type(unit.file, unit.scope(), component.owner.name()));
             // A type that moved to another module most likely kept its components.
             let Some(type_) = type_ else { return true };
-            let mut others = program.ancestry(type_).into_iter().flat_map(|type_| type_.own_components());
-            others.any(|other| other.name == component.name && (rank(&other) == rank(component) || has_layout))
+            let mut others =
+                program.ancestry(type_).into_iter().filter_map(|type_| type_.own_component(component.name));
+            others.any(|other| rank(&other) == rank(component) || has_layout)
         };
         *self.shared_variables.borrow_mut().entry(name).or_insert_with(look_up)
     }

@@ -7,9 +7,8 @@ use camfort_interpreter::inputs::{Comparisons, Reals, Scenario};
 use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::{Effect, Trace};
 use camfort_project::workspace::Side::{self, New, Old};
-use camfort_source::SliceOrder;
 use camfort_source::limits::Cutoff;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Search;
 use crate::cause::Cause;
@@ -55,16 +54,17 @@ impl Search<'_> {
             if lost.is_empty() {
                 continue;
             }
-            lost.order_by_key(|&(result, _)| result);
+            let lost = FxHashMap::from_iter(lost);
+            // The oldest is visited last.
             let mut first = None;
             traces.visit_effects(&[&roots[side]], |trace, _, influence| {
-                while let Some(next) = lost.pop_if(|(result, _)| **result >= trace) {
-                    if *next.0 == trace && influence.on(0) == Effect::Exact {
-                        first = Some(next);
-                    }
+                if influence.on(0) == Effect::Exact
+                    && let Some(&&term) = lost.get(&trace)
+                {
+                    first = Some((trace, term));
                 }
             });
-            let Some((&result, &lost)) = first else { continue };
+            let Some((result, lost)) = first else { continue };
             let Some(site) = traces.step(traces.statement_of(result)).site() else { continue };
 
             let mut scenario = self.runner.with_switches_pinned(scenario, &runs.each_ref());

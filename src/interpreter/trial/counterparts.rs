@@ -91,15 +91,10 @@ impl Layout {
 
     /// Returns the axes of an array with this rank. Without a layout, both versions have the same subscripts.
     pub(super) fn axes(layout: Option<&Layout>, rank: usize) -> impl Iterator<Item = Axis> {
-        let stated = layout.filter(|layout| layout.fits(rank)).map(|layout| &layout.axes);
+        let stated = layout.map(|layout| &layout.axes).filter(|axes| axes.iter().all(|axis| axis.position < rank));
         let plain_count = if stated.is_some() { 0 } else { rank };
         let plain = (0..plain_count).map(|position| Axis { position, is_shifted: false, margins: Margins::NONE });
         stated.into_iter().flatten().copied().chain(plain)
-    }
-
-    /// Returns whether an array of some rank has all the axes.
-    pub(super) fn fits(&self, rank: usize) -> bool {
-        self.axes.iter().all(|axis| axis.position < rank)
     }
 
     /// Returns the elements of an array that both versions have, in the order that both share.

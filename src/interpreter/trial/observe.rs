@@ -143,7 +143,6 @@ impl Machine<'_> {
     fn observe_input(&mut self, region: usize, source: &Source, observation: &mut Observation) -> Result<()> {
         let view = self.world.regions[region].view.clone();
         let input_source = self.world.regions[region].source.clone();
-        let has_same_keys = source.key == input_source.key && source.layout.is_none() && input_source.layout.is_none();
         for address in self.memory.filled_addresses(&view) {
             let may_have_changed = |cell: &&Cell| cell.is_written || matches!(cell.value.data, Data::Record(..));
             let Some(cell) = self.memory.cell(address).filter(may_have_changed).cloned() else { continue };
@@ -153,9 +152,8 @@ impl Machine<'_> {
             } else {
                 self.spend(1)?;
                 // If the other version does not assign the element, its input is the value to compare with.
+                let (initial, _) = self.invent_data(&input_source, &input_source.element(&view, index), view.type_);
                 let element = source.element(&view, index);
-                let input = (!has_same_keys).then(|| input_source.element(&view, index));
-                let (initial, _) = self.invent_data(&input_source, input.as_ref().unwrap_or(&element), view.type_);
                 observation.push(Output { element, value: cell.value, initial: Some(initial) });
             }
         }

@@ -135,15 +135,13 @@ impl Source {
         let subscripts = view.subscripts(index);
         let mut key = self.key;
         let mut sum = 0_i64;
-        let mut add = |subscript: i64| (key, sum) = (mix(key, subscript as u64), sum.wrapping_add(subscript));
-        match self.layout.as_deref().filter(|layout| layout.fits(subscripts.len())) {
-            // Corresponding elements need the same key in both versions. So the axes are in their old order, and a
-            // shifted axis is counted from its first common element.
-            Some(layout) => layout.axes.iter().for_each(|&Axis { position, is_shifted, margins }| {
-                let lower = view.dimensions[position].lower.value;
-                add(subscripts[position] - if is_shifted { lower + margins.widths(lower)[0] - 1 } else { 0 });
-            }),
-            None => subscripts.iter().copied().for_each(add),
+        // Corresponding elements need the same key in both versions. So the axes are in their old order, and a shifted
+        // axis is counted from its first common element.
+        for Axis { position, is_shifted, margins } in Layout::axes(self.layout.as_deref(), subscripts.len()) {
+            let lower = view.dimensions[position].lower.value;
+            let origin = if is_shifted { lower + margins.widths(lower)[0] - 1 } else { 0 };
+            key = mix(key, (subscripts[position] - origin) as u64);
+            sum = sum.wrapping_add(subscripts[position] - origin);
         }
         Element {
             key,
